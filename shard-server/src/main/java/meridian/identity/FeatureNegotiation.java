@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
@@ -17,14 +18,12 @@ import meridian.storage.Feature;
 /// Tracks the features that a node uses, and decides when a cluster can enable one.
 ///
 /// Once a server uses a feature, every node that learns of this uses it too, permanently; each
-/// records it on disk first. A server enables a feature when it knows that all others support it:
-/// at once in a new cluster, and otherwise when the operator finishes the upgrade. Until then old
-/// and new servers run side by side, and an earlier release can still open the data directory.
+/// records it on disk first. The cluster version rises when all servers support the new one: at
+/// once in a new cluster, and otherwise when the operator finishes the upgrade. Until then servers
+/// of this and the previous release run side by side.
 final class FeatureNegotiation {
-  /// The features that standalone coordinators must support too. Without them, a coordinator would
-  /// admit every client, miss migrated keys, or acknowledge commits too soon.
-  private static final List<Feature> NEEDED_BY_COORDINATORS =
-      List.of(Feature.USERS, Feature.MIGRATIONS, Feature.MAP_PAGES, Feature.CLOCK_RULES);
+  private static final List<Feature> OF_NEW_CLUSTERS =
+      List.of(Feature.AUTOMATION, Feature.LOAD_FOLLOWING, Feature.NEWEST_VERSION);
 
   private final boolean isNew;
   private final Consumer<Feature> note;
@@ -40,6 +39,8 @@ final class FeatureNegotiation {
     this.isNew = isNew;
     this.note = note;
     inUse.addAll(noted);
+    // Opening the stores has recorded these.
+    inUse.addAll(Feature.listedIn(new TreeSet<>(Feature.OLDEST_VERSION.labels())));
   }
 
   Set<Feature> inUse() {
@@ -49,16 +50,7 @@ final class FeatureNegotiation {
   /// Returns why a peer cannot be admitted, if either node lacks a feature that the other uses.
   Optional<String> refusalReason(NodeId node, Greeting theirs) {
     List<String> lacking = lacking(theirs);
-    // A coordinator whose release lacks cluster identities may have served an earlier cluster, and
-    // may still admit that cluster's users.
-    boolean mayKnowOtherUsers =
-        lacking.contains(Feature.IDENTITIES.label())
-            && (inUse.contains(Feature.USERS) || theirs.uses(Feature.USERS));
-    boolean matters =
-        node.isServer()
-            || mayKnowOtherUsers
-            || NEEDED_BY_COORDINATORS.stream().map(Feature::label).anyMatch(lacking::contains);
-    if (matters && !lacking.isEmpty()) {
+    if (!lacking.isEmpty()) {
       return Optional.of(outdated(node.toString(), lacking));
     }
     List<String> unknown =
@@ -72,10 +64,8 @@ final class FeatureNegotiation {
 
   /// The features in use that a node does not know.
   List<String> lacking(Greeting theirs) {
-    return inUse.stream()
-        .map(Feature::label)
+    return Greeting.labels(inUse).stream()
         .filter(label -> !theirs.known().contains(label))
-        .sorted()
         .toList();
   }
 
@@ -87,7 +77,7 @@ final class FeatureNegotiation {
   /// Records an admitted server's greeting, and adopts the features that it uses.
   void heard(NodeId server, Greeting theirs) {
     heard.put(server, theirs);
-    theirs.inUse().stream().map(Feature::of).flatMap(Optional::stream).forEach(this::use);
+    Feature.listedIn(theirs.inUse()).forEach(this::use);
   }
 
   /// Enables the supported features at once if all servers are new: there is no upgrade to wait
@@ -106,15 +96,15 @@ final class FeatureNegotiation {
     if (!all.keySet().containsAll(others)) {
       return;
     }
-    for (Feature feature : Feature.values()) {
-      if (feature.isAutomatic() && all.values().stream().allMatch(one -> isReady(one, feature))) {
+    for (Feature feature : OF_NEW_CLUSTERS) {
+      if (all.values().stream().allMatch(one -> isReady(one, feature))) {
         use(feature);
       }
     }
   }
 
   private static boolean isReady(Greeting server, Feature feature) {
-    return server.known().contains(feature.label()) && (server.isNew() || server.uses(feature));
+    return server.knows(feature) && (server.isNew() || server.uses(feature));
   }
 
   /// Returns why a feature cannot be enabled yet, or empty if it can.
@@ -136,7 +126,7 @@ final class FeatureNegotiation {
                 other ->
                     !known
                         .getOrDefault(other, Collections.emptySortedSet())
-                        .contains(feature.label()))
+                        .containsAll(feature.labels()))
             .toList();
     return old.isEmpty()
         ? Optional.empty()

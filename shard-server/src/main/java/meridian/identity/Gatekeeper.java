@@ -9,7 +9,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
@@ -67,12 +66,12 @@ public final class Gatekeeper {
   private final boolean isNew;
   private final Store store;
   private final FeatureNegotiation features;
-  private final LegacyCoordinatorGuard earlier = new LegacyCoordinatorGuard();
   private final OldCopyDetector copies = new OldCopyDetector();
   private final SplitBrainDetector splitBrain = new SplitBrainDetector();
   private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private GatekeeperState memory;
   private Greeting greeting;
+  private int greetedFeatures;
   private int rebuilds;
   private Optional<NodeRejectedException> dismissal = Optional.empty();
 
@@ -84,6 +83,9 @@ public final class Gatekeeper {
 
   /// The founders (the servers of the cluster file) whose last greeting named another cluster.
   private final SortedSet<NodeId> foreign = new TreeSet<>();
+
+  /// The connected standalone coordinators that finishing the upgrade would lock out.
+  private final SortedSet<NodeId> outdatedCoordinators = new TreeSet<>();
 
   /// Creates a gatekeeper from a node's stored state.
   ///
@@ -118,7 +120,8 @@ public final class Gatekeeper {
         || !greeting.recovery().equals(splitBrain.progress(epoch()))
         || greeting.rebuilds() != rebuilds
         || !greeting.probes().equals(splitBrain.joinProbes(own()))
-        || greeting.inUse().size() != features.inUse().size()) {
+        || greetedFeatures != features.inUse().size()) {
+      greetedFeatures = features.inUse().size();
       greeting =
           Greeting.of(features.inUse(), isNew, own())
               .with(
@@ -155,6 +158,10 @@ public final class Gatekeeper {
       return refusal;
     }
     if (self.isServer() && dismissal.isEmpty()) {
+      // Record the defaults first: after a restart, the servers no longer count as new.
+      if (refusal.isEmpty() && !own().isConfirmed()) {
+        features.enableForNewCluster(others(), peers);
+      }
       keep(memory.with(confirmation().proposing(own())));
       reevaluate();
     }
@@ -194,6 +201,7 @@ public final class Gatekeeper {
   public AdmissionVerdict verdict(NodeId peer, Greeting theirs) {
     return dismissal
         .map(why -> self + " is stopping: " + why.getMessage())
+        .or(() -> SupportWindow.refusal(peer, theirs))
         .or(() -> refusalReason(peer, theirs))
         .<AdmissionVerdict>map(AdmissionVerdict.Refuse::new)
         .orElseGet(() -> admission(peer, theirs.identity()));
@@ -207,23 +215,18 @@ public final class Gatekeeper {
     if (isOfOtherEpoch(theirs)) {
       return new AdmissionVerdict.Wait(peer + " is not in the same epoch yet");
     }
-    return theirs.roster().cluster() == roster().cluster() || theirs.isLegacy()
+    return theirs.roster().cluster() == roster().cluster()
         ? AdmissionVerdict.ADMIT
         : new AdmissionVerdict.Wait(peer + " has not taken the cluster's identity yet");
   }
 
   private Optional<String> refusalReason(NodeId peer, Greeting theirs) {
     NodeIdentity identity = theirs.identity();
-    if (isForeign(peer, identity)) {
+    if (isForeign(identity)) {
       return Optional.of(
           ("%s and %s belong to different clusters that were created from the same file (%s and"
-                  + " %s): stop the one that is left from the old cluster%s")
-              .formatted(
-                  self,
-                  peer,
-                  roster().name(),
-                  identity.roster().name(),
-                  identity.isLegacy() ? ", or upgrade " + peer + " if it is new" : ""));
+                  + " %s): stop the one that is left from the old cluster")
+              .formatted(self, peer, roster().name(), identity.roster().name()));
     } else if (isOfOtherEpoch(identity)) {
       return epoch()
           .refusalReason(self, peer, identity.epoch())
@@ -242,19 +245,17 @@ public final class Gatekeeper {
         && roster().excludes(peer, identity.disk())) {
       return Optional.of(peer + " runs on a disk that another one has replaced: stop it");
     }
-    return features.refusalReason(peer, theirs).or(() -> earlier.refusalReason(peer, theirs));
+    return features.refusalReason(peer, theirs);
   }
 
   private boolean isOfOtherEpoch(NodeIdentity theirs) {
     return own().isConfirmed() && theirs.isConfirmed() && !theirs.epoch().equals(epoch());
   }
 
-  /// Whether a peer belongs to another cluster, and so could overwrite this one's data (rule I4). A
-  /// coordinator of an earlier release reports no cluster; see [FeatureNegotiation#refusalReason].
-  private boolean isForeign(NodeId peer, NodeIdentity theirs) {
+  /// Whether a peer belongs to another cluster, and so could overwrite this one's data (rule I4).
+  private boolean isForeign(NodeIdentity theirs) {
     return !own().isBlank()
         && !theirs.isBlank()
-        && (peer.isServer() || !theirs.isLegacy())
         && theirs.roster().cluster() != roster().cluster()
         && !theirs.roster().sharesAncestor(roster());
   }
@@ -263,13 +264,21 @@ public final class Gatekeeper {
   ///
   /// @throws StoreUnusable if the store fails; the caller must then close the stream
   public void onGreeting(NodeId peer, Greeting theirs) {
-    if (!peer.isServer() && refusalReason(peer, theirs).isEmpty()) {
-      earlier.onGreeting(peer, theirs);
+    if (self.isServer() && own().isBlank() && peer.isServer()) {
+      dismissal = dismissal.or(() -> SupportWindow.firstStartRefusal(peer, theirs));
+    }
+    if (SupportWindow.refusal(peer, theirs).isPresent()) {
+      return;
+    }
+    if (!peer.isServer()
+        && !theirs.knows(Feature.NEWEST_VERSION)
+        && refusalReason(peer, theirs).isEmpty()) {
+      outdatedCoordinators.add(peer);
     }
     if (!peer.isServer() || dismissal.isPresent()) {
       return;
     }
-    if (isForeign(peer, theirs.identity())) {
+    if (isForeign(theirs.identity())) {
       noteForeign(peer);
     } else {
       foreign.remove(peer);
@@ -294,7 +303,7 @@ public final class Gatekeeper {
   /// is opened, but the greeting can reveal that the cluster was replaced. This may be the only
   /// contact with that server: it is never dialled if its number is retired in this cluster.
   public void onUnexpectedGreeting(NodeId peer, Greeting theirs) {
-    if (isForeign(peer, theirs.identity())) {
+    if (isForeign(theirs.identity())) {
       noteForeign(peer);
       dismissal = dismissal.or(this::dismissalOfMember);
     }
@@ -302,7 +311,7 @@ public final class Gatekeeper {
 
   /// Processes the greeting of a server that probes this one's address, and opens no stream.
   public void onProbedBy(NodeId peer, Greeting theirs) {
-    if (!isForeign(peer, theirs.identity())
+    if (!isForeign(theirs.identity())
         && !SplitBrainDetector.hasOutlived(own(), theirs.identity().epoch())) {
       stopIfFenced(theirs);
     }
@@ -329,7 +338,7 @@ public final class Gatekeeper {
   }
 
   private void enter(Epoch next) {
-    List.of(Feature.CONFIGURATIONS, Feature.REBUILD_MARKS, Feature.EPOCHS).forEach(features::use);
+    List.of(Feature.CONFIGURATIONS, Feature.EPOCHS).forEach(features::use);
     keep(memory.with(own().in(next)));
   }
 
@@ -391,7 +400,7 @@ public final class Gatekeeper {
 
   /// Records that the last stream to a peer has closed.
   public void onDisconnected(NodeId peer) {
-    earlier.onDisconnected(peer);
+    outdatedCoordinators.remove(peer);
     if (peers.remove(peer) != null) {
       reevaluate();
     }
@@ -525,18 +534,8 @@ public final class Gatekeeper {
     if (!roster().hasReplacedDisk(self)) {
       features.enableForNewCluster(others(), peers);
     }
-    if (seat.requiresInit() && isCreationUnfinished()) {
-      Stream.of(Feature.values()).filter(Feature::isAutomatic).forEach(requested::add);
-    }
-    enableRequested();
-  }
 
-  /// Whether a restart has interrupted the cluster's creation before it enabled any feature.
-  private boolean isCreationUnfinished() {
-    return !isNew
-        && seat.founders().contains(self)
-        && roster().hasIdentity()
-        && features.inUse().stream().noneMatch(Feature::isAutomatic);
+    enableRequested();
   }
 
   private List<NodeId> admitted() {
@@ -616,21 +615,6 @@ public final class Gatekeeper {
 
   // ---- features
 
-  /// Records that this node or a peer is a sibling: an additional node in one server.
-  public void recordSibling() {
-    earlier.recordSibling();
-  }
-
-  /// Returns an error message if adding a sibling node would lock out a connected coordinator.
-  public Optional<String> siblingRefusal() {
-    return earlier.obstacle();
-  }
-
-  /// Returns the connected standalone coordinators that do not support a feature.
-  public List<NodeId> coordinatorsLacking(Feature feature) {
-    return earlier.lacking(feature);
-  }
-
   /// Returns why a feature cannot be enabled yet, or empty if it can.
   public Optional<String> enableRefusal(Feature feature) {
     return enableRefusal(feature, List.of());
@@ -671,7 +655,7 @@ public final class Gatekeeper {
     features.use(feature);
   }
 
-  /// Finishes an upgrade of all servers: enables the pending features, and gives the cluster an
+  /// Finishes an upgrade of all servers: raises the cluster version, and gives the cluster an
   /// identity if it has none. The identity is tied to the current disks, so that no server of a
   /// lost cluster can adopt it (rule I5).
   ///
@@ -696,9 +680,7 @@ public final class Gatekeeper {
 
   /// What [#finishUpgrade] would do now.
   public UpgradeState upgradeState() {
-    Set<Feature> wanted = EnumSet.allOf(Feature.class);
-    wanted.removeIf(feature -> !feature.isAutomatic() || feature.isOnlyForNewClusters());
-    wanted.add(Feature.IDENTITIES);
+    Set<Feature> wanted = EnumSet.of(Feature.IDENTITIES, Feature.NEWEST_VERSION);
     // The first roster needs each server's current disk, so all servers must be connected.
     List<NodeId> absent = absent();
     Optional<String> complaint =
@@ -706,8 +688,11 @@ public final class Gatekeeper {
             ? wanted.stream().flatMap(one -> enableRefusal(one).stream()).findFirst()
             : Optional.of(FeatureNegotiation.unheard(absent));
     wanted.removeAll(features.inUse());
-    if (wanted.contains(Feature.SIBLINGS)) {
-      complaint = complaint.or(earlier::obstacle);
+    if (complaint.isEmpty() && !wanted.isEmpty() && !outdatedCoordinators.isEmpty()) {
+      complaint =
+          Optional.of(
+              "the standalone coordinators %s run release %s: upgrade or stop them first"
+                  .formatted(outdatedCoordinators, SupportWindow.PREVIOUS_RELEASE));
     }
     return new UpgradeState(memory.known(), absent, List.copyOf(wanted), complaint);
   }

@@ -28,6 +28,9 @@ public final class NodeRejectedException extends RuntimeException {
     /// A peer has seen a later state of this data directory.
     OLD_COPY,
 
+    /// A peer is outside the [SupportWindow].
+    UNSUPPORTED_UPGRADE,
+
     /// A coordinator's cluster is gone, and its servers belong to a new one, or to a new epoch.
     OTHER_CLUSTER
   }

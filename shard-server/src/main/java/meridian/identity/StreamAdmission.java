@@ -14,11 +14,9 @@ public record StreamAdmission(Optional<Greeting> news, AdmissionVerdict verdict)
   /// @param told this node's last greeting on the stream, if it has sent one
   public static StreamAdmission of(
       Gatekeeper gatekeeper, NodeId peer, Greeting theirs, Optional<Greeting> told) {
-    Greeting ours = gatekeeper.greeting().forPeer(theirs);
+    Greeting ours = gatekeeper.greeting();
     AdmissionVerdict verdict = gatekeeper.verdict(peer, theirs);
-    boolean wouldMislead =
-        verdict instanceof AdmissionVerdict.Refuse && theirs.identity().isLegacy();
-    boolean isNews = !told.equals(Optional.of(ours)) && !wouldMislead;
+    boolean isNews = !told.equals(Optional.of(ours));
     return new StreamAdmission(isNews ? Optional.of(ours) : Optional.empty(), verdict);
   }
 }

@@ -2,11 +2,9 @@ package meridian.runtime;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.commit.CoordinatorMessage;
 import meridian.model.Complaint;
 import meridian.model.Key;
 import meridian.model.LeaseSpace;
-import meridian.model.Message;
 import meridian.model.UserSpace;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
@@ -41,22 +39,6 @@ public final class ExpiryCompatibilityGuard {
     return key.startsWith(LeaseSpace.ROOT) || key.startsWith(UserSpace.RECEIPTS.root())
         ? " (the cluster's record of a lease, lock or request id)"
         : "";
-  }
-
-  /// Returns the refusal that replaces a message to a coordinator that predates expiry, if any.
-  /// Values read with a vote are allowed: they serve read-only requests, and programs, which never
-  /// drop lifetimes (rule X5).
-  public static Optional<CoordinatorMessage.ReadRefused> forEarlierCoordinator(Message message) {
-    if (message instanceof CoordinatorMessage.ReadReply reply
-        && firstWithLifetime(reply.pages()).isPresent()) {
-      return Optional.of(
-          new CoordinatorMessage.ReadRefused(
-              reply.shard(),
-              reply.id(),
-              "a key has a deadline or lease, which this coordinator's release would drop:"
-                  + " upgrade the coordinator to 0.3.0 or later"));
-    }
-    return Optional.empty();
   }
 
   private static Optional<Key> firstWithLifetime(List<Reading.Page> pages) {

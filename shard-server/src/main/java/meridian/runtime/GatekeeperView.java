@@ -1,6 +1,5 @@
 package meridian.runtime;
 
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +24,7 @@ public final class GatekeeperView {
   public GatekeeperView(Gatekeeper gatekeeper) {
     this.gatekeeper = gatekeeper;
     this.greeting = gatekeeper.greeting();
-    this.inUse = inUse(greeting);
+    this.inUse = Feature.listedIn(greeting.inUse());
     this.obstacle = gatekeeper.obstacle();
   }
 
@@ -88,16 +87,10 @@ public final class GatekeeperView {
     } finally {
       // Publish the features first, so that a thread that sees the node as confirmed also sees
       // them.
-      inUse = inUse(gatekeeper.greeting());
+      inUse = Feature.listedIn(gatekeeper.greeting().inUse());
       greeting = gatekeeper.greeting();
       obstacle = gatekeeper.obstacle();
       conflict = gatekeeper.conflict();
     }
-  }
-
-  private static Set<Feature> inUse(Greeting greeting) {
-    Set<Feature> used = EnumSet.allOf(Feature.class);
-    used.removeIf(feature -> !greeting.uses(feature));
-    return used;
   }
 }

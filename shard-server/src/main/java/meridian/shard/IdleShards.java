@@ -16,7 +16,6 @@ import meridian.node.Now;
 import meridian.paxos.Leader;
 import meridian.paxos.ServerMessage.Heartbeat;
 import meridian.paxos.Timing;
-import meridian.storage.Feature;
 
 /// Lowers the cost of a node's idle replicas (rule B10). They share one heartbeat per peer, and get
 /// a full tick only when a timestamp is due to be closed. Their consensus timers run as always.
@@ -99,9 +98,8 @@ public final class IdleShards {
     long interval = now.monotonicMicros() / timing.heartbeatMicros();
     if (interval != heartbeatInterval) {
       heartbeatInterval = interval;
-      isEnabled =
-          replicas.size() >= host.idlePolicy().replicasMin() && host.isInUse(Feature.IDLE_SHARDS);
-      allowsDormancy = isEnabled && host.isInUse(Feature.LARGE_CLUSTERS) && host.allowsDormancy();
+      isEnabled = replicas.size() >= host.idlePolicy().replicasMin();
+      allowsDormancy = isEnabled && host.allowsDormancy();
       if (isEnabled) {
         sendHeartbeats(replicas, now, out);
       }

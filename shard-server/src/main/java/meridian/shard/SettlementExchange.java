@@ -13,7 +13,6 @@ import meridian.node.Now;
 import meridian.paxos.ServerMessage;
 import meridian.state.SettledShards;
 import meridian.state.ShardState;
-import meridian.storage.Feature;
 
 /// Tells all nodes how far the shards that this node leads have settled their transactions, and
 /// keeps what other nodes report. A lost report only delays garbage collection (rules G3, Q4).
@@ -40,12 +39,11 @@ final class SettlementExchange {
     ShardId id = state.shard();
     Timestamp resolved = state.resolvedThrough();
     Timestamp closed = state.closedThrough();
-    boolean hasManyReplicas = layout.idleShards().isEnabled();
-    if (hasManyReplicas && layout.isInUse(Feature.LARGE_CLUSTERS)) {
+    if (layout.idleShards().isEnabled()) {
       unsent.put(id, new ServerMessage.Settled.Shard(id, resolved, closed));
       return;
     }
-    if (hasManyReplicas || layout.present().map().migrations().count() > 0) {
+    if (layout.present().map().migrations().count() > 0) {
       sendToAll(new Resolved(Resolved.EVERY, id, resolved, closed), out);
       return;
     }

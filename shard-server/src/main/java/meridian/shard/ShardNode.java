@@ -449,9 +449,7 @@ public final class ShardNode implements Node {
     }
     scans.tick(now, out);
     layout.settlements().tick(now, out);
-    if (layout.isInUse(Feature.LEADER_GATHERING)) {
-      gathering.tick(replicas.values(), now, out);
-    }
+    gathering.tick(replicas.values(), now, out);
     activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flusher().flush(now, out));
     // Erase the target of a withdrawn migration as soon as a shard's log shows the withdrawal. Do

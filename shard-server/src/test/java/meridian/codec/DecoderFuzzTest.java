@@ -60,7 +60,7 @@ class DecoderFuzzTest {
 
   private static List<Target> targets(Samples samples) {
     WireWriter frame = new WireWriter();
-    ClientFrame.addHello(frame, samples.of(NodeId.class), new RegionId("oregon"));
+    ClientFrame.addHello(frame, samples.of(NodeId.class), new RegionId("oregon"), "1.2.3");
     ClientFrame.add(frame, samples.of(ClientMessage.class));
     Procedure procedure = Procedure.parse(PROCEDURE);
     List<Target> all =

@@ -89,10 +89,22 @@ class ExplicitInitTest {
   @Test
   void anInterruptedCreationStillEnablesTheFeatures() {
     World world = world(3);
+    List<Run> all = List.of(1, 2, 3).stream().map(world::startEmpty).toList();
+    world.meet(all);
+    var _ = all.getFirst().gate().initialize(false);
+    assertTrue(all.getFirst().volume().noted.contains(Feature.NEWEST_VERSION), "before any vote");
+    world.stop(all.toArray(Run[]::new));
+    world.meet(all.stream().map(world::restart).toList());
+    assertTrue(all.getLast().volume().noted.contains(Feature.AUTOMATION));
+  }
+
+  @Test
+  void aRestartDoesNotFinishAnUpgrade() {
+    World world = world(3);
     List<Run> all = create(world);
     world.stop(all.toArray(Run[]::new));
-    all.forEach(run -> run.volume().noted.removeIf(Feature::isAutomatic));
+    all.forEach(run -> run.volume().noted.retainAll(List.of(Feature.IDENTITIES)));
     world.meet(all.stream().map(world::restart).toList());
-    assertTrue(all.getFirst().volume().noted.contains(Feature.AUTOMATION));
+    assertEquals(List.of(Feature.IDENTITIES), List.copyOf(all.getFirst().volume().noted));
   }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import meridian.identity.World.Run;
 import meridian.identity.World.Volume;
@@ -24,20 +25,26 @@ class FeaturesTest {
   private static final Greeting KNOWS_NOTHING =
       new Greeting(new TreeSet<>(), new TreeSet<>(), false, NodeIdentity.LEGACY);
 
+  private static final SortedSet<String> PREVIOUS =
+      Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.NEWEST_VERSION)));
+
   private final World world = new World(3, 1);
 
-  /// Returns a greeting of the last release without cluster identities.
-  static Greeting released(boolean isNew, String... inUse) {
+  /// Returns a greeting of the previous release, in a cluster without an identity.
+  static Greeting released(NodeId node, String... more) {
+    var inUse = new TreeSet<>(Feature.OLDEST_VERSION.labels());
+    inUse.addAll(List.of(more));
     return new Greeting(
-        Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.IDENTITIES))),
-        new TreeSet<>(List.of(inUse)),
-        isNew,
-        NodeIdentity.LEGACY);
+        PREVIOUS,
+        inUse,
+        false,
+        node.isServer() ? NodeIdentity.member(node, node.number(), 0) : NodeIdentity.blank(1));
   }
 
-  private static boolean usesPrograms(Run run) {
-    boolean uses = run.gate().greeting().uses(Feature.PROGRAMS);
-    assertEquals(uses, run.volume().noted.contains(Feature.PROGRAMS), "durable before it is told");
+  private static boolean usesNewestVersion(Run run) {
+    boolean uses = run.gate().greeting().uses(Feature.NEWEST_VERSION);
+    assertEquals(
+        uses, run.volume().noted.contains(Feature.NEWEST_VERSION), "durable before it is told");
     return uses;
   }
 
@@ -46,9 +53,9 @@ class FeaturesTest {
     Run first = world.restart(world.startEmpty(1));
     Run second = world.startEmpty(2);
     world.meet(first, second);
-    assertFalse(usesPrograms(first), "n3 was not heard");
+    assertFalse(usesNewestVersion(first), "n3 was not heard");
     world.meet(first, second, world.startEmpty(3));
-    assertTrue(usesPrograms(first) && usesPrograms(second));
+    assertTrue(usesNewestVersion(first) && usesNewestVersion(second));
     assertTrue(first.gate().greeting().uses(Feature.LOAD_FOLLOWING));
   }
 
@@ -57,16 +64,16 @@ class FeaturesTest {
     World five = new World(5, 1);
     List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
     five.meet(four);
-    assertFalse(usesPrograms(four.getFirst()), "n5 may run an earlier release");
+    assertFalse(usesNewestVersion(four.getFirst()), "n5 may run an earlier release");
     Run late = five.startEmpty(5);
     five.meet(late, four.getFirst());
     assertFalse(late.identity().isConfirmed());
-    assertTrue(four.stream().allMatch(FeaturesTest::usesPrograms));
+    assertTrue(four.stream().allMatch(FeaturesTest::usesNewestVersion));
     assertTrue(
         four.getFirst().gate().enableRefusal(Feature.CONFIGURATIONS).isPresent(),
         "a membership change would lock out n5");
     five.meet(late, four.get(1), four.get(2));
-    assertTrue(usesPrograms(late));
+    assertTrue(usesNewestVersion(late));
   }
 
   @Test
@@ -74,12 +81,12 @@ class FeaturesTest {
     World five = new World(5, 1);
     List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
     five.meet(four);
-    var known = Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.TURNS)));
+
     Run first = four.getFirst();
     first.greetedBy(
-        new NodeId(5), new Greeting(known, new TreeSet<>(), true, NodeIdentity.blank(5)));
-    assertTrue(usesPrograms(first));
-    assertFalse(first.gate().greeting().uses(Feature.TURNS));
+        new NodeId(5), new Greeting(PREVIOUS, new TreeSet<>(), true, NodeIdentity.blank(5)));
+    assertTrue(first.gate().greeting().uses(Feature.AUTOMATION));
+    assertFalse(usesNewestVersion(first));
   }
 
   @Test
@@ -96,7 +103,7 @@ class FeaturesTest {
       five.meet(servers);
     }
     assertTrue(servers.stream().allMatch(server -> server.identity().isConfirmed()));
-    assertFalse(servers.stream().anyMatch(FeaturesTest::usesPrograms));
+    assertFalse(servers.stream().anyMatch(FeaturesTest::usesNewestVersion));
   }
 
   /// A server whose disk was replaced is new, and its cluster is not.
@@ -105,13 +112,13 @@ class FeaturesTest {
     Run first = world.startEmpty(1);
     Run second = world.start(2, Volume.released());
     world.meet(first, second);
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(N3, KNOWS_NOTHING));
-    assertTrue(first.gate().finishUpgrade().orElseThrow().contains("n3 does not know 'programs'"));
+    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(N3, released(N3)));
+    assertTrue(first.gate().finishUpgrade().orElseThrow().contains("n3 does not know 'version-5'"));
     world.meet(first, second, world.start(3, Volume.released()));
-    assertFalse(usesPrograms(first));
+    assertFalse(usesNewestVersion(first));
     assertEquals(Optional.empty(), first.gate().finishUpgrade());
     world.settle();
-    assertTrue(usesPrograms(first) && usesPrograms(second));
+    assertTrue(usesNewestVersion(first) && usesNewestVersion(second));
     assertFalse(first.gate().greeting().uses(Feature.LOAD_FOLLOWING), "rule B13");
   }
 
@@ -121,49 +128,24 @@ class FeaturesTest {
     Run second = world.start(2, Volume.released());
     first.gate().request(Feature.LEDGER);
     world.meet(first, second);
-    first.greetedBy(N3, KNOWS_NOTHING);
     assertFalse(first.gate().greeting().uses(Feature.LEDGER));
     world.meet(first, second, world.start(3, Volume.released()));
     assertTrue(second.gate().greeting().uses(Feature.LEDGER));
   }
 
   @Test
-  void anEarlierCoordinatorHoldsUpTheUpgradeAndNeverMeetsASibling() {
+  void anEarlierCoordinatorHoldsUpTheUpgradeAndIsThenRefused() {
     Run first = world.start(1, Volume.released());
     world.meet(first, world.start(2, Volume.released()), world.start(3, Volume.released()));
     Gatekeeper gate = first.gate();
-    first.greetedBy(COORDINATOR, KNOWS_NOTHING);
+    first.greetedBy(COORDINATOR, released(COORDINATOR));
     assertTrue(gate.finishUpgrade().orElseThrow().contains(COORDINATOR.toString()));
     gate.onDisconnected(COORDINATOR);
     assertEquals(Optional.empty(), gate.finishUpgrade());
 
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, KNOWS_NOTHING));
-    assertEquals(Optional.empty(), gate.finishUpgrade(), "it is finished already");
-    assertTrue(gate.siblingRefusal().isPresent());
-    gate.onDisconnected(COORDINATOR);
-    gate.recordSibling();
-    assertInstanceOf(AdmissionVerdict.Refuse.class, first.greetedBy(COORDINATOR, KNOWS_NOTHING));
-    assertEquals(Optional.empty(), gate.siblingRefusal());
+    assertInstanceOf(
+        AdmissionVerdict.Refuse.class, first.greetedBy(COORDINATOR, released(COORDINATOR)));
     assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, gate.greeting()));
-  }
-
-  @Test
-  void aCoordinatorWithoutEpochsIsListedWhileItIsConnected() {
-    Run first = world.found().getFirst();
-    Gatekeeper gate = first.gate();
-    var withoutEpochs =
-        new Greeting(
-            Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.EPOCHS))),
-            new TreeSet<>(),
-            false,
-            gate.greeting().identity());
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, withoutEpochs));
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(new NodeId(70_001), gate.greeting()));
-    assertEquals(List.of(COORDINATOR), gate.coordinatorsLacking(Feature.EPOCHS));
-    assertEquals(Optional.empty(), gate.siblingRefusal());
-
-    gate.onDisconnected(COORDINATOR);
-    assertEquals(List.of(), gate.coordinatorsLacking(Feature.EPOCHS));
   }
 
   @Test
@@ -189,75 +171,55 @@ class FeaturesTest {
   @Test
   void anEmptyDiskDoesNotTakeAnOldNumberOnceMembersHaveChanged() {
     Run empty = world.startEmpty(1);
-    assertInstanceOf(AdmissionVerdict.Wait.class, empty.greetedBy(N2, released(false)));
-    empty.greetedBy(N3, released(false, "configurations"));
+    assertInstanceOf(AdmissionVerdict.Wait.class, empty.greetedBy(N2, released(N2)));
+    empty.greetedBy(N3, released(N3, "configurations"));
     assertEquals(Optional.of(NodeRejectedException.Reason.EMPTY_DISK), empty.dismissed());
     assertEquals(List.of(), List.copyOf(empty.volume().noted));
 
     Run withData = world.start(1, Volume.released());
-    assertEquals(AdmissionVerdict.ADMIT, withData.greetedBy(N3, released(false, "configurations")));
+    assertEquals(AdmissionVerdict.ADMIT, withData.greetedBy(N3, released(N3, "configurations")));
   }
 
   @Test
   void aServerThatLacksWhatIsInUseIsRefused() {
     Run first = world.start(1, Volume.released());
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(N2, KNOWS_NOTHING));
-    first.greetedBy(N3, released(false, "programs"));
-    assertTrue(usesPrograms(first));
-    assertTrue(first.greetedBy(N2, KNOWS_NOTHING).toString().contains("upgrade it"));
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, KNOWS_NOTHING));
-    assertTrue(first.greetedBy(N2, released(false, "x")).toString().contains("release does not"));
+    assertTrue(first.greetedBy(N2, released(N2, "x")).toString().contains("release does not"));
+    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(N2, released(N2)));
+    first.greetedBy(
+        N3, Greeting.of(EnumSet.of(Feature.NEWEST_VERSION), false, released(N3).identity()));
+    assertTrue(usesNewestVersion(first));
+    assertTrue(first.greetedBy(N2, released(N2)).toString().contains("upgrade it"));
   }
 
   @Test
   void aServerThatWouldBeRefusedDoesNotJoin() {
     assertEquals(
-        Optional.empty(), world.start(1, Volume.released()).gate().joinRefusal(released(true)));
-    String why = world.found().getFirst().gate().joinRefusal(released(true)).orElseThrow();
-    assertTrue(
-        why.startsWith("the new server runs a release that does not know [identities]"), why);
-  }
-
-  /// Once migrations are enabled, such a coordinator could plan a merge into a shard that holds
-  /// stale copies (rule H11).
-  @Test
-  void aCoordinatorThatCannotWithdrawMergesIsToldOfThatOnlyWithMigrations() {
-    Run first = world.found().getFirst();
-    Greeting ours = first.gate().greeting();
-    var known = new TreeSet<>(ours.known());
-    known.remove(Feature.MERGE_WITHDRAWALS.label());
-    var old = new Greeting(known, new TreeSet<>(), false, ours.identity());
-    assertTrue(ours.forPeer(ours).uses(Feature.MERGE_WITHDRAWALS));
-    assertTrue(known.containsAll(ours.forPeer(old).inUse()));
-    first.gate().enable(Feature.MIGRATIONS, List.of());
-    assertTrue(first.gate().greeting().forPeer(old).uses(Feature.MERGE_WITHDRAWALS));
-  }
-
-  /// A coordinator without an identity cannot prove which cluster its users belong to.
-  @Test
-  void aCoordinatorWithoutIdentitiesIsAdmittedUnlessThereAreUsers() {
-    Run first = world.found().getFirst();
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, released(false)));
-    assertEquals(
-        List.of("automation", "bounded-batches", "handing-on", "procedures", "programs"),
-        List.copyOf(first.gate().greeting().forEarlierRelease().inUse()),
-        "it refuses a server that names a feature which it does not know");
-    assertInstanceOf(
-        AdmissionVerdict.Refuse.class, first.greetedBy(COORDINATOR, released(false, "users")));
-    first.gate().enable(Feature.USERS, List.of());
-    assertInstanceOf(AdmissionVerdict.Refuse.class, first.greetedBy(COORDINATOR, released(false)));
+        Optional.empty(), world.start(1, Volume.released()).gate().joinRefusal(released(N2)));
+    String why = world.found().getFirst().gate().joinRefusal(released(N2)).orElseThrow();
+    assertTrue(why.startsWith("the new server runs a release that does not know [version-5]"), why);
   }
 
   @Test
-  void onlyServersNeedToKnowRebuildMarks() {
-    Run first = world.found().getFirst();
-    Greeting ours = first.gate().greeting();
-    var known = new TreeSet<>(ours.known());
-    known.remove(Feature.REBUILD_MARKS.label());
-    var old = new Greeting(known, new TreeSet<>(), false, ours.identity());
-    assertTrue(ours.forPeer(ours).uses(Feature.REBUILD_MARKS));
-    assertTrue(known.containsAll(ours.forPeer(old).inUse()));
-    assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(COORDINATOR, old));
-    assertInstanceOf(AdmissionVerdict.Refuse.class, first.greetedBy(new NodeId(2), old));
+  void aNodeOutsideTheWindowIsRefusedWithBothRemedies() {
+    Run first = world.start(1, Volume.released());
+    for (NodeId peer : List.of(N2, COORDINATOR)) {
+      String verdict = first.greetedBy(peer, KNOWS_NOTHING).toString();
+      assertTrue(
+          verdict.contains("stop all") && verdict.contains("one release at a time"), verdict);
+    }
+    assertEquals(Optional.empty(), first.dismissed(), "its store is migrated already");
+  }
+
+  @Test
+  void aFirstStartNeedsAFinishedUpgradeToThePreviousRelease() {
+    var unfinished =
+        new Greeting(PREVIOUS, new TreeSet<>(List.of("programs")), false, released(N2).identity());
+    for (Greeting outside : List.of(KNOWS_NOTHING, unfinished)) {
+      Run empty = new World(3, 1).startEmpty(1);
+      empty.greetedBy(N2, outside);
+      assertEquals(
+          Optional.of(NodeRejectedException.Reason.UNSUPPORTED_UPGRADE), empty.dismissed());
+    }
+    assertEquals(Optional.empty(), SupportWindow.firstStartRefusal(N2, released(N2)));
   }
 }

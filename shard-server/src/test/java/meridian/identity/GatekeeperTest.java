@@ -256,7 +256,7 @@ class GatekeeperTest {
       }
       assertInstanceOf(
           AdmissionVerdict.Refuse.class,
-          fresh.getFirst().greetedBy(new NodeId(5), FeaturesTest.released(false, "users")));
+          fresh.getFirst().greetedBy(new NodeId(5), FeaturesTest.released(new NodeId(5), "users")));
       assertEquals(before, fresh.getFirst().gate().greeting());
       stopAll();
     }
@@ -287,7 +287,7 @@ class GatekeeperTest {
     Run server = world.found().getFirst();
     Greeting greeting = server.gate().greeting();
     Gatekeeper coordinator = world.startCoordinator().gate();
-    assertTrue(greeting.uses(Feature.EXPIRY));
+    assertTrue(greeting.uses(Feature.NEWEST_VERSION));
     assertInstanceOf(AdmissionVerdict.Wait.class, coordinator.verdict(server.id(), greeting));
 
     coordinator.onGreeting(server.id(), greeting);
@@ -415,17 +415,6 @@ class GatekeeperTest {
     world.hasSoleReplicas = true;
     Run empty = replaceDisk(releasedCluster().getLast());
     assertEquals(Optional.of(NodeRejectedException.Reason.SHARD_LOST), empty.dismissed());
-  }
-
-  @Test
-  void anEmptyDiskWorksWithServersOfTheEarlierRelease() {
-    Run empty = world.startEmpty(1);
-    Greeting released = FeaturesTest.released(true);
-    assertInstanceOf(AdmissionVerdict.Wait.class, empty.greetedBy(new NodeId(2), released));
-    assertEquals(AdmissionVerdict.ADMIT, empty.greetedBy(new NodeId(3), released));
-    assertFalse(empty.identity().roster().hasReplacedDisk(empty.id()));
-    assertFalse(empty.volume().noted.contains(Feature.IDENTITIES));
-    assertTrue(empty.volume().noted.contains(Feature.PROGRAMS), "all three are new");
   }
 
   @Test

@@ -246,10 +246,6 @@ public final class LeaderFixture {
     host.features = feature -> feature != Feature.LEDGER && !List.of(unused).contains(feature);
   }
 
-  public void useNoFeatures() {
-    host.features = any -> false;
-  }
-
   public void tick() {
     step(new Input.Tick());
   }
@@ -424,6 +420,16 @@ public final class LeaderFixture {
   public void commit(TxnId txn, Timestamp ts) {
     decide(txn, new Decision.Commit(ts));
     chooseAll();
+  }
+
+  /// Makes the node lead with an unapplied commit of another leader, which logged no sweep for it.
+  public Command.OnePhase inherited(Write... writes) {
+    Ballot other = follow(PEER, shardState().electorate());
+    pass(100_000);
+    var commit = new Command.OnePhase(part(txn(), List.of(SHARD), List.of(), writes), clock());
+    accept(other, commit);
+    leadAgain();
+    return commit;
   }
 
   /// Writes a key in a transaction of this shard alone.

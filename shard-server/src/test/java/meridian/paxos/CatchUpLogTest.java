@@ -18,11 +18,13 @@ import meridian.entry.Electorate;
 import meridian.entry.LogEntry;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.Samples;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
-import meridian.storage.memory.MemoryLogStore;
+import meridian.storage.memory.MemoryLogFiles;
+import meridian.storage.wal.LogOptions;
 import org.junit.jupiter.api.Test;
 
 /// Tests how leader A sends C truncated entries from its log archive, so that C needs no further
@@ -37,7 +39,11 @@ class CatchUpLogTest {
   private static final int ENTRY_BYTES = 1 << 20;
 
   private final MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
-  private final MemoryLogStore store = disk.openLog();
+  private final MemoryLogFiles files = new MemoryLogFiles(new Random(0));
+  private final LogStore store =
+      files.openLog(
+          new LogOptions(
+              new WireRecordFormat(), 16 << 10, 1 << 20, disk::archiveBytesMax, new Random(0)));
   private final List<LogEntry> entries = new ArrayList<>();
   private final Effects cut = new Effects();
   private final Leader leader;
@@ -167,10 +173,8 @@ class CatchUpLogTest {
   @Test
   void aDamagedEntryIsNotSentAndTheFollowerGetsTheState() {
     store.commit(cut.writes());
-    Random random = new Random(1);
-    while (store.archive().read(SHARD, 2, 5, Long.MAX_VALUE).size() == 5) {
-      disk.corruptLogEntry(random);
-    }
+    var entry = store.archive().read(SHARD, 4, 1, Long.MAX_VALUE).getFirst();
+    assertTrue(files.corrupt(new WireRecordFormat().encode(entry)));
     long damaged = 2L + store.archive().read(SHARD, 2, 5, Long.MAX_VALUE).size();
 
     assertEquals(damaged - 2, sendAll().size());

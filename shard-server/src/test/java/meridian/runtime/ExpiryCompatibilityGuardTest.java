@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.commit.CoordinatorMessage;
-import meridian.entry.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
@@ -39,26 +37,11 @@ public class ExpiryCompatibilityGuardTest {
     }
   }
 
-  @Test
-  void anEarlierCoordinatorReadsOnlyPermanentKeys() {
-    assertEquals(
-        Optional.empty(), ExpiryCompatibilityGuard.forEarlierCoordinator(reply(Lifetime.none())));
-    for (Lifetime lifetime : LIMITED) {
-      assertEquals(
-          7, ExpiryCompatibilityGuard.forEarlierCoordinator(reply(lifetime)).orElseThrow().id());
-    }
-  }
-
   /// An answer whose second row has this lifetime.
   public static ClientMessage done(Lifetime lifetime) {
     var result = new ClientMessage.RangeResult(pages(lifetime), Optional.empty());
     return new ClientMessage.ReadDone(
         7, List.of(result), false, Timestamp.ZERO, Timestamp.ZERO, Timestamp.ZERO);
-  }
-
-  private static CoordinatorMessage reply(Lifetime lifetime) {
-    return new CoordinatorMessage.ReadReply(
-        SHARD, 7, pages(lifetime), false, Ballot.ZERO, Timestamp.ZERO);
   }
 
   private static List<Reading.Page> pages(Lifetime lifetime) {

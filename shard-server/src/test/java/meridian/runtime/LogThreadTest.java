@@ -21,10 +21,8 @@ import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.Samples;
 import meridian.storage.lmdb.WireRecordFormat;
-import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryLogFiles;
 import meridian.storage.wal.LogOptions;
-import meridian.storage.wal.MigratingLog;
 import org.junit.jupiter.api.Test;
 
 /// The writes that wait for a slow log take bounded memory (rule M7).
@@ -52,7 +50,7 @@ class LogThreadTest {
     var files = new MemoryLogFiles(random);
     var format = new WireRecordFormat();
     var options = new LogOptions(format, 32 << 10, 32 << 10, () -> 0, random);
-    LogStore log = MigratingLog.open(files, options, new MemoryDisk(format)::openLog, () -> true);
+    LogStore log = files.openLog(options);
     ShardId shard = new ShardId(1);
     for (int slot = 1; slot <= 20; slot++) {
       log.commit(List.of(new LogWrite.Append(shard, Samples.entryOf(slot, 1, 20_000))));

@@ -23,7 +23,6 @@ import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
-import meridian.storage.Feature;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,27 +95,6 @@ class DormantShardsTest {
         letter -> letter.from().equals(A) || letter.message() instanceof PaxosMessage.PreVote;
     fixture.run(1_500_000, A, B, C);
     assertFalse(fixture.leads(A));
-  }
-
-  @Test
-  void noNewMessageIsSentBeforeTheUpgrade() {
-    fixture
-        .machines
-        .values()
-        .forEach(machine -> machine.host.features = feature -> feature == Feature.IDLE_SHARDS);
-    fixture.run(1_000_000, A, B, C);
-    fixture.delivered.clear();
-    fixture.run(7_000_000, A, B, C);
-    readAtFollower();
-    assertFalse(leader().isDormant());
-    assertTrue(count(ParticipantMessage.Resolved.class) > 0);
-    assertEquals(0, count(ServerMessage.Wake.class) + count(ServerMessage.Settled.class));
-    assertTrue(
-        fixture.delivered.stream()
-            .noneMatch(
-                letter ->
-                    letter.message() instanceof ServerMessage.Heartbeat beat
-                        && !beat.unused().isEmpty()));
   }
 
   @Test

@@ -68,7 +68,7 @@ class LeavingTest {
     state.flush(new StateFlush(SHARD, List.of(row), List.of(), List.of(), ShardMetadata.empty()));
     Ballot ballot = new Ballot(1, new NodeId(2));
     log.commit(List.of(new LogWrite.Ballots(SHARD, ballot, ballot)));
-    disk.crashKeeping(0);
+    disk.crash();
     log = segments.open();
     state = disk.openState();
     node = boot();
@@ -138,7 +138,7 @@ class LeavingTest {
     assertFalse(hasReplica(), "what it had is not erased yet");
 
     // The process crashes halfway through the erasure.
-    disk.crashKeeping(0);
+    disk.crash();
     log = segments.open();
     state = disk.openState();
     flushing.clear();

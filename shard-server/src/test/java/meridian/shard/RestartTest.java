@@ -74,7 +74,7 @@ class RestartTest {
   }
 
   private void restart() {
-    disk.crashKeeping(0);
+    disk.crash();
     log = segments.open();
     state = disk.openState();
     flushing.clear();

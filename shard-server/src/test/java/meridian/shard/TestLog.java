@@ -6,7 +6,6 @@ import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryLogFiles;
 import meridian.storage.wal.LogOptions;
-import meridian.storage.wal.MigratingLog;
 
 /// The segment log of a new cluster, in memory.
 final class TestLog {
@@ -23,6 +22,6 @@ final class TestLog {
     files.losePower();
     var options =
         new LogOptions(new WireRecordFormat(), 16 << 10, 1 << 20, disk::archiveBytesMax, random);
-    return MigratingLog.open(files, options, disk::openLog, () -> true);
+    return files.openLog(options);
   }
 }

@@ -39,7 +39,6 @@ import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryLogFiles;
 import meridian.storage.wal.LogOptions;
-import meridian.storage.wal.MigratingLog;
 
 /// Runs three replicas with short logs, whose messages the test delivers. Typically A leads, B
 /// follows, and C falls behind the truncated log.
@@ -115,7 +114,7 @@ public final class TransferFixture {
     public LogStore openLog() {
       var options =
           new LogOptions(new WireRecordFormat(), 16 << 10, 1 << 20, disk::archiveBytesMax, salts);
-      return MigratingLog.open(logFiles, options, disk::openLog, () -> usesSegments);
+      return logFiles.openLog(options);
     }
 
     public final ShardNode boot(NodeId id, Now now) {
@@ -140,7 +139,6 @@ public final class TransferFixture {
   public final List<Letter> delivered = new ArrayList<>();
 
   boolean usesBlocks = true;
-  public boolean usesSegments = true;
 
   /// Selects the messages that are never delivered.
   public Predicate<Letter> lost = _ -> false;
@@ -343,7 +341,7 @@ public final class TransferFixture {
 
   public void restart(NodeId node) {
     Machine machine = machines.get(node);
-    machine.disk.crashKeeping(0);
+    machine.disk.crash();
     machine.log = machine.openLog();
     machine.state = machine.disk.openState();
     machine.node = machine.boot(node, now());

@@ -104,7 +104,7 @@ class EmergencyTest {
   private static void awaitFounded(DevCluster cluster) throws Exception {
     assertEquals(List.of(), cluster.awaitLeaders(30_000));
     for (HostedNode node : cluster.nodes()) {
-      await(() -> node.server().features().isInUse(Feature.WATCHES));
+      await(() -> node.server().features().isInUse(Feature.NEWEST_VERSION));
       await(
           () ->
               !node.view().replicas().isEmpty()

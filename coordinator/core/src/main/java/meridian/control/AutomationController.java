@@ -98,9 +98,7 @@ public final class AutomationController {
       local.use(Feature.MIGRATIONS);
     }
     Written<ClusterMeasurements> next = new Written<>(own, MapRecovery.generation(local.map()));
-    if (local.sharesReports()
-        && !next.equals(reported)
-        && host.monotonicNanos() - nextWriteNanos >= 0) {
+    if (!next.equals(reported) && host.monotonicNanos() - nextWriteNanos >= 0) {
       // Forget the last written report, so that a failed write is always followed by another. A
       // write that times out may still take effect, and a stale report could block a server's
       // retirement (rule N10).
@@ -172,8 +170,7 @@ public final class AutomationController {
   private void enablePagesIfDue(ClusterMap map) throws ChangeRefusedException {
     if (map.changes() == unpagedChanges
         || host.isInUse(Feature.MAP_PAGES)
-        || !host.isInUse(Feature.MIGRATIONS)
-        || !host.isInUse(Feature.LARGE_CLUSTERS)) {
+        || !host.isInUse(Feature.MIGRATIONS)) {
       return;
     }
     if (MapPages.areDue(map)) {

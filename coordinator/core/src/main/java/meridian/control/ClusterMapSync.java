@@ -16,7 +16,6 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.net.HostPort;
 import meridian.paxos.PaxosMessage;
-import meridian.storage.Feature;
 
 /// Synchronizes a node with the directory: refreshes the cluster map, and records the membership
 /// changes and migrations that this server's replicas have completed.
@@ -100,7 +99,7 @@ public final class ClusterMapSync {
           replica.serves() ? MapRecovery.markReported(all, replica.shard(), replica.range()) : all;
     }
     all = MapRecovery.markReported(all, self);
-    return host.isInUse(Feature.WITHDRAWALS) ? MapRecovery.withoutLostTarget(all) : all;
+    return MapRecovery.withoutLostTarget(all);
   }
 
   /// Re-announces a rebuild that the map records but the local replica has missed. The first

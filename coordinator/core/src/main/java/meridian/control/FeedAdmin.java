@@ -141,11 +141,6 @@ public final class FeedAdmin {
     if (host.isInUse(Feature.FEEDS)) {
       return;
     }
-    // Require a finished upgrade: enabling feeds rules out a downgrade, which only the operator may
-    // decide.
-    if (!host.isInUse(Feature.WATCHES)) {
-      throw new ChangeRefusedException("the cluster has feeds" + Feature.ONLY_ONCE_ENABLED);
-    }
     if (host.self().isEmpty()) {
       throw new ChangeRefusedException(
           "a standalone coordinator cannot create the first feed: connect to a server");

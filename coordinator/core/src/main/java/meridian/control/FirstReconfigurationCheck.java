@@ -10,7 +10,6 @@ import meridian.directory.MapText;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.state.StateMessage.Holding;
-import meridian.storage.Feature;
 
 /// Checks that all shards have started before a cluster's first reconfiguration.
 record FirstReconfigurationCheck(ControlPlaneHost host, LocalClusterMap local) {
@@ -59,18 +58,14 @@ record FirstReconfigurationCheck(ControlPlaneHost host, LocalClusterMap local) {
             .formatted(id, MapText.names(silent));
   }
 
-  /// Whether a shard may not have started, judging by its members' replies. Silence proves nothing
-  /// before an upgrade is finished: a server of an earlier release never replies, and may be
-  /// missing from the roster.
+  /// Whether a shard may not have started, judging by its members' replies.
   private boolean lacksLog(List<NodeId> members, Map<NodeId, Holding> answers) {
-    boolean isUpgraded = host.isInUse(Feature.IDENTITIES);
     if (members.stream().noneMatch(answers::containsKey)) {
-      // No member replied, so in an upgraded cluster assume that the shard has not started. The
+      // No member replied, so assume that the shard has not started. The
       // exception is a single-member shard whose server is in the roster: that server has a disk,
       // and the shard needs nothing else to start.
-      return isUpgraded && (members.size() > 1 || !host.roster().containsAll(members));
+      return members.size() > 1 || !host.roster().containsAll(members);
     }
-    return (isUpgraded || members.stream().filter(host::isUp).allMatch(answers::containsKey))
-        && answers.values().stream().allMatch(answer -> answer.slotLast() == 0);
+    return answers.values().stream().allMatch(answer -> answer.slotLast() == 0);
   }
 }

@@ -132,13 +132,6 @@ public final class LocalClusterMap {
     return host.isInUse(Feature.CONFIGURATIONS) || host.isInUse(Feature.MIGRATIONS);
   }
 
-  /// Whether servers publish their size and load reports in the directory. This requires that all
-  /// servers run a release that supports writes to the directory. If the cluster already stores its
-  /// map or procedures there, they all do.
-  boolean sharesReports() {
-    return isInDirectory() || host.isInUse(Feature.PROCEDURES);
-  }
-
   /// Reads the map from the directory.
   void refresh() throws ChangeRefusedException {
     store();
@@ -228,8 +221,7 @@ public final class LocalClusterMap {
                   .formatted(String.join(" ", awaited))
               + " rebuild each shard, and start, upgrade or retire each server");
     }
-    ClusterMap next = host.isInUse(Feature.WITHDRAWALS) ? SplitPlanner.withdrawable(after) : after;
-    return host.isInUse(Feature.MERGE_WITHDRAWALS) ? SplitPlanner.withdrawableMerge(next) : next;
+    return SplitPlanner.withdrawableMerge(SplitPlanner.withdrawable(after));
   }
 
   /// Returns this server's directory replica if it leads a rebuilt directory, and the given map
@@ -346,9 +338,7 @@ public final class LocalClusterMap {
   /// Returns the reports of all servers, or only this server's if the directory does not answer.
   public ClusterMeasurements reports() {
     try {
-      return sharesReports()
-          ? ReportRows.read(host.directory(), host::isUp).and(measured)
-          : measured;
+      return ReportRows.read(host.directory(), host::isUp).and(measured);
     } catch (MeridianException unreachable) {
       return measured;
     }

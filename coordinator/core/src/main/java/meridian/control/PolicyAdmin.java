@@ -70,11 +70,6 @@ public final class PolicyAdmin {
     if (host.isInUse(Feature.LEADERLESS)) {
       return;
     }
-    // Require a finished upgrade: enabling the feature rules out a downgrade, which only the
-    // operator may decide.
-    if (!host.isInUse(Feature.WATCHES)) {
-      throw new ChangeRefusedException(subject + " are available" + Feature.ONLY_ONCE_ENABLED);
-    }
     if (host.self().isEmpty()) {
       throw new ChangeRefusedException(
           "a standalone coordinator cannot set the first leaderless policy: connect to a server");

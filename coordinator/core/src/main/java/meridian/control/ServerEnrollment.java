@@ -45,10 +45,6 @@ public record ServerEnrollment(ControlPlaneHost host, LocalClusterMap local) {
   /// Adds a sibling node to this server. A repeated request with the same disk id gets the same
   /// node number.
   public ClusterMap.Node admitSibling(long disk) throws ChangeRefusedException {
-    if (!host.isInUse(Feature.SIBLINGS)) {
-      throw ChangeRefusedException.temporary(
-          "a server runs one node until all servers have started and any upgrade is finished");
-    }
     return new ClusterAdmin(host, local)
         .join(disk, map -> SiblingMapOperations.joined(map, host.self().orElseThrow(), disk));
   }

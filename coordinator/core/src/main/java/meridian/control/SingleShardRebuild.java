@@ -10,10 +10,8 @@ import meridian.directory.MapRecovery;
 import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryFinding;
 import meridian.model.KeyRange;
-import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.storage.Feature;
 
 /// Carries out `admin rebuild`. It begins a new epoch for clients, but fences no node (rule N33).
 public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
@@ -23,16 +21,6 @@ public record SingleShardRebuild(ControlPlaneHost host, LocalClusterMap local) {
 
   public ClusterAdmin.Rebuild run(ShardId id) throws ChangeRefusedException {
     return new ClusterAdmin(host, local).rebuild(id, map -> recorded(map, id));
-  }
-
-  /// Whether every server must run a release that protects its clients (rule N43).
-  public boolean isUpgradeFinished() {
-    return Feature.excludesServersWithoutEpochs(host::isInUse);
-  }
-
-  /// The standalone coordinators connected to this node that would not protect their clients.
-  public List<NodeId> outdatedCoordinators() {
-    return host.askGatekeeper(gatekeeper -> gatekeeper.coordinatorsLacking(Feature.EPOCHS));
   }
 
   /// Restores a lost serial first, so that nodes notice the new one.

@@ -57,6 +57,7 @@ import meridian.watch.coordinator.Watches;
 public final class Coordinator implements Node {
   private final RegionId region;
   private final Predicate<Feature> isInUse;
+  private final boolean isFederated;
   private final RequestAuthorizer gate;
   private final LongSupplier clusterIdentity;
   private final BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>>
@@ -99,12 +100,13 @@ public final class Coordinator implements Node {
     this.region = region;
     this.procedures = host.procedures();
     this.isInUse = host.isInUse();
+    this.isFederated = host.isFederated();
     this.gate = host.gate();
     this.clusterIdentity = host.clusterIdentity();
     this.hlc = hlc;
     this.router = router;
     this.load = new LoadReporter(self, router);
-    this.turns = new TurnRouter(router, isInUse);
+    this.turns = new TurnRouter(router, !isFederated);
     this.keeper = new SnapshotKeepAlive(router);
     this.search = new DirectorySearch(self, router);
     this.clockQuorum = new ClockQuorum(self, router, search);
@@ -120,10 +122,9 @@ public final class Coordinator implements Node {
             self, hlc, router, canvass, collector, limits, commitWait, contention, this::epochMark);
     this.programs =
         new ProgramHandler(
-            self, hlc, router, silent, canvass, collector, limits, commitWait, contention, isInUse);
+            self, hlc, router, silent, canvass, collector, limits, commitWait, contention);
     this.watches =
-        new Watches(
-            new WatchServices(router, hlc, gate, commitWait, isInUse, host.clusterIdentity()));
+        new Watches(new WatchServices(router, hlc, gate, commitWait, host.clusterIdentity()));
     this.fetches =
         new ReadHandler(
             self,
@@ -359,9 +360,7 @@ public final class Coordinator implements Node {
     // later lookup could leave an authorized commit without its author.
     String author = authorOf(request, client);
     Optional<Complaint> refusal =
-        gate.refusal(client, request)
-            .or(() -> RangeDeletionChecks.beforeUpgrade(request, isInUse))
-            .or(() -> refusalOfExpiry(request));
+        gate.refusal(client, request).or(() -> refusalInFederation(request));
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
       out.send(client, ClientMessage.Refused.of(request.id(), refusal.get(), 0, clock));
@@ -376,7 +375,7 @@ public final class Coordinator implements Node {
                   hlc.tick(now.wallMicros()),
                   region,
                   router.map().epoch(),
-                  isInUse.test(Feature.PROGRAMS) && !client.equals(NodeId.DIRECTORY_CLIENT),
+                  !client.equals(NodeId.DIRECTORY_CLIENT),
                   true,
                   true,
                   true,
@@ -423,23 +422,22 @@ public final class Coordinator implements Node {
   }
 
   private EpochMark epochMark(NodeId client) {
-    return EpochMark.of(gate.epochId(client), isInUse);
+    return EpochMark.of(gate.epochId(client));
   }
 
   /// Returns the user that the ledger records for a request, or an empty name (rule T28).
   private String authorOf(ClientMessage.Request request, NodeId client) {
     boolean mayWrite =
         request instanceof ClientMessage.Commit || request instanceof ClientMessage.Execute;
-    return mayWrite && isInUse.test(Feature.LEDGER) && isInUse.test(Feature.AUTHORS)
-        ? gate.author(client)
-        : "";
+    return mayWrite && isInUse.test(Feature.LEDGER) ? gate.author(client) : "";
   }
 
-  /// Refuses a request that uses key expiry before the upgrade is finished. An earlier release
-  /// could not read a key's lifetime from its log (rule X5).
-  private Optional<Complaint> refusalOfExpiry(ClientMessage.Request request) {
-    return !isInUse.test(Feature.EXPIRY) && needsExpiry(request)
-        ? Optional.of(Complaint.invalid("keys can expire" + Feature.ONLY_ONCE_ENABLED))
+  /// Refuses a request that a federation's shards cannot apply.
+  private Optional<Complaint> refusalInFederation(ClientMessage.Request request) {
+    return isFederated && (needsExpiry(request) || RangeDeletionChecks.deletesRange(request))
+        ? Optional.of(
+            Complaint.invalid(
+                "expiring keys and range deletions are not supported in a federation: delete keys one by one"))
         : Optional.empty();
   }
 

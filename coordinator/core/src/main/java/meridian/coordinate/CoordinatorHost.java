@@ -20,9 +20,22 @@ import meridian.txn.ClientMessage;
 /// @param gate refuses the requests that a client has no right to
 /// @param procedures answers a request about procedures or rights; empty if it replies
 ///   asynchronously
+/// @param isFederated whether the shards are a federation's, which have no expiry, range deletions
+///   or turns
 public record CoordinatorHost(
     Predicate<Feature> isInUse,
     UnaryOperator<NodeId> serverOf,
     LongSupplier clusterIdentity,
     RequestAuthorizer gate,
-    BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {}
+    BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures,
+    boolean isFederated) {
+  /// Describes the host of an ordinary cluster's coordinator.
+  public CoordinatorHost(
+      Predicate<Feature> isInUse,
+      UnaryOperator<NodeId> serverOf,
+      LongSupplier clusterIdentity,
+      RequestAuthorizer gate,
+      BiFunction<ClientMessage.OfDirectory, NodeId, Optional<ClientMessage.Reply>> procedures) {
+    this(isInUse, serverOf, clusterIdentity, gate, procedures, false);
+  }
+}

@@ -3,7 +3,6 @@ package meridian.coordinate;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.clock.CommitWait;
 import meridian.coordinate.routing.Router;
@@ -16,18 +15,12 @@ import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.rights.RequestAuthorizer;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.watch.coordinator.WatchHost;
 
 /// Gives watches access to their coordinator's router, clock, authorization and commit wait.
 record WatchServices(
-    Router router,
-    Hlc hlc,
-    RequestAuthorizer gate,
-    CommitWait commitWait,
-    Predicate<Feature> isInUse,
-    LongSupplier identity)
+    Router router, Hlc hlc, RequestAuthorizer gate, CommitWait commitWait, LongSupplier identity)
     implements WatchHost {
   @Override
   public ShardMap map() {
@@ -53,11 +46,6 @@ record WatchServices(
   @Override
   public long cluster() {
     return identity.getAsLong();
-  }
-
-  @Override
-  public boolean isEnabled() {
-    return isInUse.test(Feature.WATCHES);
   }
 
   @Override

@@ -17,9 +17,8 @@ class AuthorsTest {
   }
 
   @Test
-  void onlyAnUpgradedClusterWithALedgerSendsAuthors() {
+  void onlyAClusterWithALedgerSendsAuthors() {
     assertEquals(List.of("ada"), authorsWithout());
     assertEquals(List.of(), authorsWithout(Feature.LEDGER));
-    assertEquals(List.of(), authorsWithout(Feature.AUTHORS));
   }
 }

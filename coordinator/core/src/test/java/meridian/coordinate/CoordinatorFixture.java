@@ -109,11 +109,22 @@ public final class CoordinatorFixture {
   /// @param user the user as which all clients are logged in
   public CoordinatorFixture(
       CoordinatorLimits patience, SortedMap<NodeId, Long> distances, ClockBound bound, User user) {
-    this(SELF, patience, distances, bound, user);
+    this(SELF, patience, distances, bound, user, false);
   }
 
   CoordinatorFixture(NodeId self) {
-    this(self, CoordinatorLimits.DEFAULT, new TreeMap<>(), ClockBound.NONE, User.UNRESTRICTED);
+    this(
+        self,
+        CoordinatorLimits.DEFAULT,
+        new TreeMap<>(),
+        ClockBound.NONE,
+        User.UNRESTRICTED,
+        false);
+  }
+
+  public static CoordinatorFixture federated() {
+    return new CoordinatorFixture(
+        SELF, CoordinatorLimits.DEFAULT, new TreeMap<>(), ClockBound.NONE, User.UNRESTRICTED, true);
   }
 
   private CoordinatorFixture(
@@ -121,7 +132,8 @@ public final class CoordinatorFixture {
       CoordinatorLimits patience,
       SortedMap<NodeId, Long> distances,
       ClockBound bound,
-      User user) {
+      User user,
+      boolean isFederated) {
     Router router = new Router(LAYOUT, distances);
     RequestAuthorizer gate =
         new RequestAuthorizer() {
@@ -153,7 +165,8 @@ public final class CoordinatorFixture {
                 node -> node,
                 () -> 0,
                 gate,
-                (request, client) -> Optional.empty()));
+                (request, client) -> Optional.empty(),
+                isFederated));
     step(new Input.Tick());
     sent.clear();
   }

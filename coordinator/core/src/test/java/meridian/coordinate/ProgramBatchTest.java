@@ -26,8 +26,6 @@ import meridian.entry.Decision;
 import meridian.model.AbortReason;
 import meridian.model.AbortReason.Kind;
 import meridian.model.BatchedProgram;
-import meridian.model.Key;
-import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.ShardId;
@@ -35,12 +33,10 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
-import meridian.model.Write;
 import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import meridian.wire.BadMessage;
@@ -419,13 +415,6 @@ class ProgramBatchTest {
     assertEquals(List.of(), fixture.take(SequencerMessage.HandOn.class));
   }
 
-  @Test
-  void nothingIsHandedOnBeforeAllServersKnowHow() {
-    fixture.unused.add(Feature.HANDING_ON);
-    TxnId txn = refusedBecauseOf(C);
-    assertEquals(List.of(txn), programs(fixture.part(LOW)));
-  }
-
   /// A refusal names only one finished program, so a thousand programs would otherwise take a
   /// thousand round trips.
   @Test
@@ -499,31 +488,6 @@ class ProgramBatchTest {
     var known = new Decision.Commit(new Timestamp(70), Inputs.NONE, Optional.of(end));
     fixture.status(LOW, program, new TxnStatus.Settled(known));
     assertEquals(end, fixture.takeOne(ClientMessage.Ended.class).executed().orElseThrow().end());
-  }
-
-  /// Q16: a server of an earlier release could not read a computed tuple in its log.
-  @Test
-  void aComputedTupleIsRefusedUntilAllServersCanReadIt() {
-    fixture.unused.add(Feature.COMPUTED_TUPLES);
-    ProgramCall call = ProgramCall.of(Program.parse("put (\"job\", 1 + 1) 1"), Map.of());
-    fixture.from(
-        CLIENT, new ClientMessage.Execute(1, fixture.txn(), call, Timestamp.ZERO, timeoutMicros));
-    assertTrue(fixture.takeOne(ClientMessage.Refused.class).message().contains("upgrade finish"));
-  }
-
-  @Test
-  void lifetimesAreRefusedUntilAllServersCanReadThem() {
-    fixture.unused.add(Feature.EXPIRY);
-    ProgramCall call = ProgramCall.of(Program.parse("expire \"a\" in 1s"), Map.of());
-    Write put = new Write.Put(Key.utf8("a"), Value.EMPTY, new Lifetime.Ttl(1));
-    for (ClientMessage.Request request :
-        List.of(
-            new ClientMessage.Execute(1, fixture.txn(), call, Timestamp.ZERO, timeoutMicros),
-            new ClientMessage.Commit(
-                2, fixture.txn(), List.of(), List.of(put), Timestamp.ZERO, timeoutMicros))) {
-      fixture.from(CLIENT, request);
-      assertTrue(fixture.takeOne(ClientMessage.Refused.class).message().contains("upgrade finish"));
-    }
   }
 
   @Test

@@ -47,6 +47,8 @@ import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
+import meridian.storage.memory.MemoryLogFiles;
+import meridian.storage.wal.LogOptions;
 import meridian.txn.ClientMessage;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -122,7 +124,15 @@ final class VirtualCluster {
                 RequestAuthorizer.OPEN,
                 (_, _) -> Optional.empty()));
     var disk = new MemoryDisk(new WireRecordFormat());
-    LogStore log = disk.openLog();
+    LogStore log =
+        new MemoryLogFiles(new Random(0))
+            .openLog(
+                new LogOptions(
+                    new WireRecordFormat(),
+                    16 << 10,
+                    1 << 20,
+                    disk::archiveBytesMax,
+                    new Random(0)));
     StateStore state = disk.openState();
     return new Server(
         assembly.server(

@@ -16,7 +16,8 @@ public record NodeReport(
     Optional<Sample> recent,
     List<Sample> history,
     Optional<List<FailingTask>> failingTasks,
-    Optional<Resources> resources) {
+    Optional<Resources> resources,
+    List<String> clientReleases) {
   /// What the node's process uses.
   ///
   /// @param cpuPercent its recent share of all `cores`

@@ -11,7 +11,9 @@ public record UpgradeStatus(List<Server> servers, List<Change> pending, Optional
   /// A server that is not retired.
   ///
   /// @param version the server's release; for a server that is down, as of its last connection
-  public record Server(String node, String region, boolean up, String version) {}
+  /// @param clients the releases of its connected clients, if it reports them
+  public record Server(
+      String node, String region, boolean up, String version, List<String> clients) {}
 
   /// A feature that finishing the upgrade enables, with a description of its effect.
   public record Change(String feature, String effect) {}

@@ -21,7 +21,6 @@ import meridian.config.NodeConfig;
 import meridian.control.PeriodicTask;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
-import meridian.identity.Gatekeeper;
 import meridian.identity.NodeRejectedException;
 import meridian.model.NodeId;
 import meridian.runtime.NodeDriver;
@@ -125,9 +124,9 @@ final class ServerNodes implements AutoCloseable {
   private boolean wantsSiblings(SustainedLoadDetector load) {
     HostedNode first = group.first();
     ClusterMap map = first.map().map();
-    // Add no siblings until the cluster has enabled this feature. Before that, a downgrade to
-    // release 0.2.0, which does not support siblings, must remain possible.
-    if (!first.server().features().isInUse(Feature.SIBLINGS)) {
+    // A join is a membership change, which needs all initial servers and the cluster's identity.
+    if (!first.server().features().isInUse(Feature.IDENTITIES)
+        || first.server().enableRefusal(Feature.CONFIGURATIONS).await().isPresent()) {
       return false;
     }
     boolean hasGrown =
@@ -145,10 +144,6 @@ final class ServerNodes implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     if (JoinRecord.of(directory).isEmpty()) {
-      Optional<String> obstacle = group.first().server().ask(Gatekeeper::siblingRefusal).await();
-      if (obstacle.isPresent()) {
-        throw ChangeRefusedException.temporary(obstacle.get());
-      }
       NodeIdentitySetup.enrollSibling(directory, group.first());
     }
     Optional<HostedNode> node = startSibling(directory);

@@ -5,7 +5,6 @@ import meridian.entry.Configuration;
 import meridian.model.AbortReason;
 import meridian.model.Loops;
 import meridian.model.TxnPart;
-import meridian.storage.Feature;
 import meridian.validation.RebuildCountCodec;
 
 /// Marks and checks the slot numbers that read replies carry, and that clients return with their
@@ -20,10 +19,8 @@ public final class RebuiltShardReadGuard {
   private RebuiltShardReadGuard() {}
 
   /// Returns the slot number for a read reply, marked with the ballot's rebuild count.
-  public static long marked(long slot, Ballot ballot, Group group) {
-    return group.isInUse(Feature.REBUILD_MARKS)
-        ? RebuildCountCodec.with(rebuilds(ballot), slot)
-        : slot;
+  public static long marked(long slot, Ballot ballot) {
+    return RebuildCountCodec.with(rebuilds(ballot), slot);
   }
 
   /// Returns whether any of the part's reads has a different rebuild count than this replica's log,
@@ -31,15 +28,7 @@ public final class RebuiltShardReadGuard {
   public static boolean areLost(TxnPart part, Group group) {
     long present = rebuilds(group.logBallot());
     return Loops.any(
-        part.reads(),
-        read -> {
-          long mark = RebuildCountCodec.of(read.slot());
-          // Accept an unmarked slot until the feature is in use: earlier releases add no rebuild
-          // count.
-          return !read.isAtVote()
-              && mark != present
-              && (mark > 0 || group.isInUse(Feature.REBUILD_MARKS));
-        });
+        part.reads(), read -> !read.isAtVote() && RebuildCountCodec.of(read.slot()) != present);
   }
 
   private static long rebuilds(Ballot ballot) {

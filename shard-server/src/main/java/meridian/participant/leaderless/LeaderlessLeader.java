@@ -19,17 +19,12 @@ import meridian.participant.vote.LeaderlessClaims;
 import meridian.participant.vote.LeaderlessVotes;
 import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
-import meridian.storage.Feature;
 
 /// The leader's duties in a leaderless shard, for one ballot: it logs the votes that have reached a
 /// majority, and resolves conflicts through [LeaderlessClaims]. Methods return the deferred
 /// requests that may now proceed.
 final class LeaderlessLeader {
   private static final long RETRY_MICROS = 300_000;
-
-  /// How often a rebuild's survivor is asked for its votes if it may run release 0.3.0, which never
-  /// answers (rule O17).
-  private static final int SURVIVOR_REQUESTS_MAX = 30;
 
   private final ShardId shard;
   private final Group group;
@@ -39,7 +34,6 @@ final class LeaderlessLeader {
   private final LeaderlessModeSwitch modeSwitch;
 
   private long retryMicros;
-  private int survivorRequests;
 
   /// The last slot of the log at the previous periodic retry. The next retry requests missing vote
   /// reports only for claims up to this slot. It also releases the unused claims in
@@ -139,11 +133,6 @@ final class LeaderlessLeader {
         .missingReporters(retrySlot)
         .forEach(member -> out.send(member, new LeaderlessMessage.ReportRequest(shard)));
     retrySlot = group.log().slotLast();
-    if (claims.isRecovering()
-        && !group.isInUse(Feature.LEADERLESS_DEPENDENCIES)
-        && ++survivorRequests > SURVIVOR_REQUESTS_MAX) {
-      claims.recoverAlone(out);
-    }
     releaseUnusedClaims(out);
     return settle(out);
   }

@@ -28,7 +28,6 @@ import meridian.participant.vote.TentativeVotes;
 import meridian.participant.vote.UnloggedVoteValidator;
 import meridian.state.ReadTimestampFloors;
 import meridian.state.ShardState;
-import meridian.storage.Feature;
 import meridian.validation.LogTail;
 import meridian.validation.RangeValidation;
 import meridian.validation.UnloggedReadCodec;
@@ -76,8 +75,7 @@ final class LeaderlessVoter {
   void on(LeaderlessMessage.Propose m, NodeId coordinator, Timestamp clock, Effects out) {
     TxnPart part = m.part();
     Optional<Period> period = votingPeriod();
-    List<LeaderlessVote.Subject> predecessors =
-        usesDependencies() ? commits.predecessorsOf(part) : List.of();
+    List<LeaderlessVote.Subject> predecessors = commits.predecessorsOf(part);
     if (period.isEmpty()
         || part.hash() != part.expectedHash()
         || !mayVote(part, predecessors, clock)) {
@@ -123,10 +121,6 @@ final class LeaderlessVoter {
     if (log.activePeriod().equals(Optional.of(m.subject().period()))) {
       commits.add(m.subject());
     }
-  }
-
-  private boolean usesDependencies() {
-    return group.isInUse(Feature.LEADERLESS_DEPENDENCIES);
   }
 
   private Optional<Period> votingPeriod() {
@@ -234,7 +228,7 @@ final class LeaderlessVoter {
   /// Tells the members of a commit. The proposer too waits for this message, since its proof counts
   /// only once it is durable.
   private void announce(LeaderlessVote proven, Effects out) {
-    if (usesDependencies() && proven.isSelfContained()) {
+    if (proven.isSelfContained()) {
       var notice = new LeaderlessMessage.CommitNotice(shard, proven.subject());
       group.configuration().members().forEach(member -> out.send(member, notice));
     }

@@ -26,7 +26,6 @@ import meridian.participant.vote.LeaderlessClaimMatcher;
 import meridian.participant.vote.LeaderlessVotes;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 import meridian.validation.LatestReadResult;
@@ -142,7 +141,7 @@ final class QuorumReader {
               shardState,
               request,
               settings.budgets(),
-              RebuiltShardReadGuard.marked(shardState.slot(), shardState.barrier(), group));
+              RebuiltShardReadGuard.marked(shardState.slot(), shardState.barrier()));
     } catch (CorruptRecord damaged) {
       return Optional.empty(); // Other replicas answer until the record is repaired.
     }
@@ -159,7 +158,6 @@ final class QuorumReader {
   /// has put a value there. A read of the applied state could fail validation.
   Optional<CoordinatorMessage.ReadReply> readUnlogged(ParticipantMessage.ReadRequest m) {
     if (commits.isEmpty()
-        || !group.isInUse(Feature.LEADERLESS_DEPENDENCIES)
         || m.mode() != Reading.Mode.NEAREST
         || m.isSnapshot()
         || m.ranges().size() != 1
@@ -180,7 +178,7 @@ final class QuorumReader {
       Version version, Key key, int generation, long id, boolean isStrict) {
     var page = new PageBuilder(Reading.Range.point(key), new ScanBudget(settings.budgets()));
     page.visit(key, version);
-    long slot = RebuiltShardReadGuard.marked(version.slot(), shardState.barrier(), group);
+    long slot = RebuiltShardReadGuard.marked(version.slot(), shardState.barrier());
     return new CoordinatorMessage.ReadReply(
         shardState.shard(),
         id,

@@ -14,7 +14,6 @@ import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.participant.group.ClusterView;
-import meridian.storage.Feature;
 
 /// Sends requests to the leader of a migration's target, and retries each until the target reports
 /// it as applied. Several chunks may be in flight while the target answers quickly.
@@ -139,10 +138,7 @@ final class MigrationTargetClient {
     if (answered.isLarge()) {
       waitUpTo(2 * micros);
     }
-    boolean grows =
-        micros < QUICK_MICROS
-            && !answered.rows().isEmpty()
-            && cluster.isInUse(Feature.COPY_WINDOWS);
+    boolean grows = micros < QUICK_MICROS && !answered.rows().isEmpty();
     window = grows ? Math.min(window + 1, WINDOW_MAX) : 1;
     // Overdue chunks went to a former leader, so their silence says nothing about this one.
     pending.forEach(one -> one.isUnanswered &= now.monotonicMicros() < one.dueMicros);

@@ -389,7 +389,7 @@ public final class ReadHandler {
       Effects out) {
     LatestReadResult found;
     try {
-      long slot = RebuiltShardReadGuard.marked(shardState.slot(), shardState.barrier(), group);
+      long slot = RebuiltShardReadGuard.marked(shardState.slot(), shardState.barrier());
       found = LatestReadResult.read(shardState, request, settings.budgets(), slot);
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);

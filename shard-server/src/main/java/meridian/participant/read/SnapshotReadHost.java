@@ -17,6 +17,6 @@ record SnapshotReadHost(Group group, ShardState shardState) implements SnapshotR
 
   @Override
   public long pageSlot() {
-    return RebuiltShardReadGuard.marked(shardState.slot(), shardState.barrier(), group);
+    return RebuiltShardReadGuard.marked(shardState.slot(), shardState.barrier());
   }
 }

@@ -231,14 +231,6 @@ public final class LeaderlessClaims {
     }
   }
 
-  /// Ends an interrupted period with this replica's votes, although the other survivor has not
-  /// reported.
-  public void recoverAlone(Effects out) {
-    if (isRecovering() && mayRecord() && !missingReporters(Long.MAX_VALUE).contains(group.self())) {
-      recordSurvivingVotes(out);
-    }
-  }
-
   /// Ends an interrupted period. A rebuild leaves at most two members, so a majority is all of
   /// them.
   private void recordSurvivingVotes(Effects out) {

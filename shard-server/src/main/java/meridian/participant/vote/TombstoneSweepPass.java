@@ -89,10 +89,8 @@ final class TombstoneSweepPass {
 
   /// Scans as much as a budget allows, and returns the entries to log.
   ///
-  /// @param mayComplete whether the cluster supports marking a sweep as complete, which lets
-  ///   replicas drop a fully swept tombstone without waiting for the horizon to pass it
   /// @throws meridian.storage.CorruptRecord if a version is damaged; nothing has changed then
-  List<Command.Sweep> step(ScanBudget budget, boolean mayComplete) {
+  List<Command.Sweep> step(ScanBudget budget) {
     parts.sort(Comparator.comparing(KeyRange::start));
     members.sort(Comparator.comparing(RangeTombstone::ts).reversed());
     var step = new Step(budget);
@@ -115,7 +113,7 @@ final class TombstoneSweepPass {
                 member.range(),
                 keys,
                 rest.isEmpty() ? KeyRange.NONE : rest,
-                mayComplete && !hasSkipped));
+                !hasSkipped));
       }
     }
     members.removeIf(member -> !member.unswept().overlaps(ahead));

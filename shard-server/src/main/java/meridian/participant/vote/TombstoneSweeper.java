@@ -24,7 +24,6 @@ import meridian.participant.group.LeaderTask;
 import meridian.state.RangeTombstones;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 import meridian.validation.LogTail;
@@ -40,8 +39,8 @@ public final class TombstoneSweeper implements LeaderTask {
   static final AbortReason TOO_MANY =
       AbortReason.of(
           AbortReason.Kind.INVALID,
-          "the shard retains 1 MiB of range tombstones until old versions are collected: run"
-              + " `meridian admin upgrade finish`, read or drop a lagging change feed, or delete by key");
+          "the shard retains 1 MiB of range tombstones until old versions are collected:"
+              + " read or drop a lagging change feed, or delete by key");
 
   private static final long STEP_MICROS = 50_000;
   private static final int KEYS_PER_STEP = 2_000;
@@ -81,11 +80,10 @@ public final class TombstoneSweeper implements LeaderTask {
         shardState.versions().tombstones().stream()
             .filter(one -> one.sweptSlot() > 0)
             .map(RangeTombstone::range);
-    return group.isInUse(Feature.COMPLETE_SWEEPS)
-        && Stream.concat(retained, part.deletedRanges().stream())
-                .mapToLong(RangeTombstone::sizeBytes)
-                .sum()
-            <= TOMBSTONE_BYTES_MAX;
+    return Stream.concat(retained, part.deletedRanges().stream())
+            .mapToLong(RangeTombstone::sizeBytes)
+            .sum()
+        <= TOMBSTONE_BYTES_MAX;
   }
 
   /// Logs per-key deletions for the range-deleted keys that a commit is about to write. Afterwards
@@ -93,7 +91,6 @@ public final class TombstoneSweeper implements LeaderTask {
   /// one scan budget, their range tombstone stays until the horizon has passed it.
   void beforeCommit(TxnPart part, Effects out) {
     if ((shardState.versions().tombstones().isEmpty() && voter.tail().tombstones().isEmpty())
-        || !group.isInUse(Feature.COMPLETE_SWEEPS)
         || !shardState.isComplete()) {
       return;
     }
@@ -162,7 +159,7 @@ public final class TombstoneSweeper implements LeaderTask {
     while (!passes.isEmpty() && !budget.isSpent()) {
       TombstoneSweepPass pass = passes.removeFirst();
       passes.addLast(pass);
-      for (Command.Sweep sweep : pass.step(budget, group.isInUse(Feature.COMPLETE_SWEEPS))) {
+      for (Command.Sweep sweep : pass.step(budget)) {
         slotLogged = log(sweep, out);
         if (sweep.unswept().isEmpty()) {
           inPasses.remove(new RangeTombstone.Id(sweep.slot(), sweep.range()));

@@ -226,7 +226,7 @@ public final class VoteRequestHandler {
     Optional<LogEntry> entry = leading.tail().lastEntryOf(part.txn());
     if (entry.isPresent()) {
       long slot = entry.get().slot();
-      long marked = RebuiltShardReadGuard.marked(slot, group.logBallot(), group);
+      long marked = RebuiltShardReadGuard.marked(slot, group.logBallot());
       Optional<PrepareTimeReads.Found> read =
           switch (entry.get().command()) {
             case Command.Prepare p ->

@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -68,6 +70,9 @@ final class ClientSessions {
   /// The retry delay for a request whose reply did not fit in the queue.
   private static final long RETRY_MICROS = 400_000;
 
+  /// The release names that are safe to show to an operator.
+  private static final Pattern RELEASE = Pattern.compile("[\\w.+-]{1,40}");
+
   private final NodeId self;
   private final Vertx vertx;
   private final ContextInternal loop;
@@ -77,7 +82,7 @@ final class ClientSessions {
   private final Meters meters;
   private final InboundHandler delivery;
   private final Optional<Certificates> certificates;
-  private final Map<NodeId, Session> sessions = new HashMap<>();
+  private final Map<NodeId, Session> sessions = new ConcurrentHashMap<>();
 
   /// Sessions that have buffered messages since the last flush.
   private final List<Session> filled = new ArrayList<>();
@@ -191,6 +196,11 @@ final class ClientSessions {
     sessions.values().forEach(session -> session.stream.setReading(on));
   }
 
+  /// Returns the releases of the connected clients. Thread-safe.
+  List<String> releases() {
+    return sessions.values().stream().map(session -> session.release).distinct().sorted().toList();
+  }
+
   int count() {
     return sessions.size();
   }
@@ -220,6 +230,7 @@ final class ClientSessions {
     private final WireWriter frame = new WireWriter();
     private int messages;
     private boolean knowsExpiry;
+    private String release = "";
     private Optional<NodeId> client = Optional.empty();
 
     /// The frames sent as of the last check, and the number of consecutive checks without progress.
@@ -287,6 +298,7 @@ final class ClientSessions {
       }
       client = Optional.of(hello.client());
       knowsExpiry = hello.knowsExpiry();
+      release = RELEASE.matcher(hello.release()).matches() ? hello.release() : "0.4.0 or earlier";
       login.begins(hello.client());
       Session before = sessions.put(hello.client(), this);
       if (before != null) {

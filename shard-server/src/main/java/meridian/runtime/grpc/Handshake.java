@@ -17,7 +17,7 @@ import meridian.tls.Certificates;
 record Handshake(
     PeerFrame.Hello us, Optional<Certificates> certificates, NodeCertificateBinding claims) {
   /// The text that refuses a peer with a different cluster file. No release sends an error code
-  /// with it. Do not reword: [MisconfigurationDetector], [JoinCall] and released servers match it.
+  /// with it. Do not reword: [MisconfigurationDetector] and released servers match it.
   static final String OTHER_FILE = "were started with different cluster files";
 
   /// The reason for ending a stream that has reached the right process, but the wrong node in it.

@@ -62,7 +62,7 @@ public final class JoinCall {
 
   private void ask(GrpcClientRequest<Buffer, Buffer> request) {
     FrameStream stream =
-        FrameStream.clientEnd(request, Peers.backlog(), new Meters(), this::read, this::refused);
+        FrameStream.clientEnd(request, Peers.backlog(), new Meters(), this::read, answer::tryFail);
     var hello =
         new PeerFrame.Hello(
             PeerFrame.PROTOCOL,
@@ -75,14 +75,6 @@ public final class JoinCall {
             NodeId.NONE,
             NodeId.NONE);
     stream.offer(PeerFrame.ofJoin(hello, wanted));
-  }
-
-  private void refused(String why) {
-    // An earlier release mistakes a replacement request for an ordinary greeting.
-    answer.tryFail(
-        why.contains(Handshake.OTHER_FILE)
-            ? "it runs a release without --replaces: upgrade it"
-            : why);
   }
 
   private void read(byte[] bytes) throws BadMessage {

@@ -466,6 +466,11 @@ public final class NodeServer {
     return onLoop(loop, () -> Future.succeededFuture(features().apply(Gatekeeper::upgradeState)));
   }
 
+  /// Returns the releases of the connected clients.
+  public List<String> clientReleases() {
+    return clients.releases();
+  }
+
   /// Returns why an on-demand feature cannot be enabled, or empty if it can.
   public Future<Optional<String>> enableRefusal(Feature feature) {
     return askWithAll(gatekeeper -> gatekeeper.enableRefusal(feature));

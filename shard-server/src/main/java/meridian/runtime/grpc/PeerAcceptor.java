@@ -121,11 +121,9 @@ final class PeerAcceptor {
 
     private void greeted(PeerFrame.Hello them) {
       Optional<String> refusal = peers.refusalOf(them);
-      PeerFrame.Hello ours = handshake.hello(peers.greetingFor(them.greeting()), NodeId.NONE);
-      if (refusal.isEmpty() || !them.greeting().identity().isLegacy()) {
-        // Send the hello even before a refusal: the peer learns from it whether it must stop.
-        stream.offer(PeerFrame.ofHello(ours));
-      }
+      PeerFrame.Hello ours = peers.hello(NodeId.NONE);
+      // Send the hello even before a refusal: the peer learns from it whether it must stop.
+      stream.offer(PeerFrame.ofHello(ours));
       if (refusal.isPresent()) {
         refuse(refusal.get());
       } else {

@@ -30,7 +30,6 @@ import meridian.wire.WireWriter;
 /// One frame of a stream between nodes (`PeerFrame` in `node.proto`).
 ///
 /// @param ping to be sent back as `pong`; 0 for none
-/// @param inUse labels of features that the sender has begun to use; empty in nearly all frames
 /// @param join a new server's request, in its only frame
 /// @param admitted the reply to `join`
 record PeerFrame(
@@ -39,7 +38,6 @@ record PeerFrame(
     ClockStamp stamp,
     long ping,
     long pong,
-    String inUse,
     Optional<NodeAdmission.Request> join,
     Optional<NodeAdmission.Welcome> admitted) {
   static final String SERVICE = "meridian.wire.Peer";
@@ -64,7 +62,6 @@ record PeerFrame(
   private static final int PING = 4;
   private static final int PONG = 5;
   private static final int TIME = 6;
-  private static final int IN_USE = 7;
   private static final int JOIN = 8;
   private static final int ADMITTED = 9;
   private static final int CLOCK_RULE = 10;
@@ -103,7 +100,6 @@ record PeerFrame(
           long ping = in.fixed(PING);
           long pong = in.fixed(PONG);
           Timestamp time = ModelCodec.ts(in, TIME);
-          String inUse = in.text(IN_USE);
           Optional<NodeAdmission.Request> join = in.optional(JOIN, PeerFrame::join);
           Optional<NodeAdmission.Welcome> admitted = in.optional(ADMITTED, PeerFrame::admitted);
           ClockRule rule =
@@ -115,7 +111,6 @@ record PeerFrame(
               new ClockStamp(clock, time, rule),
               ping,
               pong,
-              inUse,
               join.or(() -> replace),
               admitted);
         });
@@ -181,12 +176,6 @@ record PeerFrame(
         new NodeAdmission.Granted(ModelCodec.node(in, 1), in.text(2)),
         in.fixed(3),
         IdentityCodec.epoch(in, 4));
-  }
-
-  static byte[] ofInUse(Greeting us) {
-    WireWriter frame = new WireWriter();
-    frame.text(IN_USE, Greeting.join(us.inUse()));
-    return frame.toByteArray();
   }
 
   static byte[] ofPing(long ping) {

@@ -1,7 +1,6 @@
 package meridian.runtime.grpc;
 
 import io.netty.channel.EventLoop;
-import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import meridian.identity.Greeting;
@@ -9,12 +8,9 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.node.ClockStamp;
-import meridian.runtime.ExpiryCompatibilityGuard;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.Wan;
-import meridian.storage.Feature;
-import meridian.wire.Traced;
 import meridian.wire.WireWriter;
 
 /// The sending half of a stream to another node. It packs messages into frames, and sends each
@@ -24,8 +20,6 @@ final class PeerLink {
   private static final long WAITING_BYTES_MAX = 32L * 1024 * 1024;
 
   private record Delayed(byte[] frame, int messages, long dueNanos) {}
-
-  private static final System.Logger LOG = System.getLogger("meridian.peers");
 
   private final NodeId self;
   private final NodeId peer;
@@ -52,7 +46,6 @@ final class PeerLink {
   private Greeting greeting;
   private Greeting told;
   private boolean isAdmitted;
-  private final RecentWarnings warnings = new RecentWarnings();
 
   private long heardNanos = System.nanoTime();
 
@@ -105,8 +98,7 @@ final class PeerLink {
   /// be queued.
   void sendGreeting(PeerFrame.Hello us) {
     told = us.greeting();
-    if (!stream.offer(
-        greeting.identity().isLegacy() ? PeerFrame.ofInUse(told) : PeerFrame.ofHello(us))) {
+    if (!stream.offer(PeerFrame.ofHello(us))) {
       abort("it does not keep up");
     }
   }
@@ -128,8 +120,7 @@ final class PeerLink {
   /// which the caller must flush.
   boolean add(ClockStamp now, Message message) {
     int before = frame.size();
-    PeerFrame.add(
-        frame, peer.isServer() || greeting.knows(Feature.EXPIRY) ? message : guarded(message));
+    PeerFrame.add(frame, message);
     int size = frame.size() - before;
     boolean isTooLarge = size > PeerFrame.MESSAGE_BYTES_MAX;
     if (isTooLarge || !stream.hasSpaceFor(size)) {
@@ -144,25 +135,6 @@ final class PeerLink {
       return false;
     }
     return messages == 1;
-  }
-
-  /// Replaces a reply that has expiring keys with a refusal, for a coordinator that predates
-  /// expiry. Such a coordinator does not show the reason, so this node logs it.
-  private Message guarded(Message message) {
-    var refusal = ExpiryCompatibilityGuard.forEarlierCoordinator(Traced.unwrap(message));
-    if (refusal.isEmpty()) {
-      return message;
-    }
-    if (warnings.shouldLog(refusal.get().why(), System.nanoTime())) {
-      LOG.log(
-          Level.WARNING,
-          "{0} refused a read of {1} in {2}: {3}",
-          self,
-          peer,
-          there,
-          refusal.get().why());
-    }
-    return refusal.get();
   }
 
   void flush() {

@@ -133,19 +133,12 @@ final class Peers {
 
   void start() {
     pingTimer = loop.owner().setPeriodic(PING_MILLIS, id -> ping());
-    if (us.siblingOf().isServer()) {
-      updateGatekeeper(Gatekeeper::recordSibling);
-    }
     review();
   }
 
   /// Returns the hello for a server that this node dials.
   PeerFrame.Hello hello(NodeId callee) {
     return handshake.hello(features.greeting(), callee);
-  }
-
-  Greeting greetingFor(Greeting theirs) {
-    return features.greeting().forPeer(theirs);
   }
 
   /// Calls the gatekeeper, and applies any change to the streams.
@@ -440,7 +433,6 @@ final class Peers {
       Map<NodeId, PeerLink> links, PeerFrame.Hello ours, PeerFrame.Hello them, FrameStream stream) {
     if (them.node().isServer() && them.siblingOf().isServer()) {
       features.addSibling(them.node(), them.siblingOf());
-      updateGatekeeper(Gatekeeper::recordSibling);
     }
     PeerLink link = new PeerLink(ours, them, stream, wan, loop.nettyEventLoop(), meters);
     PeerLink before = links.put(them.node(), link);
@@ -468,15 +460,6 @@ final class Peers {
     updateGatekeeper(gatekeeper -> gatekeeper.onDisconnected(link.peer()));
   }
 
-  /// A node's new greeting, if a frame has one. An earlier release sends only the features in use.
-  private static Optional<Greeting> greetingIn(PeerFrame frame, Greeting before) {
-    return frame.inUse().isEmpty()
-        ? frame.hello().map(PeerFrame.Hello::greeting)
-        : Optional.of(
-            new Greeting(
-                before.known(), Greeting.split(frame.inUse()), before.isNew(), before.identity()));
-  }
-
   /// Called when part of a large frame has arrived, which shows that the peer is alive.
   void receiving(PeerLink link) {
     link.heard();
@@ -487,7 +470,7 @@ final class Peers {
 
   void received(PeerLink link, PeerFrame frame, int sizeBytes) {
     link.heard();
-    Optional<Greeting> again = greetingIn(frame, link.greeting());
+    Optional<Greeting> again = frame.hello().map(PeerFrame.Hello::greeting);
     if (again.isPresent()) {
       link.greeted(again.get());
       recordGreeting(link.peer(), again.get()).ifPresent(link::abort);

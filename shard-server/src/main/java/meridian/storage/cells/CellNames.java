@@ -52,16 +52,4 @@ public final class CellNames {
   public static boolean isTables(byte[] name, ShardId shard) {
     return Arrays.equals(name, StateCellNames.tables(shard));
   }
-
-  public static boolean isLogEntry(byte[] name) {
-    return LogCellNames.isEntry(name);
-  }
-
-  public static boolean isVote(byte[] name) {
-    return LogCellNames.isVote(name);
-  }
-
-  public static boolean isBallots(byte[] name, ShardId shard) {
-    return Arrays.equals(name, LogCellNames.group(shard));
-  }
 }

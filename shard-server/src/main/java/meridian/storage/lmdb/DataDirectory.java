@@ -5,7 +5,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -26,7 +25,6 @@ import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
-import meridian.storage.wal.SegmentLog;
 
 /// The directory that holds all of a node's data. It belongs permanently to one node of one
 /// cluster. One process at a time locks it, until that process closes it or exits.
@@ -100,17 +98,17 @@ public final class DataDirectory implements AutoCloseable {
   private final Path path;
   private final FileChannel lock;
 
-  /// The features that the stored data may require, each with a release that supports it.
-  private final SortedMap<Feature, String> features;
+  /// The labels that the stored data may require, each with a release that supports it.
+  private final SortedMap<String, String> features;
 
   /// The subset of `features` that is durably recorded in the `FORMAT` file.
   private volatile Set<Feature> recorded;
 
-  private DataDirectory(Path path, FileChannel lock, SortedMap<Feature, String> features) {
+  private DataDirectory(Path path, FileChannel lock, SortedMap<String, String> features) {
     this.path = path;
     this.lock = lock;
     this.features = features;
-    this.recorded = Set.copyOf(features.keySet());
+    this.recorded = Set.copyOf(Feature.listedIn(features.keySet()));
   }
 
   /// Opens and locks a data directory, initializing it if it is missing or empty.
@@ -179,15 +177,13 @@ public final class DataDirectory implements AutoCloseable {
   /// the stores. If that file is missing, an unreadable store is only half-created and holds no
   /// data. If it exists, an unreadable store is damaged and may hold data.
   private static boolean hasUsedStore(Path path) {
-    boolean hasFormat = Files.exists(path.resolve(FORMAT_FILE));
-    return hasSegmentLog(path)
-        || STORES.stream()
-            .map(store -> new LmdbFile(path.resolve(store)))
-            .anyMatch(hasFormat ? LmdbFile::mayBeUsed : LmdbFile::isUsed);
+    return hasUsedStore(path, Files.exists(path.resolve(FORMAT_FILE)));
   }
 
-  private static boolean hasSegmentLog(Path path) {
-    return Files.exists(path.resolve(LOG_FOLDER).resolve(SegmentLog.HEAD_FILE));
+  private static boolean hasUsedStore(Path path, boolean ifUnreadable) {
+    var state = new LmdbFile(path.resolve(STATE_FOLDER));
+    return LmdbStores.isLogUsed(path.resolve(LOG_FOLDER), ifUnreadable)
+        || (ifUnreadable ? state.mayBeUsed() : state.isUsed());
   }
 
   /// Resets a directory without data, such as one left by a refused start, so that a node with any
@@ -271,7 +267,12 @@ public final class DataDirectory implements AutoCloseable {
 
   /// Returns the features that the stored data may require.
   public Set<Feature> features() {
-    return features.keySet();
+    return recorded;
+  }
+
+  /// Whether `FORMAT` has a label, which may be only part of a feature.
+  boolean lists(String label) {
+    return features.containsKey(label);
   }
 
   /// Whether a feature is durably recorded. Thread-safe.
@@ -285,14 +286,13 @@ public final class DataDirectory implements AutoCloseable {
   /// @param release a release that supports the feature
   /// @throws StoreUnusable if the `FORMAT` file cannot be written
   public void use(Feature feature, String release) {
-    features.put(feature, release);
+    feature.labels().forEach(label -> features.putIfAbsent(label, release));
     StringBuilder text = new StringBuilder(FORMAT_WITH_FEATURES).append('\n');
-    features.forEach(
-        (each, since) -> text.append(each.label()).append(' ').append(since).append('\n'));
+    features.forEach((each, since) -> text.append(each).append(' ').append(since).append('\n'));
     try {
       TextFiles.write(path, FORMAT_FILE, text.toString());
       TextFiles.addChecksums(path);
-      recorded = Set.copyOf(features.keySet());
+      recorded = Set.copyOf(Feature.listedIn(features.keySet()));
     } catch (IOException failure) {
       throw new StoreUnusable(
           path.resolve(FORMAT_FILE) + " cannot be written (" + failure + "). Check its disk.",
@@ -401,8 +401,7 @@ public final class DataDirectory implements AutoCloseable {
     sync(path);
     // Create new stores unless they are already in use. The damaged ones have been moved, so an
     // unreadable store here is only half-created.
-    if (!hasSegmentLog(path)
-        && STORES.stream().noneMatch(store -> new LmdbFile(path.resolve(store)).isUsed())) {
+    if (!hasUsedStore(path, /* ifUnreadable= */ false)) {
       makeStores(path);
     }
     Files.move(unfinished, path.resolve(ASIDE_FOLDER), StandardCopyOption.ATOMIC_MOVE);
@@ -415,7 +414,7 @@ public final class DataDirectory implements AutoCloseable {
         + " directory when its /healthz shows every shard applied as far as theirs does.\n";
   }
 
-  /// Returns how many bytes can still be written. Each store can use the disk's free space plus the
+  /// Returns how many bytes can still be written. The state can use the disk's free space plus the
   /// free pages of its own LMDB file, which never shrinks. The result is the smaller of the state's
   /// space and twice the log's space. The log's counts double because the log reuses its space,
   /// whereas the state keeps growing.
@@ -424,16 +423,7 @@ public final class DataDirectory implements AutoCloseable {
   public long usableBytes() throws IOException {
     long onDisk = freeBytes(path);
     long forState = onDisk + new LmdbFile(state()).freedBytes();
-    long forLog = onDisk + freedInLog();
-    return Math.min(forState, 2 * forLog);
-  }
-
-  private long freedInLog() throws IOException {
-    try {
-      return new LmdbFile(log()).freedBytes();
-    } catch (NoSuchFileException migrated) {
-      return 0; // A segment log returns unused space to the file system.
-    }
+    return Math.min(forState, 2 * onDisk);
   }
 
   /// Returns the free space on a file's disk. A file system that reports no size counts as
@@ -464,7 +454,7 @@ public final class DataDirectory implements AutoCloseable {
         initialize(path, identity);
       }
       sync(path); // A process that was killed may have left a rename unsynced.
-      SortedMap<Feature, String> features = features(path);
+      SortedMap<String, String> features = features(path);
       check(path, identity);
       TextFiles.addChecksums(path);
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {
@@ -563,14 +553,13 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static void makeStores(Path path) throws IOException {
-    for (String store : STORES) {
-      LmdbCells.create(path.resolve(store), FIRST_MAP_BYTES);
-      sync(path.resolve(store));
-    }
+    LmdbStores.createLog(path.resolve(LOG_FOLDER));
+    LmdbCells.create(path.resolve(STATE_FOLDER), FIRST_MAP_BYTES);
+    sync(path.resolve(STATE_FOLDER));
     sync(path);
   }
 
-  private static SortedMap<Feature, String> features(Path path) throws IOException {
+  private static SortedMap<String, String> features(Path path) throws IOException {
     // The version comes first, since another format may have another checksum.
     String format =
         Files.readString(path.resolve(FORMAT_FILE)).strip().lines().findFirst().orElse("");
@@ -578,7 +567,7 @@ public final class DataDirectory implements AutoCloseable {
         format.equals(FORMAT) || format.equals(FORMAT_WITH_FEATURES)
             ? TextFiles.read(path, FORMAT_FILE).strip().lines().toList()
             : List.of();
-    SortedMap<Feature, String> features = new TreeMap<>();
+    SortedMap<String, String> features = new TreeMap<>();
     if (format.equals(FORMAT) && lines.size() == 1) {
       return features;
     }
@@ -596,18 +585,16 @@ public final class DataDirectory implements AutoCloseable {
     for (String line : lines.subList(1, lines.size())) {
       String[] words = line.strip().split(" ", 2);
       String release = words.length > 1 ? words[1] : "that wrote it";
-      features.put(
-          Feature.of(words[0])
-              .orElseThrow(
-                  () ->
-                      new StoreUnusable(
-                          path
-                              + " uses '"
-                              + words[0]
-                              + "', which this release does not know. Start release "
-                              + release
-                              + ", or a later one.")),
-          release);
+      if (!Feature.isKnown(words[0])) {
+        throw new StoreUnusable(
+            path
+                + " uses '"
+                + words[0]
+                + "', which this release does not know. Start release "
+                + release
+                + ", or a later one.");
+      }
+      features.put(words[0], release);
     }
     return features;
   }

@@ -8,16 +8,17 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import meridian.client.Version;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.CellStateStore;
-import meridian.storage.legacylog.CellLogStore;
+import meridian.storage.upgrade.LogUpgrade;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
-import meridian.storage.wal.MigratingLog;
 import meridian.storage.wal.SegmentLog;
 
 /// Opens the stores of a data directory.
@@ -83,6 +84,20 @@ public final class LmdbStores {
   ///
   /// @throws StoreUnusable if there are none, or if the new stores hold promises that they lack
   public static void takeBack(DataDirectory directory) throws IOException {
+    if (directory.isReplacement()
+        && !directory.uses(Feature.OLDEST_VERSION)
+        && isLogUsed(directory.log(), true)) {
+      throw new StoreUnusable(
+          "An earlier release has set these stores aside: use its command to put them back.");
+    }
+    // Opening the log would migrate the directory, which only a server may do (rule I11).
+    if (directory.uses(Feature.OLDEST_VERSION)) {
+      refuseNewerPromises(directory);
+    }
+    directory.takeBack();
+  }
+
+  private static void refuseNewerPromises(DataDirectory directory) {
     try (LogStore log = openLog(directory, MapLimits.DEFAULT)) {
       if (directory.isReplacement() && !log.recovered().isEmpty()) {
         throw new StoreUnusable(
@@ -90,32 +105,70 @@ public final class LmdbStores {
                 .formatted(log.recovered().keySet()));
       }
     }
-    directory.takeBack();
   }
 
-  /// Opens the log. Only one thread may commit.
+  /// Opens the log, and migrates that of an earlier release. From then on, releases outside the
+  /// support window refuse the directory. Only one thread may commit.
   ///
   /// @throws StoreUnusable if the log is missing, or has damage that peers cannot repair
   public static LogStore openLog(DataDirectory directory, MapLimits limits) {
-    refuseUnrecordedSegments(directory);
     var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
-    var options =
-        new LogOptions(
-            new WireRecordFormat(),
-            SEGMENT_BYTES_MIN,
-            SEGMENT_BYTES_MAX,
-            () -> archiveBytesMax(directory),
-            new SecureRandom());
+    LogOptions options = logOptions(() -> archiveBytesMax(directory));
     try {
-      return MigratingLog.open(
-          files,
-          options,
-          () -> openLegacyLog(directory, limits),
-          () -> directory.uses(Feature.SEGMENT_LOG));
-    } catch (LogStore.NoSpace | LogFiles.Failure failure) {
+      if (Files.notExists(directory.log())
+          || !(SegmentLog.hasFiles(files) || LogUpgrade.hasLegacyLog(files))) {
+        throw new StoreUnusable(
+            "The log in "
+                + directory.log()
+                + " is missing. Check that its disk is mounted, or "
+                + StoreUnusable.START_EMPTY);
+      }
+      refuseUnrecordedSegments(directory);
+      SegmentLog log = LogUpgrade.open(files, options, () -> readLegacyLog(directory, limits));
+      recordVersion(directory);
+      return log;
+    } catch (RuntimeException failure) {
       files.close();
-      throw unopenable(files, failure);
+      throw failure instanceof LogStore.NoSpace || failure instanceof LogFiles.Failure
+          ? unopenable(files, failure)
+          : failure;
     }
+  }
+
+  /// Creates an empty log, in place of what an interrupted attempt has left.
+  static void createLog(Path folder) throws IOException {
+    try (var files =
+        new DiskLogFiles(Files.createDirectories(folder), DiskLogFiles.Channels.REAL)) {
+      files.delete(SegmentLog.HEAD_FILE);
+      LogUpgrade.deleteLegacy(files);
+      SegmentLog.create(files, logOptions(() -> 0));
+    } catch (LogStore.NoSpace | LogFiles.Failure failure) {
+      throw new IOException("cannot create " + folder + ": " + failure.getMessage(), failure);
+    }
+  }
+
+  /// Whether a log has had a commit.
+  ///
+  /// @param ifMissing the answer for a log that is missing or incomplete
+  static boolean isLogUsed(Path folder, boolean ifMissing) {
+    var legacy = new LmdbFile(folder);
+    if (Files.notExists(folder.resolve(SegmentLog.HEAD_FILE))) {
+      return ifMissing ? legacy.mayBeUsed() : legacy.isUsed();
+    }
+    try (var files = new DiskLogFiles(folder, DiskLogFiles.Channels.REAL)) {
+      return !SegmentLog.isUnused(files) || legacy.isUsed();
+    } catch (LogFiles.Failure | StoreUnusable unreadable) {
+      return true;
+    }
+  }
+
+  private static LogOptions logOptions(LongSupplier archiveBytesMax) {
+    return new LogOptions(
+        new WireRecordFormat(),
+        SEGMENT_BYTES_MIN,
+        SEGMENT_BYTES_MAX,
+        archiveBytesMax,
+        new SecureRandom());
   }
 
   /// Explains an I/O error during recovery.
@@ -136,28 +189,37 @@ public final class LmdbStores {
   }
 
   /// Refuses a directory that has log segments although `FORMAT` does not list the segment log. No
-  /// crash can cause this, because the feature is added to `FORMAT` before the segments' `HEAD`
-  /// file is created. An earlier release accepts such a directory, and may have written to the LMDB
-  /// log. Opening the segments would delete that log, and lose those writes.
+  /// crash can cause this, because the label is added to `FORMAT` before the segments receive any
+  /// data. An earlier release accepts such a directory, and may have written to the LMDB log.
+  /// Opening the segments would delete that log, and lose those writes.
   private static void refuseUnrecordedSegments(DataDirectory directory) {
-    if (!directory.uses(Feature.SEGMENT_LOG)
-        && Files.exists(directory.log().resolve(SegmentLog.HEAD_FILE))) {
+    if (!directory.lists(LogUpgrade.SEGMENTS_LABEL)
+        && Files.exists(directory.log().resolve(SegmentLog.HEAD_FILE))
+        && isLogUsed(directory.log(), true)) {
       throw new StoreUnusable(
           directory.log()
               + " holds log segments, but FORMAT does not list '"
-              + Feature.SEGMENT_LOG.label()
+              + LogUpgrade.SEGMENTS_LABEL
               + "': the data directory mixes files from different times. Restore a complete copy"
               + " from the node's last stop into an empty directory, or "
               + StoreUnusable.START_EMPTY);
     }
   }
 
-  private static CellLogStore openLegacyLog(DataDirectory directory, MapLimits limits) {
+  private static LogUpgrade readLegacyLog(DataDirectory directory, MapLimits limits) {
     LmdbCells cells = LmdbCells.open(directory.log(), limits);
-    return reading(
-        directory.log(),
-        cells,
-        () -> new CellLogStore(cells, new WireRecordFormat(), () -> archiveBytesMax(directory)));
+    LogUpgrade upgrade =
+        reading(directory.log(), cells, () -> LogUpgrade.read(cells, new WireRecordFormat()));
+    cells.close();
+    upgrade.damage().forEach(finding -> LOG.log(Level.WARNING, "in the log: {0}", finding));
+    recordVersion(directory);
+    return upgrade;
+  }
+
+  private static void recordVersion(DataDirectory directory) {
+    if (!directory.uses(Feature.OLDEST_VERSION)) {
+      directory.use(Feature.OLDEST_VERSION, Version.CURRENT);
+    }
   }
 
   private static long archiveBytesMax(DataDirectory directory) {

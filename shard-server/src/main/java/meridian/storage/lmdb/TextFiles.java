@@ -143,8 +143,8 @@ public final class TextFiles {
   /// Whether `FORMAT` lists a feature with which a cluster or a federation leaves release 0.3.0.
   private static boolean allowsChecksums(Path folder) throws IOException {
     String format = storedOrEmpty(folder.resolve(FORMAT_FILE));
-    return Stream.of(Feature.SORTED_RUNS, Feature.RECORD_JOURNAL)
-        .anyMatch(feature -> format.contains("\n" + feature.label() + " "));
+    return Stream.of("sorted-runs", Feature.RECORD_JOURNAL.label())
+        .anyMatch(label -> format.contains("\n" + label + " "));
   }
 
   private static boolean isConverted(Path folder) throws IOException {

@@ -136,10 +136,6 @@ final class MemoryCells {
     return copy;
   }
 
-  int updatesUnsynced() {
-    return unsynced.size();
-  }
-
   /// Undoes all unsynced updates except the first `updatesKept`, which count as having reached the
   /// disk.
   void crash(int updatesKept) {

@@ -19,15 +19,11 @@ import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.RunPolicy;
 
 /// The disk of a simulated node. It outlives the stores that are opened on it, and injects the
-/// faults of real disks: loss of unsynced writes, lack of space, bit rot and total loss.
+/// faults of real disks: lack of space, bit rot and total loss. The log is in [MemoryLogFiles].
 /// Deterministic and single-threaded.
 public final class MemoryDisk {
   private final RecordFormat format;
-  private final MemoryCells log;
   private final MemoryCells state;
-
-  /// The stores of the running process.
-  private Optional<MemoryCells.Handle> logHandle = Optional.empty();
 
   private Optional<MemoryCells.Handle> stateHandle = Optional.empty();
 
@@ -43,23 +39,12 @@ public final class MemoryDisk {
 
   /// An empty disk.
   public MemoryDisk(RecordFormat format) {
-    this(format, new MemoryCells(), new MemoryCells());
+    this(format, new MemoryCells());
   }
 
-  private MemoryDisk(RecordFormat format, MemoryCells log, MemoryCells state) {
+  private MemoryDisk(RecordFormat format, MemoryCells state) {
     this.format = format;
-    this.log = log;
     this.state = state;
-  }
-
-  /// Opens the log, and invalidates any previously opened instance.
-  ///
-  /// @throws meridian.storage.StoreUnusable if ballots are damaged
-  public MemoryLogStore openLog() {
-    logHandle.ifPresent(MemoryCells.Handle::close);
-    MemoryCells.Handle handle = log.new Handle(false);
-    logHandle = Optional.of(handle);
-    return new MemoryLogStore(handle, format, () -> archiveBytesMax);
   }
 
   /// Opens the state store, and invalidates any previously opened instance. A flush is durable on
@@ -76,22 +61,14 @@ public final class MemoryDisk {
     runPolicy = policy;
   }
 
-  /// Simulates a process or machine crash. A random prefix of the unsynced batches survives, each
-  /// batch in full; the rest are lost.
-  public void crash(RandomGenerator random) {
-    crashKeeping(random.nextInt(log.updatesUnsynced() + 1));
-  }
-
-  /// Simulates a crash in which the first `batches` unsynced batches survive.
-  public void crashKeeping(int batches) {
+  /// Simulates a process or machine crash.
+  public void crash() {
     close();
-    log.crash(batches);
     state.crash(0);
   }
 
   /// Sets whether all writes fail for lack of space.
   public void setFull(boolean full) {
-    log.setFull(full);
     state.setFull(full);
   }
 
@@ -107,7 +84,6 @@ public final class MemoryDisk {
   /// Simulates the loss of the disk, which comes back empty.
   public void wipe() {
     close();
-    log.wipe();
     state.wipe();
   }
 
@@ -172,37 +148,15 @@ public final class MemoryDisk {
     return true;
   }
 
-  /// Flips a bit of some log entry; false if there is none. The next start will find it.
-  public boolean corruptLogEntry(RandomGenerator random) {
-    return corrupt(log, CellNames::isLogEntry, random);
-  }
-
-  /// Flips a bit of some vote on the fast path; false if there is none. The next start will find
-  /// it.
-  public boolean corruptVote(RandomGenerator random) {
-    return corrupt(log, CellNames::isVote, random);
-  }
-
-  /// Flips a bit of the record that holds a shard's ballots; the log cannot be opened again.
-  public boolean corruptBallots(ShardId shard, RandomGenerator random) {
-    return corrupt(log, name -> CellNames.isBallots(name, shard), random);
-  }
-
   /// Overwrites some version with another's content, so that its name can no longer be verified;
   /// false if there are fewer than two.
   public boolean misdirectVersion(RandomGenerator random) {
     return misdirect(state, CellNames::isVersion, random);
   }
 
-  /// Overwrites some log entry with another's content; false if there are fewer than two. The next
-  /// start will detect it.
-  public boolean misdirectLogEntry(RandomGenerator random) {
-    return misdirect(log, CellNames::isLogEntry, random);
-  }
-
-  /// Returns an independent copy of this disk, including its unsynced batches.
+  /// Returns an independent copy of this disk.
   public MemoryDisk copy() {
-    var copy = new MemoryDisk(format, log.copy(), state.copy());
+    var copy = new MemoryDisk(format, state.copy());
     copy.flippedVersions.addAll(flippedVersions);
     copy.runPolicy = runPolicy;
     return copy;
@@ -211,14 +165,8 @@ public final class MemoryDisk {
   /// A hash of all content.
   public long digest() {
     Digest digest = new Digest();
-    log.addTo(digest);
     state.addTo(digest);
     return digest.value();
-  }
-
-  /// Returns the log's cells, for tests that damage each cell in turn.
-  MemoryCells log() {
-    return log;
   }
 
   MemoryCells state() {
@@ -226,7 +174,6 @@ public final class MemoryDisk {
   }
 
   private void close() {
-    logHandle.ifPresent(MemoryCells.Handle::close);
     stateHandle.ifPresent(MemoryCells.Handle::close);
   }
 
@@ -247,12 +194,10 @@ public final class MemoryDisk {
     return cells.names(
         (name, content) ->
             which.test(name)
-                && (cells.equals(log)
-                    || (CellNames.isIntact(name, content)
-                        && !isSpared(name)
-                        && !Loops.any(
-                            CellNames.versionsInRun(name, content), one -> isSpared(one.getKey()))
-                        && !holdsFlippedVersion(content))));
+                && CellNames.isIntact(name, content)
+                && !isSpared(name)
+                && !Loops.any(CellNames.versionsInRun(name, content), one -> isSpared(one.getKey()))
+                && !holdsFlippedVersion(content));
   }
 
   private boolean holdsFlippedVersion(byte[] content) {

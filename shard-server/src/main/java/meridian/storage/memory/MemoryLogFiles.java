@@ -14,6 +14,8 @@ import meridian.model.Invariant;
 import meridian.storage.LogStore;
 import meridian.storage.cells.SingleWriterVariable;
 import meridian.storage.wal.LogFiles;
+import meridian.storage.wal.LogOptions;
+import meridian.storage.wal.SegmentLog;
 
 /// A simulated directory with a cache in front of its disk. Deterministic; one thread.
 ///
@@ -36,11 +38,16 @@ public final class MemoryLogFiles implements LogFiles {
   private long changes;
   private boolean isCopyOnWrite;
 
-  /// A directory as a server's first start leaves it, with the file of the legacy log.
   public MemoryLogFiles(RandomGenerator random) {
     this.random = random;
-    visible.put("data.mdb", new Inode());
-    durable.putAll(visible);
+  }
+
+  /// Opens the log in this directory, which gets an empty log if it has no files.
+  public LogStore openLog(LogOptions options) {
+    if (visible.isEmpty()) {
+      SegmentLog.create(this, options);
+    }
+    return SegmentLog.open(this, options);
   }
 
   /// Lets the next `count` writes and directory operations succeed. Later ones fail until a

@@ -25,7 +25,7 @@ final class Appender implements AutoCloseable {
   private Optional<HeadFile> head;
   private Optional<SegmentWriter> writer = Optional.empty();
 
-  /// Whether the file HEAD exists. It does not while a legacy log is being copied into segments.
+  /// Whether the file HEAD exists. It does not while the log is being created.
   private boolean isActive;
 
   private boolean isOnReserve;
@@ -81,10 +81,13 @@ final class Appender implements AutoCloseable {
   }
 
   /// Creates HEAD, which atomically makes the batches written so far the directory's log.
-  void activate() {
+  void activate(boolean isUnused) {
     seal();
     long end = writer.orElseThrow().bytesWritten();
-    head = head.map(last -> new HeadFile(last.sequence(), last.segment(), end));
+    head =
+        head.map(
+            last ->
+                new HeadFile(isUnused ? HeadFile.UNUSED : last.sequence(), last.segment(), end));
     head.orElseThrow().create(files);
     isActive = true;
   }

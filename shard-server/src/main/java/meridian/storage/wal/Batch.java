@@ -13,11 +13,10 @@ import meridian.model.TxnId;
 import meridian.storage.LogWrite;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.ShardLogMetadata;
-import meridian.storage.legacylog.LegacyLog;
 
 /// One atomic write under construction: records (entries and votes), and the operations that change
 /// the [SegmentIndex]. It does not depend on where it will be written.
-final class Batch implements LegacyLog.Sink {
+final class Batch {
   /// The overhead of a frame: the length and the checksum that precede its body.
   static final int FRAME_BYTES = 2 * Integer.BYTES;
 
@@ -78,27 +77,23 @@ final class Batch implements LegacyLog.Sink {
     removesReplica |= write instanceof LogWrite.Left;
   }
 
-  @Override
-  public void clockBound(Timestamp bound) {
+  void clockBound(Timestamp bound) {
     operations.put(CLOCK).put(bound.packed());
   }
 
-  @Override
-  public void group(ShardId shard, ShardLogMetadata group) {
+  void group(ShardId shard, ShardLogMetadata group) {
     ballots(shard, group.promised(), group.logBallot());
     cut(new LogWrite.Cut(shard, group.cutThrough()));
     begin(DAMAGED, shard).put(group.damaged() ? 1 : 0);
     group.configuration().ifPresent(newest -> configured(shard, newest));
   }
 
-  @Override
-  public void entry(ShardId shard, byte[] body) {
+  void entry(ShardId shard, byte[] body) {
     entries(shard, 1);
     address(record(body));
   }
 
-  @Override
-  public void vote(ShardId shard, TxnId txn, byte[] body) {
+  void vote(ShardId shard, TxnId txn, byte[] body) {
     voteAt(shard, txn, record(body));
   }
 

@@ -15,6 +15,9 @@ import meridian.storage.LogStore;
 record HeadFile(long sequence, Segment segment, long durableBytes) {
   static final String FILE = "HEAD";
 
+  /// The sequence of an empty log. The first commit after each start begins a new segment.
+  static final long UNUSED = 0;
+
   private static final String UNFINISHED = FILE + ".new";
   private static final int COPIES = 2;
   private static final int BODY_BYTES = 60;

@@ -21,6 +21,9 @@ import meridian.storage.records.RecordTable;
 /// changes may be stale; `BufferedRecords` serves those records itself until it sees the last
 /// write.
 public final class JournaledRecords implements RecordStore {
+  /// The number of commits before the creation of a journal that ran out of space is retried.
+  static final int RETRY_COMMITS = 1_000;
+
   /// The record with the number of the last merged batch. It sorts before all tables.
   private static final Key MERGED = Key.wrap(new byte[2]);
 
@@ -77,7 +80,7 @@ public final class JournaledRecords implements RecordStore {
       try {
         journal = Optional.of(RecordJournal.create(files, options.log));
       } catch (NoSpace full) {
-        commitsUntilRetry = MigratingLog.RETRY_COMMITS;
+        commitsUntilRetry = RETRY_COMMITS;
       }
     }
     if (journal.isEmpty()) {

@@ -2,35 +2,54 @@ package meridian.storage.wal;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.Consumer;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.storage.LogStore;
+import meridian.storage.RecoveredLog;
+import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.ShardLogMetadata;
-import meridian.storage.legacylog.LegacyLog;
 
-/// Copies a legacy log into segments, in batches of bounded size.
-final class LogImport implements LegacyLog.Sink {
+/// Writes the first segments of a log, in batches of bounded size.
+public final class LogImport {
   private final Appender appender;
   private Batch batch = new Batch();
+  private boolean isUnused;
 
   private LogImport(Appender appender) {
     this.appender = appender;
   }
 
-  /// Copies a legacy log, and returns the segment log that replaces it.
+  /// Atomically creates a log with the given content, for [SegmentLog#open].
   ///
-  /// @throws LogStore.NoSpace if the copy does not fit; the legacy log remains valid
-  static SegmentLog copy(Consumer<LegacyLog.Sink> legacy, LogFiles files, LogOptions options) {
+  /// @throws LogStore.NoSpace if it does not fit; no segment remains
+  public static void write(
+      Timestamp clockBound,
+      SortedMap<ShardId, RecoveredLog> logs,
+      LogFiles files,
+      LogOptions options) {
+    copy(
+            sink -> {
+              sink.isUnused = logs.isEmpty() && clockBound.equals(Timestamp.ZERO);
+              sink.batch.clockBound(clockBound);
+              logs.forEach((shard, log) -> sink.add(shard, log, options.format()));
+            },
+            files,
+            options)
+        .stop();
+  }
+
+  /// Creates a log, and returns it open.
+  static SegmentLog copy(Consumer<LogImport> content, LogFiles files, LogOptions options) {
     files.syncDirectory(); // The files of an interrupted attempt become spares.
     SegmentIndex index = new SegmentIndex(options.budgetBytes());
     Appender appender = new Appender(files, options, index, Optional.empty());
     try {
       LogImport sink = new LogImport(appender);
-      legacy.accept(sink);
+      content.accept(sink);
       appender.append(sink.batch);
-      appender.activate();
+      appender.activate(sink.isUnused);
       return new SegmentLog(files, options.format(), index, appender);
     } catch (RuntimeException failure) {
       appender.close();
@@ -48,24 +67,19 @@ final class LogImport implements LegacyLog.Sink {
     return found;
   }
 
-  @Override
-  public void clockBound(Timestamp bound) {
-    batchWithSpace().clockBound(bound);
-  }
-
-  @Override
-  public void group(ShardId shard, ShardLogMetadata group) {
-    batchWithSpace().group(shard, group);
-  }
-
-  @Override
-  public void entry(ShardId shard, byte[] body) {
-    batchWithSpace().entry(shard, body);
-  }
-
-  @Override
-  public void vote(ShardId shard, TxnId txn, byte[] body) {
-    batchWithSpace().vote(shard, txn, body);
+  private void add(ShardId shard, RecoveredLog log, RecordFormat format) {
+    batchWithSpace()
+        .group(
+            shard,
+            new ShardLogMetadata(
+                log.promised(),
+                log.logBallot(),
+                log.slotLast() - log.entries().size(),
+                log.damaged(),
+                log.configuration()));
+    log.entries().forEach(entry -> batchWithSpace().entry(shard, format.encode(entry)));
+    log.tentatives()
+        .forEach(vote -> batchWithSpace().vote(shard, vote.part().txn(), format.encode(vote)));
   }
 
   private Batch batchWithSpace() {

@@ -11,7 +11,6 @@ import meridian.model.ShardId;
 import meridian.storage.LogArchive;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.SingleWriterVariable;
-import meridian.storage.legacylog.ArchiveIndex;
 
 /// Reads archived entries from the segments while another thread commits (rule M13).
 final class SegmentArchive implements LogArchive {

@@ -1,7 +1,6 @@
 package meridian.storage.wal;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.function.LongConsumer;
@@ -14,7 +13,6 @@ import meridian.model.TxnId;
 import meridian.storage.LogWrite;
 import meridian.storage.cells.LongDeque;
 import meridian.storage.cells.ShardLogMetadata;
-import meridian.storage.legacylog.ArchiveIndex;
 
 /// The in-memory index of the log's durable content, with a [RecordAddress] in place of each
 /// record.
@@ -83,10 +81,10 @@ final class SegmentIndex {
       long[] removed =
           log.entries.removeFirst((int) Math.min(log.entries.size(), cut.slotThrough() - before));
       log.group = log.group.withCutThrough(cut.slotThrough());
-      setArchive(
+      archive =
           ArchiveIndex.keeps(cut, before, removed)
               ? archive.withCut(cut, removed, archiveBytesMax.getAsLong())
-              : archive.withoutAll(cut.shard(), cut.slotThrough()));
+              : archive.withoutAll(cut.shard(), cut.slotThrough());
     }
   }
 
@@ -94,17 +92,11 @@ final class SegmentIndex {
     ShardLog emptied = new ShardLog();
     emptied.group = peek(shard).group.left(promised);
     shards.put(shard, emptied);
-    setArchive(archive.withoutAll(shard, 0));
+    archive = archive.withoutAll(shard, 0);
   }
 
   void dropArchive() {
-    setArchive(archive.within(0, 0));
-  }
-
-  /// Replaces the archive, and forgets its dropped records. They need no deletion, because
-  /// recycling their segments frees them.
-  private void setArchive(ArchiveIndex changed) {
-    archive = changed.withDropped(List.of());
+    archive = archive.within(0, 0);
   }
 
   /// Visits all live records, including the archive.

@@ -3,6 +3,7 @@ package meridian.storage.wal;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.model.Invariant;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -44,6 +45,21 @@ public final class SegmentLog implements LogStore {
     this.index = index;
     this.appender = appender;
     this.recoveredClockBound = index.clockBound;
+  }
+
+  /// Creates an empty log, for [#open].
+  public static void create(LogFiles files, LogOptions options) {
+    LogImport.write(Timestamp.ZERO, new TreeMap<>(), files, options);
+  }
+
+  /// Whether a directory holds any part of a log.
+  public static boolean hasFiles(LogFiles files) {
+    return files.list().contains(HEAD_FILE) || !Segment.filesIn(files).isEmpty();
+  }
+
+  /// Whether a log from [#create] has had no commit. Changes nothing.
+  public static boolean isUnused(LogFiles files) {
+    return HeadFile.read(files).filter(head -> head.sequence() == HeadFile.UNUSED).isPresent();
   }
 
   /// Recovers the log of a directory.
@@ -125,6 +141,12 @@ public final class SegmentLog implements LogStore {
   @Override
   public LogArchive archive() {
     return appender.archive();
+  }
+
+  /// Stops writing, but leaves the directory open.
+  void stop() {
+    isStopped = true;
+    appender.close();
   }
 
   @Override

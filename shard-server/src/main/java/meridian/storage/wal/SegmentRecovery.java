@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
-import meridian.storage.legacylog.ArchiveIndex;
 
 /// Rebuilds the index from the newest segment. Distinguishes a torn write from damage, so that it
 /// never drops an acknowledged batch (rule M16).

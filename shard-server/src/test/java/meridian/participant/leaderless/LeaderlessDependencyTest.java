@@ -26,7 +26,6 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
-import meridian.storage.Feature;
 import meridian.storage.Version;
 import meridian.txn.Reading;
 import meridian.validation.UnloggedReadCodec;
@@ -159,14 +158,6 @@ class LeaderlessDependencyTest {
   }
 
   @Test
-  void nothingIsFollowedBeforeTheUpgradeIsFinished() {
-    fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
-    commitWithoutLeader(put("1"));
-    assertEquals(List.of(), fixture.delivered(LeaderlessMessage.CommitNotice.class));
-    assertFalse(fixture.votesFor(fixture.write(put("2")), B));
-  }
-
-  @Test
   void anUpdateFollowsAReadThatOnlyItsProposerHasApplied() {
     fixture.net.lost = is(PaxosMessage.class).and(letter -> letter.to().equals(C));
     fixture.prove(fixture.write(put("1")), fixture.all);
@@ -266,15 +257,5 @@ class LeaderlessDependencyTest {
             .shardState()
             .latest(KEY)
             .flatMap(Version::value));
-  }
-
-  /// A leader of release 0.3.0 would take a timestamp for a slot, and miss every conflict.
-  @Test
-  void readsNameRealSlotsBeforeTheUpgradeIsFinished() {
-    fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
-    fixture.prove(fixture.write(put("1")), fixture.all);
-    fixture.run(100, fixture.all);
-
-    assertEquals(fixture.net.slot(B), readNearby().slot());
   }
 }

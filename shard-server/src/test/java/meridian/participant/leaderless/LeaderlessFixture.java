@@ -40,7 +40,6 @@ import meridian.shard.ShardReplica;
 import meridian.shard.TransferFixture;
 import meridian.shard.TransferFixture.Letter;
 import meridian.shard.Tuning;
-import meridian.storage.Feature;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 
@@ -254,11 +253,5 @@ public final class LeaderlessFixture {
 
   void assertRefused(TxnPart part, NodeId node) {
     assertInstanceOf(Command.Fence.class, loggedVote(part, node).orElseThrow());
-  }
-
-  void disable(Feature unused) {
-    for (TransferFixture.Machine machine : net.machines.values()) {
-      machine.host.features = machine.host.features.and(feature -> feature != unused);
-    }
   }
 }

@@ -27,7 +27,6 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
-import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
 /// A rebuild keeps the commits that only the survivors' votes hold (rule O17).
@@ -158,18 +157,10 @@ class LeaderlessRebuildTest {
     assertEquals(List.of(), fixture.delivered(CoordinatorMessage.Voted.class));
   }
 
-  /// A survivor of release 0.3.0 never reports.
   @Test
-  void aSilentSurvivorIsAwaitedOnlyAfterTheUpgrade() {
-    rebuildWithASilentSurvivor(false);
-    rebuildWithASilentSurvivor(true);
-  }
-
-  private static void rebuildWithASilentSurvivor(boolean isUpgraded) {
+  void aSilentSurvivorIsAwaited() {
     var fixture = LeaderlessFixture.inPeriod(5);
-    if (!isUpgraded) {
-      fixture.disable(Feature.LEADERLESS_DEPENDENCIES);
-    }
+
     TxnPart part = fixture.prove(fixture.write(put("1")), D, B, C);
     fixture.net.lost =
         is(LeaderlessMessage.VoteReport.class).and(letter -> !letter.from().equals(letter.to()));
@@ -177,7 +168,7 @@ class LeaderlessRebuildTest {
     beginRebuild(fixture, B, C);
     assertTrue(fixture.isInPeriod(B));
     fixture.run(11_000, B, C);
-    assertEquals(isUpgraded, fixture.isInPeriod(B));
+    assertTrue(fixture.isInPeriod(B));
 
     fixture.heal();
     fixture.run(500, B, C);

@@ -248,21 +248,8 @@ class LostVoteReconcilerTest {
     fixture.prepareFast(fixture.part(fixture.txn(), List.of(lost), put("a", "stale")));
     assertTrue(fixture.disk.votes().isEmpty());
 
-    var present =
-        new Observed(
-            lost.range(), RebuiltShardReadGuard.marked(2, ballot, fixture.replica().group()));
+    var present = new Observed(lost.range(), RebuiltShardReadGuard.marked(2, ballot));
     fixture.prepareFast(fixture.part(fixture.txn(), List.of(present), put("a", "next")));
     assertEquals(1, fixture.disk.votes().size());
-  }
-
-  /// N14: a leader of an earlier release would miss conflicts with a read whose slot includes the
-  /// rebuild count.
-  @Test
-  void noSlotIsMarkedBeforeAllServersCanValidateIt() {
-    fixture.useNoFeatures();
-    rebuild();
-    Observed read = read();
-    assertEquals(fixture.shardState().slot(), read.slot());
-    assertTrue(passes(read));
   }
 }

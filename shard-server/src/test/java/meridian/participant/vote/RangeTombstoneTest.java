@@ -33,7 +33,6 @@ import meridian.participant.LeaderFixture;
 import meridian.participant.group.Settings;
 import meridian.participant.migration.MigrationCopier;
 import meridian.state.VersionStore;
-import meridian.storage.Feature;
 import meridian.storage.RangeTombstone;
 import meridian.storage.Version;
 import meridian.txn.Reading;
@@ -129,9 +128,8 @@ class RangeTombstoneTest {
 
   @Test
   void aReplayedAdditionStartsFromZero() {
-    fixture.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     committed(DELETE);
-    logged(new Write.Add(B, 1));
+    fixture.inherited(new Write.Add(B, 1));
     fixture.shardState().markPartialUntil(fixture.log().slotLast());
     fixture.chooseAll();
     assertEquals(Optional.of(Value.number(1)), versions.latest(B).flatMap(Version::value));
@@ -148,7 +146,6 @@ class RangeTombstoneTest {
 
   @Test
   void aSweepKeepsAnUnappliedWrite() {
-    fixture.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     committed(DELETE);
     logged(put("b", "8"));
     pass(1);
@@ -188,10 +185,9 @@ class RangeTombstoneTest {
 
   @Test
   void aKeyThatWasOverwrittenBeforeTheUpgradeKeepsItsTombstone() {
-    fixture.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     Timestamp deleted = committed(DELETE);
-    committed(put("b", "again"));
-    fixture.useFeaturesExcept();
+    fixture.inherited(put("b", "again"));
+    fixture.chooseAll();
     pass(1);
     assertEquals(Optional.empty(), versions.asOf(B, deleted).flatMap(Version::value));
   }
@@ -464,10 +460,9 @@ class RangeTombstoneTest {
 
   @Test
   void aTombstoneStaysUntilTheHorizonHasPassedAnIncompleteSweep() {
-    fixture.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
     fixture.written("c", "swept");
     Timestamp deleted = committed(DELETE);
-    fixture.written("b", "again");
+    fixture.inherited(put("b", "again"));
     pass(30);
     assertEquals(Optional.empty(), versions.asOf(B, deleted).flatMap(Version::value));
     pass(120);
@@ -511,8 +506,16 @@ class RangeTombstoneTest {
     TxnId txn = fixture.txn();
     fixture.prepare(fixture.part(txn, List.of(), wide));
     assertEquals(List.of(), fixture.about(txn), "it waits for the sweep");
-    fixture.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
-    fixture.prepare(fixture.part(txn, List.of(), wide));
+    Write[] tooMany =
+        LongStream.range(
+                0, 1 + TombstoneSweeper.TOMBSTONE_BYTES_MAX / RangeTombstone.sizeBytes(wide.keys()))
+            .mapToObj(
+                i ->
+                    new Write.DeleteRange(
+                        KeyRange.prefix(Key.utf8((1_000 + i) + "a".repeat(4_000)))))
+            .toArray(Write[]::new);
+    txn = fixture.txn();
+    fixture.prepare(fixture.part(txn, List.of(), tooMany));
     assertEquals(Optional.of(TombstoneSweeper.TOO_MANY), fixture.refusal(txn));
   }
 

@@ -23,7 +23,6 @@ import meridian.model.Write;
 import meridian.participant.LeaderFixture;
 import meridian.participant.group.Settings;
 import meridian.state.RangeTombstones;
-import meridian.storage.Feature;
 import meridian.storage.Version;
 import meridian.validation.WorkLimits;
 import org.junit.jupiter.api.Tag;
@@ -64,11 +63,11 @@ class SweepScheduleTest {
     }
 
     void run() {
-      int upgrade = random.nextBoolean() ? 0 : random.nextInt(STEPS);
-      fixture.useFeaturesExcept(Feature.COMPLETE_SWEEPS);
+      int inherited = random.nextBoolean() ? -1 : random.nextInt(STEPS);
       for (int step = 0; step < STEPS; step++) {
-        if (step == upgrade) {
-          fixture.useFeaturesExcept();
+        if (step == inherited) {
+          commits.add(fixture.inherited(put("e" + (10 + random.nextInt(KEYS)), "inherited")));
+          fixture.chooseAll();
         }
         act(put("e" + (10 + random.nextInt(KEYS)), "v" + step));
       }
@@ -79,7 +78,7 @@ class SweepScheduleTest {
         fixture.pass(60_000);
         fixture.chooseAll();
       }
-      assertTrue(upgrade > 0 || tombstones().isEmpty(), name);
+      assertTrue(inherited >= 0 || tombstones().isEmpty(), name);
       compare();
     }
 

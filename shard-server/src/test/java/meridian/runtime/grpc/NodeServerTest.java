@@ -22,7 +22,6 @@ import meridian.commit.ParticipantMessage.MapRequest;
 import meridian.identity.Gatekeeper;
 import meridian.identity.GatekeeperState;
 import meridian.identity.Greeting;
-import meridian.identity.NodeIdentity;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Message;
@@ -30,10 +29,12 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Value;
+import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meter;
+import meridian.runtime.NodeCertificateBinding;
 import meridian.runtime.NodeDriver;
 import meridian.state.StateMessage.RepairRow;
 import meridian.storage.Feature;
@@ -92,7 +93,12 @@ class NodeServerTest {
       throws Exception {
     NodeServer server = nodes.start(A, Nodes.CLUSTER, false);
     RawStream old = RawStream.open(nodes.vertx, server.port(), RawStream.PEER);
-    var knowsNothing = new Greeting(new TreeSet<>(), new TreeSet<>(), false, NodeIdentity.LEGACY);
+    var lacksClockRules =
+        new Greeting(
+            new TreeSet<>(server.features().greeting().inUse()),
+            new TreeSet<>(),
+            false,
+            server.features().greeting().identity());
     old.send(
         PeerFrame.ofHello(
             new PeerFrame.Hello(
@@ -100,7 +106,7 @@ class NodeServerTest {
                 COORDINATOR,
                 Nodes.CLUSTER,
                 Nodes.region(A),
-                knowsNothing,
+                lacksClockRules,
                 "",
                 0,
                 NodeId.NONE,
@@ -108,6 +114,24 @@ class NodeServerTest {
     Nodes.await(() -> server.peers().containsKey(COORDINATOR));
     server.forceEnable(Feature.CLOCK_RULES).await(10, TimeUnit.SECONDS);
     assertFalse(server.peers().containsKey(COORDINATOR));
+  }
+
+  @Test
+  void aReleaseProbeHearsOnlyServersOfItsCluster() throws Exception {
+    NodeServer server = nodes.start(A, probeA);
+    for (long cluster : List.of(Nodes.CLUSTER, Nodes.CLUSTER + 1)) {
+      var probe =
+          new ReleaseProbe(
+              nodes.vertx,
+              B,
+              Nodes.region(B),
+              cluster,
+              Optional.empty(),
+              NodeCertificateBinding.UNCHECKED);
+      assertEquals(
+          Optional.of(server.features().greeting()).filter(_ -> cluster == Nodes.CLUSTER),
+          probe.ask(new HostPort("127.0.0.1", server.port())).await(10, TimeUnit.SECONDS));
+    }
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.vertx.grpc.common.ServiceName;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import meridian.client.Version;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.txn.ClientMessage;
@@ -69,7 +70,7 @@ final class RawStream {
   static RawStream session(Vertx vertx, int port, NodeId client) throws Exception {
     RawStream stream = open(vertx, port, STORE);
     WireWriter hello = new WireWriter();
-    ClientFrame.addHello(hello, client, new RegionId("here"));
+    ClientFrame.addHello(hello, client, new RegionId("here"), Version.CURRENT);
     stream.send(hello.toByteArray());
     return stream;
   }

@@ -29,13 +29,13 @@ class BusyTransferTest {
   private static final int PIECE_BYTES = 4_096;
   private static final long STEP_MICROS = 50_000;
 
-  private TransferFixture fixture = start(true);
+  private final TransferFixture fixture = start();
 
   private int keys;
 
   /// Starts a shard whose state has 60 chunks, and whose in-memory log holds the equivalent of 8. C
   /// stores four chunks per step.
-  private static TransferFixture start(boolean usesSegments) {
+  private static TransferFixture start() {
     var fixture =
         new TransferFixture(
             Tuning.builder()
@@ -44,7 +44,6 @@ class BusyTransferTest {
                 .flushMicros(1)
                 .retainedEntries(0)
                 .build());
-    fixture.usesSegments = usesSegments;
     fixture.run(STEP_MICROS, A, B, C);
     fixture.run(1_000_000, A, B);
     for (int i = 0; i < 60; i++) {
@@ -158,19 +157,9 @@ class BusyTransferTest {
     assertEquals(0, archived());
   }
 
+  /// C stores one chunk per second, while clients write the equivalent of twenty.
   @Test
   void aSlowReceiverHoldsBackNoWriteAndFillsNeitherHeapNorDisk() {
-    assertSlowReceiverIsHarmless();
-  }
-
-  @Test
-  void theLegacyLogLimitsItsArchiveToo() {
-    fixture = start(false);
-    assertSlowReceiverIsHarmless();
-  }
-
-  /// C stores one chunk per second, while clients write the equivalent of twenty.
-  private void assertSlowReceiverIsHarmless() {
     fixture.machines.get(A).disk.limitArchive(40 * PIECE_BYTES);
     loadUntilArchived();
     fixture.machines.get(C).isStuck = true;

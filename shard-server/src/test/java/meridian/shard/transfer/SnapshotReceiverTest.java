@@ -235,7 +235,7 @@ class SnapshotReceiverTest {
     fixture.deliver(among(A, C).and(l -> fixture.fetches().size() < 3));
     fixture.letters.clear();
     TransferFixture.Machine c = fixture.machines.get(C);
-    c.disk.crashKeeping(0);
+    c.disk.crash();
     c.log = c.openLog();
     c.state = c.disk.openState();
     c.node = c.boot(C, fixture.now());

@@ -63,13 +63,13 @@ class DataDirectoryTest {
     Path format = folder.resolve("FORMAT");
     try (DataDirectory directory = DataDirectory.open(folder, NODE)) {
       assertTrue(directory.features().isEmpty());
-      directory.use(Feature.PROGRAMS, "1.2.3");
+      directory.use(Feature.USERS, "1.2.3");
     }
-    assertEquals("meridian-data 3\nprograms 1.2.3\n", Files.readString(format));
+    assertEquals("meridian-data 3\nusers 1.2.3\n", Files.readString(format));
     try (DataDirectory directory = DataDirectory.open(folder, NODE)) {
-      assertEquals(Set.of(Feature.PROGRAMS), directory.features());
+      assertEquals(Set.of(Feature.USERS), directory.features());
     }
-    Files.writeString(format, "meridian-data 3\nprograms 1.2.3\nwings 4.5.6\n");
+    Files.writeString(format, "meridian-data 3\nusers 1.2.3\nwings 4.5.6\n");
     assertRefused(NODE, "uses 'wings'", "Start release 4.5.6, or a later one");
   }
 
@@ -120,7 +120,7 @@ class DataDirectoryTest {
   void aDirectoryWithAMissingStoreIsNotClearedForAJoin() throws IOException {
     Path nested = folder.resolve("a/b/data");
     DataDirectory.open(nested, NODE).close();
-    Files.delete(nested.resolve("log/data.mdb"));
+    Files.delete(nested.resolve("log/HEAD"));
     assertThrows(StoreUnusable.class, () -> DataDirectory.clearUnused(nested));
     assertTrue(Files.exists(nested.resolve("FORMAT")));
   }

@@ -18,10 +18,9 @@ import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.Samples;
 import meridian.storage.StoreUnusable;
-import meridian.storage.memory.MemoryDisk;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
-import meridian.storage.wal.MigratingLog;
+import meridian.storage.wal.SegmentLog;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,16 +38,15 @@ class DiskLogFilesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void acknowledgedCommitsSurvivePowerFailures(boolean allowsDirect) throws IOException {
-    Files.createFile(folder.resolve("data.mdb"));
     var channels = new PowerCutChannels(folder, allowsDirect, random);
     var options =
         new LogOptions(new WireRecordFormat(), 32 << 10, 64 << 10, () -> 1L << 30, random);
-    var legacy = new MemoryDisk(options.format());
+    try (var files = new DiskLogFiles(folder, channels)) {
+      SegmentLog.create(files, options);
+    }
     List<LogWrite> unacknowledged = List.of();
     for (int life = 0; life < 12; life++) {
-      try (LogStore log =
-          MigratingLog.open(
-              new DiskLogFiles(folder, channels), options, legacy::openLog, () -> true)) {
+      try (LogStore log = SegmentLog.open(new DiskLogFiles(folder, channels), options)) {
         if (!model.logs().equals(log.recovered())) {
           model.take(unacknowledged);
         }
@@ -73,14 +71,19 @@ class DiskLogFilesTest {
   }
 
   @Test
-  void theLogLeavesLmdbOnlyOnceTheFeatureIsRecorded() throws IOException {
+  void aNewDirectoryBeginsWithSegmentsAndIsUnusedUntilItsFirstCommit() throws IOException {
     try (DataDirectory directory = DataDirectory.open(folder, IDENTITY)) {
       try (LogStore log = LmdbStores.openLog(directory, MapLimits.DEFAULT)) {
+        assertTrue(Files.exists(folder.resolve("log/HEAD")));
+        assertTrue(directory.uses(Feature.OLDEST_VERSION));
+        for (int i = 0; i < 40; i++) {
+          log.idle();
+        }
+        assertTrue(DataDirectory.isUnused(folder));
         for (int i = 0; i < 10; i++) {
           commit(log, model.nextBatch(random));
         }
-        assertFalse(Files.exists(folder.resolve("log/HEAD")));
-        directory.use(Feature.SEGMENT_LOG, "0.3.0");
+        assertFalse(DataDirectory.isUnused(folder));
         commit(log, List.of(new LogWrite.Append(Samples.shard(9), Samples.entryOf(1, 3, 1 << 20))));
       }
       assertFalse(Files.exists(folder.resolve("log/data.mdb")));
@@ -99,10 +102,9 @@ class DiskLogFilesTest {
     Path legacy = folder.resolve("log/data.mdb");
     try (DataDirectory directory = DataDirectory.open(folder, IDENTITY);
         LogStore log = LmdbStores.openLog(directory, MapLimits.DEFAULT)) {
-      byte[] copy = Files.readAllBytes(legacy);
-      directory.use(Feature.SEGMENT_LOG, "0.3.0");
       commit(log, List.of(new LogWrite.Cut(Samples.shard(1), 1)));
-      Files.write(legacy, copy);
+      LmdbCells.create(directory.log(), 64 << 10);
+      Files.writeString(folder.resolve("IDENTITY"), "cluster test\nnode 1\n");
       Files.writeString(folder.resolve("FORMAT"), DataDirectory.FORMAT);
     }
     try (DataDirectory directory = DataDirectory.open(folder, IDENTITY)) {

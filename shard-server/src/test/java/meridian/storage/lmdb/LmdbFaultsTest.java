@@ -44,8 +44,6 @@ class LmdbFaultsTest {
   private static final ShardId SHARD = Samples.shard(1);
   private static final MapLimits SMALL = new MapLimits(64 * 1024, 1L << 30);
 
-  private static final long ENTRY_BYTES = 100_000;
-
   private final RandomGenerator random = new Random(1);
   private @TempDir Path folder;
   private DataDirectory directory;
@@ -58,30 +56,6 @@ class LmdbFaultsTest {
   @AfterEach
   void close() {
     directory.close();
-  }
-
-  /// LMDB files never shrink, so their freed pages count as available space.
-  @Test
-  void whatWasDeletedCountsAsRoomAndIsUsedBeforeMoreOfTheDisk() throws IOException {
-    LmdbFile file = new LmdbFile(directory.log());
-    try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
-      append(log, 1, 40);
-      long lastPage = file.check().lastPage();
-      assertTrue(file.freedBytes() < 2 * ENTRY_BYTES, "freed: " + file.freedBytes());
-      log.commit(List.of(new LogWrite.Cut(SHARD, 40)));
-      assertTrue(file.freedBytes() > 40 * ENTRY_BYTES, "freed: " + file.freedBytes());
-
-      append(log, 41, 70);
-      long grownBytes = (file.check().lastPage() - lastPage) * file.check().pageBytes();
-      assertTrue(grownBytes < 3 * ENTRY_BYTES, "grown by " + grownBytes);
-      assertTrue(file.freedBytes() < 12 * ENTRY_BYTES, "freed: " + file.freedBytes());
-    }
-  }
-
-  private static void append(LogStore log, long slotFirst, long slotLast) {
-    for (long slot = slotFirst; slot <= slotLast; slot++) {
-      log.commit(List.of(new LogWrite.Append(SHARD, Samples.entryOf(slot, 1, (int) ENTRY_BYTES))));
-    }
   }
 
   /// LMDB requires its caller to exclude readers while the file is remapped.
@@ -142,48 +116,32 @@ class LmdbFaultsTest {
   }
 
   @Test
-  void theLogTakesNoMoreRoomThanWhatIsNotYetCut() {
+  void theLogTakesNoMoreRoomThanWhatIsNotYetCut() throws IOException {
     try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
       for (int slot = 1; slot <= 300; slot++) {
         var entry = Samples.entryOf(slot, 1, 8_000);
         log.commit(List.of(new LogWrite.Append(SHARD, entry), new LogWrite.Cut(SHARD, slot - 10)));
       }
     }
-    long pages = new LmdbFile(directory.log()).check().lastPage();
-    assertTrue(pages < 100, pages + " pages for ten entries");
-  }
-
-  @Test
-  @EnabledOnOs(OS.LINUX)
-  void aFullDiskRefusesTheBatchAndTakesItWhenThereIsRoom() throws IOException {
-    try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
-      log.commit(List.of(append(1)));
-      List<LogWrite> batch = List.of(append(2), append(3));
-      FileDescriptors.leadingTo(
-          "/dev/full",
-          FileDescriptors.ofPages(directory.log().resolve("data.mdb")),
-          () -> {
-            assertThrows(LogStore.NoSpace.class, () -> log.commit(batch));
-            assertThrows(LogStore.NoSpace.class, () -> log.commit(batch));
-          });
-      log.commit(batch);
-    }
-    assertEquals(3, slotLast());
+    long bytes = logFiles().stream().mapToLong(file -> file.toFile().length()).sum();
+    assertTrue(bytes < 300 * 8_000, bytes + " bytes for ten entries");
   }
 
   @Test
   @EnabledOnOs(OS.LINUX)
   void afterAFailedSyncNothingIsWrittenAnyMore() throws IOException {
-    try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
-      log.commit(List.of(append(1)));
-      List<LogWrite> batch = List.of(append(2));
+    Key key = Key.utf8("k");
+    try (StateStore state = LmdbStores.openState(directory, SMALL)) {
+      flush(state, 1, key, new byte[1]);
       FileDescriptors.leadingTo(
           "/dev/null",
-          FileDescriptors.ofPages(directory.log().resolve("data.mdb")),
-          () -> assertThrows(UncheckedIOException.class, () -> log.commit(batch)));
-      assertThrows(UncheckedIOException.class, () -> log.commit(batch));
+          FileDescriptors.ofPages(directory.state().resolve("data.mdb")),
+          () -> assertThrows(UncheckedIOException.class, () -> flush(state, 2, key, new byte[1])));
+      assertThrows(UncheckedIOException.class, () -> flush(state, 2, key, new byte[1]));
     }
-    assertEquals(1, slotLast());
+    try (StateStore state = LmdbStores.openState(directory, SMALL)) {
+      assertEquals(1, state.version(SHARD, key, Timestamp.MAX).orElseThrow().slot());
+    }
   }
 
   @Test
@@ -236,7 +194,12 @@ class LmdbFaultsTest {
     try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
       log.commit(List.of(append(1), new LogWrite.Append(SHARD, entry), append(3)));
     }
-    flipEvery(pattern, directory.log().resolve("data.mdb"));
+    for (Path file : logFiles()) {
+      if (Files.readString(file, StandardCharsets.ISO_8859_1)
+          .contains(new String(pattern, StandardCharsets.ISO_8859_1))) {
+        flipEvery(pattern, file);
+      }
+    }
     try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
       assertTrue(Samples.recovered(log, SHARD).damaged());
       assertEquals(1, Samples.recovered(log, SHARD).slotLast());
@@ -245,10 +208,9 @@ class LmdbFaultsTest {
 
   @Test
   void aFileThatWasCutShortIsRefusedBeforeItKillsTheProcess() throws IOException {
-    try (LogStore log = LmdbStores.openLog(directory, SMALL)) {
-      for (int slot = 1; slot <= 100; slot++) {
-        log.commit(List.of(append(slot)));
-      }
+    useLegacyLog();
+    try (LmdbCells cells = LmdbCells.open(directory.log(), SMALL)) {
+      cells.update(writer -> writer.put(new byte[] {1}, new byte[100_000]));
     }
     Path file = directory.log().resolve("data.mdb");
     long pages = new LmdbFile(directory.log()).check().lastPage() + 1;
@@ -262,13 +224,14 @@ class LmdbFaultsTest {
 
   @Test
   void aLogThatIsGoneIsNotTakenForANewOne() throws IOException {
-    Files.delete(directory.log().resolve("data.mdb"));
+    deleteLog();
     assertRefused("missing", "from the other replicas");
-    assertFalse(Files.exists(directory.log().resolve("data.mdb")));
+    assertEquals(List.of(), logFiles());
   }
 
   @Test
   void aFileOfAnotherKindIsRefused() throws IOException {
+    useLegacyLog();
     Files.write(directory.log().resolve("data.mdb"), new byte[100_000]);
     assertThrows(StoreUnusable.class, () -> LmdbStores.openLog(directory, SMALL));
   }
@@ -304,6 +267,9 @@ class LmdbFaultsTest {
   @ValueSource(strings = {"log", "state"})
   void aStoreWithADamagedHeaderIsSetAside(String store) throws IOException {
     storeMuch();
+    if (store.equals("log")) {
+      useLegacyLog();
+    }
     try (var file = new RandomAccessFile(folder.resolve(store + "/data.mdb").toFile(), "rw")) {
       file.write(new byte[64]);
     }
@@ -343,7 +309,7 @@ class LmdbFaultsTest {
 
     directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
     assertTrue(directory.isReplacement());
-    assertTrue(Files.size(folder.resolve("damaged/log/data.mdb")) > 0);
+    assertTrue(Files.size(folder.resolve("damaged/log/HEAD")) > 0);
     assertTrue(Files.size(folder.resolve("damaged/state/data.mdb")) > 0);
     try (var opened = new Closing(LmdbStores.open(directory, SMALL, true))) {
       assertTrue(opened.stores.log().recovered().isEmpty());
@@ -356,7 +322,7 @@ class LmdbFaultsTest {
     storeMuch();
     directory.close();
     Files.delete(folder.resolve("FORMAT"));
-    Files.write(folder.resolve("log/data.mdb"), new byte[8192]);
+    deleteLog();
     String refusal =
         assertThrows(StoreUnusable.class, () -> DataDirectory.open(folder, LmdbStoresTest.NODE))
             .getMessage();
@@ -370,10 +336,14 @@ class LmdbFaultsTest {
     storeMuch();
     Path aside = directory.setAside("a page");
     directory.close();
-    Path oldFile = aside.resolve(store + "/data.mdb");
+    Path oldFile = aside.resolve(store.equals("log") ? "log/HEAD" : "state/data.mdb");
     Path oldCopy = Files.copy(oldFile, folder.resolve("copy"));
     Files.move(aside, folder.resolve("damaged.new"));
-    Files.write(folder.resolve(store + "/data.mdb"), new byte[4096]);
+    if (store.equals("log")) {
+      Files.move(folder.resolve("log/HEAD"), folder.resolve("log/HEAD.new"));
+    } else {
+      Files.write(folder.resolve("state/data.mdb"), new byte[4096]);
+    }
 
     directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
     assertTrue(directory.isReplacement());
@@ -528,5 +498,22 @@ class LmdbFaultsTest {
       }
     }
     assertTrue(flipped > 0, "the pattern is not in the file");
+  }
+
+  private List<Path> logFiles() throws IOException {
+    try (var files = Files.list(directory.log())) {
+      return files.toList();
+    }
+  }
+
+  private void deleteLog() throws IOException {
+    for (Path file : logFiles()) {
+      Files.delete(file);
+    }
+  }
+
+  private void useLegacyLog() throws IOException {
+    deleteLog();
+    LmdbCells.create(directory.log(), 64 << 10);
   }
 }

@@ -1,19 +1,14 @@
 package meridian.storage.lmdb;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
-import meridian.model.ShardId;
 import meridian.storage.LogStore;
-import meridian.storage.LogWrite;
-import meridian.storage.Samples;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -22,7 +17,6 @@ import org.junit.jupiter.api.function.Executable;
 /// Tests that the store enlarges LMDB's fixed-size memory map automatically. The tests create their
 /// own directories, so that the mutant runner can run them.
 class MapGrowthTest {
-  private static final ShardId SHARD = Samples.shard(1);
   private static final int SMALL = 64 * 1024;
   private static final MapLimits GROWING = new MapLimits(SMALL, 1L << 30);
   private static final MapLimits FIXED = new MapLimits(SMALL, SMALL);
@@ -30,19 +24,20 @@ class MapGrowthTest {
   @Test
   void theMapGrowsByItselfAndOnlyToItsLimit() throws IOException {
     Path folder = Files.createTempDirectory("meridian-map");
-    try (DataDirectory directory = DataDirectory.open(folder, LmdbStoresTest.NODE)) {
-      LogWrite small = new LogWrite.Append(SHARD, Samples.entryOf(1, 4, 10));
-      LogWrite large = new LogWrite.Append(SHARD, Samples.entryOf(2, 4, 1024 * 1024));
-      try (LogStore log = LmdbStores.openLog(directory, FIXED)) {
-        log.commit(List.of(small));
-        assertThrows(LogStore.NoSpace.class, () -> log.commit(List.of(large)));
+    byte[] name = {1};
+    byte[] large = new byte[1 << 20];
+    try {
+      LmdbCells.create(folder, SMALL);
+      try (LmdbCells cells = LmdbCells.open(folder, FIXED)) {
+        cells.update(writer -> writer.put(name, name));
+        assertThrows(LogStore.NoSpace.class, () -> cells.update(writer -> writer.put(name, large)));
       }
-      try (LogStore log = LmdbStores.openLog(directory, GROWING)) {
-        assertEquals(1, Samples.recovered(log, SHARD).slotLast());
-        log.commit(List.of(large));
+      try (LmdbCells cells = LmdbCells.open(folder, GROWING)) {
+        assertArrayEquals(name, cells.read(reader -> reader.get(name)).orElseThrow());
+        cells.update(writer -> writer.put(name, large));
       }
-      try (LogStore log = LmdbStores.openLog(directory, GROWING)) {
-        assertEquals(2, Samples.recovered(log, SHARD).slotLast());
+      try (LmdbCells cells = LmdbCells.open(folder, GROWING)) {
+        assertArrayEquals(large, cells.read(reader -> reader.get(name)).orElseThrow());
       }
     } finally {
       delete(folder);

@@ -28,7 +28,7 @@ class TextFilesTest {
 
   @BeforeEach
   void writeFiles() {
-    use(Feature.PROGRAMS);
+    use(Feature.USERS);
     NAMES.forEach(name -> DataDirectory.writeSecretFile(folder, name, TEXT));
   }
 
@@ -41,7 +41,7 @@ class TextFilesTest {
   @Test
   @Tag("slow")
   void flippedBitsAndTruncationAreDetected() throws IOException {
-    use(Feature.SORTED_RUNS);
+    use(Feature.OLDEST_VERSION);
     DataDirectory.writeFile(folder, "ROSTER", TEXT);
     for (String name : Stream.concat(NAMES.stream(), Stream.of("FORMAT", "IDENTITY")).toList()) {
       Path file = folder.resolve(name);
@@ -75,7 +75,7 @@ class TextFilesTest {
 
   @Test
   void aLedgerKeyCanBeRestoredFromACopyWithoutAChecksum() throws IOException {
-    use(Feature.SORTED_RUNS);
+    use(Feature.OLDEST_VERSION);
     String key = "5a".repeat(32) + "\n";
     Files.writeString(folder.resolve("LEDGER_KEY"), key);
     assertEquals(Optional.of(key), DataDirectory.readFile(folder, "LEDGER_KEY"));

@@ -73,7 +73,7 @@ class BlockLayoutDifferentialTest {
       horizon = Math.min(slot, horizon + (seed % 3 == 0 ? 0 : random.nextInt(20)));
       resolved += random.nextInt(20);
       flushBoth(random.nextInt(8) == 0 ? olderVersions() : newVersions(), step >= switchAt);
-      disk.crash(random);
+      disk.crash();
       blocks = disk.openState();
       compareVersions();
       compareOutcomes();

@@ -7,19 +7,16 @@ import java.util.List;
 import meridian.storage.FullDiskLogTruncation;
 import meridian.storage.LogModel;
 import meridian.storage.LogWrite;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /// Tests that truncations that overtake queued writes, in order to free a full disk, leave the same
 /// log as the original order (rule M19).
 class EarlyCutsTest {
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void theReorderedLogEqualsTheModel(boolean usesSegments) {
+  @Test
+  void theReorderedLogEqualsTheModel() {
     int cuts = 0;
     for (int seed = 1; seed <= Integer.getInteger("cuts.seeds", 3); seed++) {
       LogFixture fixture = new LogFixture(seed);
-      fixture.isEnabled = usesSegments;
       for (int round = 0; round < 20; round++) {
         cuts += commitAfterEarlyCuts(fixture);
         fixture.assertSurvivesPowerLoss();

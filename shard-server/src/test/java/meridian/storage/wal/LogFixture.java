@@ -13,7 +13,6 @@ import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
 import meridian.storage.Samples;
 import meridian.storage.lmdb.WireRecordFormat;
-import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryLogFiles;
 
 /// A log on simulated files, beside the model of what it must hold.
@@ -25,9 +24,7 @@ final class LogFixture {
 
   final RandomGenerator random;
   final MemoryLogFiles files;
-  final MemoryDisk legacy = new MemoryDisk(FORMAT);
   final LogModel model = new LogModel();
-  boolean isEnabled = true;
   LogStore log;
 
   LogFixture(long seed) {
@@ -38,7 +35,7 @@ final class LogFixture {
 
   LogStore reopen() {
     var options = new LogOptions(FORMAT, SEGMENT_BYTES, 8 * SEGMENT_BYTES, () -> 1L << 30, random);
-    log = MigratingLog.open(files, options, legacy::openLog, () -> isEnabled);
+    log = files.openLog(options);
     return log;
   }
 

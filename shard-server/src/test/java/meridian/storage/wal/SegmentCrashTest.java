@@ -8,35 +8,20 @@ import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import org.junit.jupiter.api.Test;
 
-/// Fails writes, syncs and directory operations during commits, migrations and recoveries.
+/// Fails writes, syncs and directory operations during commits and recoveries.
 class SegmentCrashTest {
   @Test
   void whateverWasAcknowledgedOrRecoveredSurvives() {
     for (int seed = 0; seed < Integer.getInteger("seeds", 60); seed++) {
       LogFixture fixture = new LogFixture(seed);
-      fixture.isEnabled = false;
       for (int i = 0; i < 4; i++) {
         fixture.commit(fixture.model.nextBatch(fixture.random));
       }
-      fixture.isEnabled = true;
       for (int life = 0; life < 6; life++) {
         fixture.files.failAfter(life == 0 ? seed % 30 : fixture.random.nextInt(30));
         fixture.files.setCapacity(life == 3 ? fixture.files.usedBytes() : Long.MAX_VALUE);
         recover(fixture, commitUntilFailure(fixture), "seed " + seed + ", life " + life);
       }
-    }
-  }
-
-  @Test
-  void aMigrationIsAtomic() {
-    for (int seed = 0; seed < 400; seed++) {
-      LogFixture fixture = new LogFixture(seed);
-      fixture.isEnabled = false;
-      fixture.append(LogFixture.SHARD, 100);
-      fixture.isEnabled = true;
-      fixture.files.failAfter(seed % 25);
-      commitUntilFailure(fixture);
-      fixture.assertSurvivesPowerLoss();
     }
   }
 

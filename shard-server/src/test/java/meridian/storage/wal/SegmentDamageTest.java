@@ -179,20 +179,6 @@ class SegmentDamageTest {
     assertUnusable();
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void damageToTheLegacyLogOutlastsTheMigration(boolean isFoundBefore) {
-    fixture.isEnabled = false;
-    fixture.append(SHARD, 1_000);
-    assertTrue(fixture.legacy.corruptLogEntry(fixture.random));
-    if (isFoundBefore) {
-      fixture.reopen();
-    }
-    fixture.isEnabled = true;
-    fixture.append(OTHER, 10);
-    assertTrue(Samples.recovered(fixture.reopen(), SHARD).damaged());
-  }
-
   private static void loseSector(byte[] file, int ofThirdBlock) {
     int at = 2 * LogFiles.BLOCK_BYTES + ofThirdBlock * LogFiles.SECTOR_BYTES;
     Arrays.fill(file, at, at + LogFiles.SECTOR_BYTES, (byte) 0);

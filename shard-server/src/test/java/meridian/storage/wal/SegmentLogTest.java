@@ -1,7 +1,6 @@
 package meridian.storage.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -183,25 +182,6 @@ class SegmentLogTest extends LogStoreContract {
     fixture.append(SHARD, 1);
     fixture.files.setCapacity(fixture.files.usedBytes());
     IntStream.range(0, 50).forEach(_ -> fixture.append(SHARD, 1));
-    fixture.assertSurvivesPowerLoss();
-  }
-
-  @Test
-  void aMigrationWithoutSpaceIsRetriedLater() {
-    fixture.isEnabled = false;
-    for (int i = 0; i < 5; i++) {
-      fixture.append(SHARD, 600_000);
-    }
-    fixture.isEnabled = true;
-    fixture.files.setCapacity(2 << 20);
-    fixture.append(SHARD, 10);
-    assertEquals(List.of("data.mdb"), fixture.files.list());
-
-    fixture.files.setCapacity(Long.MAX_VALUE);
-    for (int i = 0; i <= MigratingLog.RETRY_COMMITS; i++) {
-      fixture.commit(new LogWrite.ClockBound(new Timestamp(i)));
-    }
-    assertFalse(fixture.files.list().contains("data.mdb"));
     fixture.assertSurvivesPowerLoss();
   }
 

@@ -228,7 +228,7 @@ final class CoordinatorStream {
 
     void greet() {
       var frame = new WireWriter();
-      ClientFrame.addHello(frame, self, region);
+      ClientFrame.addHello(frame, self, region, Version.CURRENT);
       write(frame.toByteArray());
     }
 

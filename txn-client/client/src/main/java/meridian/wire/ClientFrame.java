@@ -42,7 +42,13 @@ public record ClientFrame(
   /// @param protocol its protocol version
   /// @param client the random ID that it chose at startup
   /// @param knowsExpiry whether it understands the lifetimes of rows
-  public record Hello(int protocol, NodeId client, RegionId region, boolean knowsExpiry) {
+  /// @param release the release of its library; empty up to 0.4.0
+  public record Hello(
+      int protocol, NodeId client, RegionId region, boolean knowsExpiry, String release) {
+    public Hello(int protocol, NodeId client, RegionId region, boolean knowsExpiry) {
+      this(protocol, client, region, knowsExpiry, "");
+    }
+
     public Hello(int protocol, NodeId client, RegionId region) {
       this(protocol, client, region, true);
     }
@@ -71,8 +77,8 @@ public record ClientFrame(
   }
 
   /// Begins a client's first frame.
-  public static void addHello(WireWriter frame, NodeId client, RegionId region) {
-    frame.message(HELLO, new Hello(PROTOCOL, client, region), ClientFrame::hello);
+  public static void addHello(WireWriter frame, NodeId client, RegionId region, String release) {
+    frame.message(HELLO, new Hello(PROTOCOL, client, region, true, release), ClientFrame::hello);
   }
 
   /// Appends a message to a frame.
@@ -117,10 +123,15 @@ public record ClientFrame(
     out.number(2, hello.client().number());
     out.text(3, hello.region().name());
     out.flag(4, hello.knowsExpiry());
+    out.text(5, hello.release());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
     return new Hello(
-        in.smallNatural(1), ModelCodec.node(in, 2), new RegionId(in.text(3)), in.flag(4));
+        in.smallNatural(1),
+        ModelCodec.node(in, 2),
+        new RegionId(in.text(3)),
+        in.flag(4),
+        in.text(5));
   }
 }

@@ -57,6 +57,11 @@ final class UpgradeCommand extends ClusterCommand {
 
   private static void explain(UpgradeStatus status, PrintWriter out) {
     out.println();
+    for (UpgradeStatus.Server server : status.servers()) {
+      if (!server.clients().isEmpty()) {
+        out.println("Clients of " + server.node() + ": " + String.join(", ", server.clients()));
+      }
+    }
     if (status.pending().isEmpty()) {
       out.println("There is nothing to finish: this release's features are enabled.");
     } else {

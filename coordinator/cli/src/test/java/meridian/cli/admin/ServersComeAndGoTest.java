@@ -458,38 +458,10 @@ class ServersComeAndGoTest {
         address(2), node("n1").map().map().node(new NodeId(2)).orElseThrow().address().toString());
   }
 
-  /// N14: reads carry the shard's rebuild count in their slot, so that none stays valid across a
-  /// rebuild. A leader of an earlier release would misread this mark, so it is added only after the
-  /// upgrade. The test detects it by the retry of a transaction that spans a rebuild.
   @Test
-  void readsAreMarkedOnlyOnceTheUpgradeIsFinished() throws Exception {
+  void aReadFromBeforeARebuildIsRepeated() throws Exception {
     found(1);
-    await(() -> node("n1").featuresInUse().contains(Feature.REBUILD_MARKS.label()));
-    stop("n1");
-    removeFeature("n1", Feature.REBUILD_MARKS);
-    HostedNode server = founder(1);
-    assertEquals(1, attemptsAcrossRebuild(server, Configuration.REBUILD_STEP));
-
-    await(() -> server.finishUpgrade().await().isEmpty());
-    assertEquals(2, attemptsAcrossRebuild(server, 2 * Configuration.REBUILD_STEP));
-  }
-
-  /// Rule N43, with a server's own answers.
-  @Test
-  void aRebuildDuringAnUpgradeRequiresStoppedClients() throws Exception {
-    found(3);
-    await(() -> node("n1").featuresInUse().contains(Feature.TURNS.label()));
-    stop("n1", "n2", "n3");
-    removeFeature("n1", Feature.TURNS);
-    founder(1);
-    Files.createFile(folder.resolve("n1/ALLOW_REBUILD"));
-    await(() -> run(new AdminCommand(), "rebuild s0 --force-data-loss").contains("now runs"));
-
-    String forced = "rebuild s1 --force-data-loss";
-    String refusal = run(new AdminCommand(), forced);
-    assertTrue(refusal.contains("add --clients-stopped") && !refusal.contains("now runs"), refusal);
-    await(() -> run(new AdminCommand(), forced + " --clients-stopped").contains("now runs"));
-    assertValue(1, "old");
+    assertEquals(2, attemptsAcrossRebuild(node("n1"), Configuration.REBUILD_STEP));
   }
 
   private void removeFeature(String server, Feature feature) throws Exception {

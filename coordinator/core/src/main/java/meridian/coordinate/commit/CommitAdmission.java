@@ -23,7 +23,6 @@ import meridian.model.Write;
 import meridian.node.Now;
 import meridian.participant.vote.FullDiskPolicy;
 import meridian.program.Program;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
 /// Decides whether a coordinator accepts a commit, program or outcome query. A refused request has
@@ -325,13 +324,6 @@ public final class CommitAdmission {
     long bytes = Write.totalBytes(m.writes());
     return Limits.complaintAboutSize(m.reads().size() + (long) m.writes().size(), bytes)
         .map(Complaint::overLimit);
-  }
-
-  /// Returns the refusal for a program that computes tuples before the upgrade is finished. An
-  /// earlier release could not read it from its log (rule Q16).
-  public ClientMessage.Refused tuplesNotInUse(ClientMessage.Execute m, Now now) {
-    String why = "programs can compute tuples" + Feature.ONLY_ONCE_ENABLED;
-    return refused(m.id(), ClientMessage.Code.INVALID_ARGUMENT, why, 0, now);
   }
 
   /// Returns the refusal for a program that reuses another program's id.

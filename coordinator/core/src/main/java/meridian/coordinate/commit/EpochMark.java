@@ -1,11 +1,9 @@
 package meridian.coordinate.commit;
 
 import java.util.List;
-import java.util.function.Predicate;
 import meridian.model.Digest;
 import meridian.model.Loops;
 import meridian.model.ShardMap;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 
@@ -17,13 +15,10 @@ import meridian.txn.Reading;
 /// @param bits a hash of the epoch's id, in the 31 bits that a generation has on the wire, or 0 for
 ///   no mark
 public record EpochMark(long epochId, int bits) {
-  /// Release 0.3.0 refuses marked reads, and clients spread a transaction's requests over servers.
-  /// So marking awaits a feature that excludes such servers.
-  public static EpochMark of(long epochId, Predicate<Feature> isInUse) {
-    boolean isMarked = epochId != 0 && Feature.excludesServersWithoutEpochs(isInUse);
+  public static EpochMark of(long epochId) {
     return new EpochMark(
         epochId,
-        isMarked ? 1 + Math.floorMod(new Digest().add(epochId).value(), Integer.MAX_VALUE) : 0);
+        epochId != 0 ? 1 + Math.floorMod(new Digest().add(epochId).value(), Integer.MAX_VALUE) : 0);
   }
 
   public List<ClientMessage.RangeResult> applyTo(List<ClientMessage.RangeResult> results) {

@@ -11,7 +11,6 @@ import meridian.model.Loops;
 import meridian.model.ReservedKeys;
 import meridian.model.Write;
 import meridian.state.RangeMaxima;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
 /// Rejects range deletions that are malformed, cover reserved keys, or that shards could not
@@ -19,15 +18,9 @@ import meridian.txn.ClientMessage;
 public final class RangeDeletionChecks {
   private RangeDeletionChecks() {}
 
-  /// Refuses a range deletion before the upgrade is finished, since an earlier release could not
-  /// read it from its log.
-  public static Optional<Complaint> beforeUpgrade(
-      ClientMessage.Request request, Predicate<Feature> isInUse) {
+  public static boolean deletesRange(ClientMessage.Request request) {
     return request instanceof ClientMessage.Commit commit
-            && !Write.deletedRanges(commit.writes()).isEmpty()
-            && !isInUse.test(Feature.RANGE_DELETION)
-        ? Optional.of(Complaint.invalid("ranges can be deleted" + Feature.ONLY_ONCE_ENABLED))
-        : Optional.empty();
+        && !Write.deletedRanges(commit.writes()).isEmpty();
   }
 
   static Optional<Complaint> complaint(ClientMessage.Commit commit) {

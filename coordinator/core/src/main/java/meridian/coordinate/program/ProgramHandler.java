@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.commit.SequencerMessage;
 import meridian.coordinate.clock.CommitWait;
@@ -34,7 +33,6 @@ import meridian.program.Inputs;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
 import meridian.state.ProgramEffects;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Executed;
 import meridian.txn.QuotaErrors;
@@ -66,7 +64,6 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
   private final ProgramBatches batches;
   private final CommitAdmission admission;
   private final ContentionStats contention;
-  private final Predicate<Feature> isInUse;
   private final Sequencer sequencer = new Sequencer();
 
   private final NavigableMap<TxnId, PendingProgram> pending = new TreeMap<>();
@@ -76,7 +73,6 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
 
   private long tickedMicros;
 
-  /// @param isInUse whether the cluster uses a feature
   public ProgramHandler(
       NodeId self,
       Hlc hlc,
@@ -86,10 +82,8 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
       VoteCollector collector,
       CoordinatorLimits limits,
       CommitWait commitWait,
-      ContentionStats contention,
-      Predicate<Feature> isInUse) {
+      ContentionStats contention) {
     this.self = self;
-    this.isInUse = isInUse;
     this.hlc = hlc;
     this.router = router;
     this.collector = collector;
@@ -132,9 +126,6 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
       await(program, waiter);
       return Optional.empty();
     }
-    if (!isInUse.test(Feature.COMPUTED_TUPLES) && m.call().program().computesTuples()) {
-      return Optional.of(admission.tuplesNotInUse(m, now));
-    }
     Optional<ClientMessage.Refused> refusal = admission.refusal(m, pending.size(), now);
     if (refusal.isEmpty()) {
       List<ShardId> participants = PendingProgram.participants(m.call(), router.map());
@@ -161,8 +152,7 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
 
   /// Encodes a program for the shards. A single-shard program is never batched.
   private Value code(ProgramCall call, List<ShardId> participants) {
-    boolean isBounded = participants.size() > 1 && isInUse.test(Feature.BOUNDED_BATCHES);
-    return ProgramCodec.encode(isBounded ? call.inBatches() : call);
+    return ProgramCodec.encode(participants.size() > 1 ? call.inBatches() : call);
   }
 
   private void await(PendingProgram program, PendingProgram.Waiter waiter) {
@@ -253,7 +243,7 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
   /// Queues a program in the local sequencer, or forwards it to the server that sequences its keys.
   private void order(PendingProgram program, Now now, Effects out) {
     program.retryMicros = Optional.empty();
-    if (isInUse.test(Feature.HANDING_ON) && forwarder.send(program, now, out)) {
+    if (forwarder.send(program, now, out)) {
       contention.handedOn();
       alarms.set(program.txn(), program.alarmMicros());
     } else {

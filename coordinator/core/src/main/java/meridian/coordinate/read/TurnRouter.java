@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.routing.Router;
@@ -15,7 +14,6 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
@@ -23,11 +21,11 @@ import meridian.txn.Turns;
 /// Passes clients' claims and renewals of turns on to the shards. It keeps no state.
 public final class TurnRouter {
   private final Router router;
-  private final Predicate<Feature> isInUse;
+  private final boolean shardsHaveTurns;
 
-  public TurnRouter(Router router, Predicate<Feature> isInUse) {
+  public TurnRouter(Router router, boolean shardsHaveTurns) {
     this.router = router;
-    this.isInUse = isInUse;
+    this.shardsHaveTurns = shardsHaveTurns;
   }
 
   /// Directs a read with a claim to the leaders, or removes a claim that cannot be served.
@@ -78,6 +76,6 @@ public final class TurnRouter {
   }
 
   private boolean isAllowed(List<Key> keys) {
-    return isInUse.test(Feature.TURNS) && Loops.sum(keys, Turns::sizeBytes) <= Turns.TXN_BYTES_MAX;
+    return shardsHaveTurns && Loops.sum(keys, Turns::sizeBytes) <= Turns.TXN_BYTES_MAX;
   }
 }

@@ -23,9 +23,6 @@ public interface WatchHost {
   /// The cluster's identity.
   long cluster();
 
-  /// Whether all servers support watches.
-  boolean isEnabled();
-
   /// Returns the reason for denying a client's request, or empty if it is allowed.
   Optional<Complaint> refusal(NodeId client, ClientMessage.Request request);
 

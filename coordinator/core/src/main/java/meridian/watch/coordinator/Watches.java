@@ -17,7 +17,6 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Poll;
 import meridian.watch.replica.DeadlineQueue;
@@ -149,9 +148,7 @@ public final class Watches {
   private Optional<Complaint> obstacle(WaitingPoll poll, Now now) {
     Timestamp start = poll.after().timestamp();
     Complaint why;
-    if (!host.isEnabled()) {
-      why = Complaint.invalid("watches are available" + Feature.ONLY_ONCE_ENABLED);
-    } else if (start.isAfter(host.clock(now).plusMillis(Limits.AHEAD_MILLIS_MAX))) {
+    if (start.isAfter(host.clock(now).plusMillis(Limits.AHEAD_MILLIS_MAX))) {
       why =
           Complaint.invalid(
               "the watch starts at %s, more than %d ms after the clock (%s): start at a time in the past"

@@ -21,7 +21,6 @@ import meridian.model.Isolation;
 import meridian.model.KeyRange;
 import meridian.model.Observed;
 import meridian.model.Timestamp;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 
@@ -30,11 +29,9 @@ class EpochMarkTest {
   private final CoordinatorFixture fixture = new CoordinatorFixture();
 
   @Test
-  void marksAwaitARebuildAndTheUpgrade() {
-    assertEquals(0, EpochMark.of(0, _ -> true).bits());
-    assertEquals(0, EpochMark.of(-7, Feature.REBUILD_MARKS::equals).bits());
-    assertTrue(EpochMark.of(-7, Feature.EPOCHS::equals).bits() > 0);
-    assertTrue(EpochMark.of(-7, Feature.TURNS::equals).bits() > 0);
+  void marksAwaitARebuild() {
+    assertEquals(0, EpochMark.of(0).bits());
+    assertTrue(EpochMark.of(-7).bits() > 0);
   }
 
   @Test

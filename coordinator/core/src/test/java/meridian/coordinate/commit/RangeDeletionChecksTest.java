@@ -11,7 +11,6 @@ import meridian.model.Isolation;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Write;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.Test;
 
@@ -25,12 +24,6 @@ class RangeDeletionChecksTest {
     assertEquals(
         List.of(delete("c", "h"), put("a")), fixture.part(CoordinatorFixture.LOW).writes());
     assertEquals(List.of(delete("h", "p")), fixture.part(CoordinatorFixture.MIDDLE).writes());
-  }
-
-  @Test
-  void nothingIsSentBeforeTheUpgradeIsFinished() {
-    fixture.unused.add(Feature.RANGE_DELETION);
-    assertRefused("upgrade finish", delete("a", "b"));
   }
 
   @Test

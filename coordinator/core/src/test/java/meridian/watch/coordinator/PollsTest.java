@@ -49,7 +49,6 @@ class PollsTest implements WatchHost {
   private Timestamp clock = ts(100);
   private long ids;
   private long identity = 7;
-  private boolean isEnabled = true;
   private Optional<Complaint> denial = Optional.empty();
   private Timestamp waitedFor = Timestamp.ZERO;
 
@@ -181,14 +180,6 @@ class PollsTest implements WatchHost {
   }
 
   @Test
-  void noServerIsAskedBeforeTheUpgradeIsFinished() {
-    isEnabled = false;
-    poll(LOW, Poll.Stage.START, 1);
-    assertEquals(List.of(), take(ChangesRequest.class));
-    assertTrue(take(Refused.class).getFirst().message().contains("upgrade finish"));
-  }
-
-  @Test
   void theLimitRefusesNewWatchesAndOnlyDelaysRunningOnes() {
     IntStream.rangeClosed(0, Watches.WAITING_MAX).forEach(i -> poll(LOW, Poll.Stage.CONTINUE, 1));
     poll(LOW, Poll.Stage.START, 1);
@@ -304,11 +295,6 @@ class PollsTest implements WatchHost {
   @Override
   public long cluster() {
     return identity;
-  }
-
-  @Override
-  public boolean isEnabled() {
-    return isEnabled;
   }
 
   @Override

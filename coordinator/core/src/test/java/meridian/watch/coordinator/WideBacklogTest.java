@@ -251,11 +251,6 @@ class WideBacklogTest implements WatchHost {
   }
 
   @Override
-  public boolean isEnabled() {
-    return true;
-  }
-
-  @Override
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
     return Optional.empty();
   }

@@ -2,7 +2,6 @@ package meridian.federation.node;
 
 import java.util.Collection;
 import java.util.Collections;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,7 +44,6 @@ import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
-import meridian.storage.Feature;
 import meridian.storage.StateReader;
 import meridian.storage.records.BufferedRecords;
 import meridian.storage.records.RecordStore;
@@ -54,14 +52,6 @@ import meridian.txn.ClientMessage;
 /// A server of a federation. It trusts the clients and servers of its own organization. Any other
 /// server may be Byzantine, and can send it only envelopes (rule J6).
 public final class FederatedNode implements Node {
-  private static final Set<Feature> FEATURES =
-      EnumSet.of(
-          Feature.PROGRAMS,
-          Feature.BOUNDED_BATCHES,
-          Feature.HANDING_ON,
-          Feature.PROCEDURES,
-          Feature.COMPUTED_TUPLES,
-          Feature.WATCHES);
 
   /// After a malformed or forged envelope, the sender's envelopes are dropped undecoded for this
   /// long.
@@ -156,7 +146,7 @@ public final class FederatedNode implements Node {
             limits,
             ClockRule.UNCHANGED,
             new CoordinatorHost(
-                FEATURES::contains,
+                _ -> false,
                 node -> node,
                 domain.federation()::first,
                 new OrganizationIdAuthorizer(
@@ -166,7 +156,8 @@ public final class FederatedNode implements Node {
                         policy
                             .refusal(client, request)
                             .or(() -> MemberQuota.refusal(this, request))),
-                (request, _) -> Optional.of(policy.answer(request))));
+                (request, _) -> Optional.of(policy.answer(request)),
+                /* isFederated= */ true));
     followConfiguration();
   }
 

@@ -97,7 +97,7 @@ public final class DirectoryServices implements AutoCloseable {
                             .chore()))
                 .toList(),
             tasks);
-    this.procedures = new ProcedureHandler(store::database, features::isInUse);
+    this.procedures = new ProcedureHandler(store::database);
     this.metadata =
         new MetadataHandler(
             new MetadataStore(

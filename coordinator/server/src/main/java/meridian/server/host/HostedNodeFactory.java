@@ -106,6 +106,7 @@ final class HostedNodeFactory {
     Colocation colocation = group.nextPlace();
     if (!group.isSibling(self)) {
       config.tls().saveRevocationsIn(where);
+      SupportWindowCheck.run(vertx, config, data);
     }
     LmdbStores.Opened opened = openStores(data, group.serverOf(self));
     LogStore log = opened.log();

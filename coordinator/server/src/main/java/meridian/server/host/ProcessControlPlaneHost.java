@@ -111,6 +111,11 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
 
   /// Returns the map on disk, or else the cluster file's initial map.
   ClusterMap load() {
+    return load(config);
+  }
+
+  static ClusterMap load(NodeConfig config) {
+    ClusterMap ofFile = first(config.cluster());
     return config
         .data()
         .flatMap(data -> ChecksummedJson.read(data, MAP_FILE))

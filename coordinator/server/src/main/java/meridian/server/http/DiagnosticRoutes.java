@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.BiFunction;
 import meridian.admin.AdminException;
 import meridian.admin.Comparison;
 import meridian.admin.DebugRequest;
 import meridian.admin.HexKeys;
 import meridian.admin.HistoryRequest;
-import meridian.admin.NodeReport;
 import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
@@ -111,19 +111,23 @@ final class DiagnosticRoutes {
   private Future<UpgradeStatus.Server> release(
       ClusterMap.Node server, UpgradeState state, Map<String, String> headers) {
     NodeId id = server.id();
-    Future<String> reported =
-        id.equals(node.server().self())
-            ? Future.succeededFuture(Version.CURRENT)
-            : peers.report(server, HistoryRequest.NONE, headers).map(NodeReport::version);
-    return reported
-        .otherwise(
-            Optional.ofNullable(state.known().get(id))
-                .map(Releases::inferVersion)
-                .orElse("unknown"))
-        .map(
-            version ->
-                new UpgradeStatus.Server(
-                    id.toString(), server.region().name(), !state.absent().contains(id), version));
+    BiFunction<String, List<String>, UpgradeStatus.Server> row =
+        (version, clients) ->
+            new UpgradeStatus.Server(
+                id.toString(),
+                server.region().name(),
+                !state.absent().contains(id),
+                version,
+                clients);
+    if (id.equals(node.server().self())) {
+      return Future.succeededFuture(row.apply(Version.CURRENT, node.server().clientReleases()));
+    }
+    String inferred =
+        Optional.ofNullable(state.known().get(id)).map(Releases::inferVersion).orElse("unknown");
+    return peers
+        .report(server, HistoryRequest.NONE, headers)
+        .map(report -> row.apply(report.version(), report.clientReleases()))
+        .otherwise(row.apply(inferred, List.of()));
   }
 
   /// Calls servers by name, for one caller.

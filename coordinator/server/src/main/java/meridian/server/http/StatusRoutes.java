@@ -84,7 +84,8 @@ final class StatusRoutes {
                 node.history().recent(),
                 node.history().select(request),
                 Optional.of(node.failingTasks()),
-                Optional.of(ResourceGauge.OF_PROCESS.read(node.config().data()))),
+                Optional.of(ResourceGauge.OF_PROCESS.read(node.config().data())),
+                node.server().clientReleases()),
         false);
   }
 

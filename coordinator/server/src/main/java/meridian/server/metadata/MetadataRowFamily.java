@@ -1,7 +1,6 @@
 package meridian.server.metadata;
 
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +12,6 @@ import meridian.directory.Policy;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
-import meridian.program.Procedure;
 import meridian.server.auth.UserRows;
 import meridian.storage.Feature;
 import meridian.txn.MetadataRow;
@@ -86,7 +84,8 @@ record MetadataRowFamily(Kind kind, String tag, String noun, Feature feature, De
   }
 
   private static MetadataRowFamily procedures(String tag, Decoder decoder) {
-    return new MetadataRowFamily(Kind.PROCEDURES, tag, "procedure", Feature.PROCEDURES, decoder);
+    return new MetadataRowFamily(
+        Kind.PROCEDURES, tag, "procedure", Feature.OLDEST_VERSION, decoder);
   }
 
   /// Returns the family of a row that a client has sent.
@@ -128,23 +127,9 @@ record MetadataRowFamily(Kind kind, String tag, String noun, Feature feature, De
   /// Returns the features that all servers must support before this row is written. Otherwise a
   /// server of an earlier release could receive data that it cannot read (rule Q16).
   List<Feature> features(MetadataRow row) throws ChangeRefusedException {
-    try {
-      List<Feature> needed = new ArrayList<>(List.of(feature));
-      if (decoder.decode(row.value()) instanceof Procedure procedure) {
-        if (procedure.program().computesTuples()) {
-          needed.add(Feature.COMPUTED_TUPLES);
-        }
-        if (procedure.program().expiresKeys()) {
-          needed.add(Feature.EXPIRY);
-        }
-      }
-      if (policy(row).filter(Policy::isLeaderless).isPresent()) {
-        needed.add(Feature.LEADERLESS);
-      }
-      return needed;
-    } catch (BadMessage unreadable) {
-      throw unknown(row);
-    }
+    return policy(row).filter(Policy::isLeaderless).isPresent()
+        ? List.of(feature, Feature.LEADERLESS)
+        : List.of(feature);
   }
 
   /// Returns the placement policy that a row holds, if any.

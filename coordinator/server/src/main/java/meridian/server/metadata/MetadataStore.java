@@ -132,11 +132,6 @@ public final class MetadataStore {
               .formatted(feature.label()));
     }
     require(node.get().enableRefusal(feature));
-    // Enabling this feature prevents a downgrade, so only the operator may do it.
-    if (feature.isAutomatic()) {
-      throw new ChangeRefusedException(
-          "the cluster stores " + feature.label() + Feature.ONLY_ONCE_ENABLED);
-    }
   }
 
   /// Enables authentication. It runs after the users have been committed, so its errors state that

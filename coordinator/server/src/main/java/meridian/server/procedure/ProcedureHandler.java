@@ -1,12 +1,10 @@
 package meridian.server.procedure;
 
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.directory.ChangeRefusedException;
 import meridian.program.Procedure;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage.CreateProcedure;
 import meridian.txn.ClientMessage.FindProcedure;
 import meridian.txn.ClientMessage.ListProcedures;
@@ -19,18 +17,15 @@ import meridian.txn.ClientMessage.Reply;
 /// Handles requests about stored procedures.
 public final class ProcedureHandler implements AutoCloseable {
   private final ProcedureStore store;
-  private final Predicate<Feature> isInUse;
 
   /// @param directory supplies the connection to the directory
-  /// @param isInUse whether the cluster uses a feature
-  public ProcedureHandler(Supplier<Database> directory, Predicate<Feature> isInUse) {
+  public ProcedureHandler(Supplier<Database> directory) {
     this.store = new ProcedureStore(directory);
-    this.isInUse = isInUse;
   }
 
   /// The answer, if this node has it cached. Never blocks.
   public Optional<Reply> cached(OfProcedures request) {
-    return isInUse.test(Feature.PROCEDURES) && request instanceof FindProcedure find
+    return request instanceof FindProcedure find
         ? store
             .cached(find.name(), find.version())
             .filter(one -> canRead(find, one))
@@ -40,13 +35,10 @@ public final class ProcedureHandler implements AutoCloseable {
 
   /// Blocks until the directory has answered.
   public Reply answer(OfProcedures request) throws ChangeRefusedException {
-    if (!isInUse.test(Feature.PROCEDURES)) {
-      throw new ChangeRefusedException("the cluster stores procedures" + Feature.ONLY_ONCE_ENABLED);
-    }
     return switch (request) {
       case FindProcedure m -> new ProcedureFound(m.id(), find(m));
       case ListProcedures m -> new ProceduresListed(m.id(), store.list());
-      case CreateProcedure m -> new ProcedureFound(m.id(), create(m.procedure()));
+      case CreateProcedure m -> new ProcedureFound(m.id(), store.create(m.procedure()));
       case RemoveProcedure m -> new ProceduresListed(m.id(), store.remove(m.name(), m.version()));
     };
   }
@@ -66,13 +58,6 @@ public final class ProcedureHandler implements AutoCloseable {
   private static boolean canRead(FindProcedure request, Procedure procedure) {
     return (request.knowsTuples() || !procedure.program().computesTuples())
         && (request.knowsExpiry() || !procedure.program().expiresKeys());
-  }
-
-  private Procedure create(Procedure procedure) throws ChangeRefusedException {
-    if (!isInUse.test(Feature.COMPUTED_TUPLES) && procedure.program().computesTuples()) {
-      throw new ChangeRefusedException("procedures can compute tuples" + Feature.ONLY_ONCE_ENABLED);
-    }
-    return store.create(procedure);
   }
 
   @Override

@@ -184,29 +184,22 @@ class ProceduresTest {
 
   /// Q16: servers and clients of an earlier release cannot read computed tuples.
   @Test
-  void computedTuplesAreStoredOnlyAfterTheUpgradeAndSentOnlyToNewClients() throws Exception {
+  void computedTuplesAreSentOnlyToNewClients() throws Exception {
     Procedure submit =
         Procedure.parse("submit(body text) { add \"id\" 1; put (\"job\", get \"id\") body }");
     try (Database db = connect(Optional.empty());
-        var upgrading =
-            new ProcedureHandler(
-                node.directory().store()::database,
-                feature -> feature != Feature.COMPUTED_TUPLES)) {
-      var create = new ClientMessage.CreateProcedure(1, submit);
-      String why =
-          assertThrows(ChangeRefusedException.class, () -> upgrading.answer(create)).getMessage();
-      assertTrue(why.contains("upgrade finish"), why);
+        var handler = new ProcedureHandler(node.directory().store()::database)) {
 
       db.procedures().create(submit);
       db.call("submit", Map.of("body", Value.utf8("mail")));
       assertEquals(Optional.of(Value.utf8("mail")), db.get(Key.tuple("job", 1)));
 
       var ofOldClient = new ClientMessage.FindProcedure(2, "submit", 0, false);
-      why =
-          assertThrows(ChangeRefusedException.class, () -> upgrading.answer(ofOldClient))
+      String why =
+          assertThrows(ChangeRefusedException.class, () -> handler.answer(ofOldClient))
               .getMessage();
       assertTrue(why.contains("upgrade the client"), why);
-      assertEquals(Optional.empty(), upgrading.cached(ofOldClient));
+      assertEquals(Optional.empty(), handler.cached(ofOldClient));
     }
   }
 }

@@ -67,7 +67,7 @@ class UnconfirmedChangeTest {
     }
     Options options = Options.defaults().withTimeout(Duration.ofMillis(500));
     try (Database directory = Meridian.connect(transport, options);
-        var handler = new ProcedureHandler(() -> directory, _ -> true)) {
+        var handler = new ProcedureHandler(() -> directory)) {
       var create = new ClientMessage.CreateProcedure(1, Procedure.parse("f() { add \"a\" 1 }"));
       assertTrue(executor.submit(create, CLIENT, handler::answer).isEmpty());
       assertUnconfirmed();

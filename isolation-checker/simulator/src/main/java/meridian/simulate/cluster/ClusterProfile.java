@@ -9,17 +9,17 @@ import meridian.storage.Feature;
 /// The release that created a simulated cluster. All servers run the current release, but use only
 /// the formats and features that are enabled in the cluster.
 public enum ClusterProfile {
-  /// A new cluster, with the segment log, state blocks and all other default features.
+  /// A new cluster, at the newest cluster version.
   CURRENT,
-  /// Created by release 0.2.0. An operator finishes the upgrade during the faults.
+  /// Created by the previous release. An operator finishes the upgrade during the faults.
   UPGRADING,
-  /// Created by release 0.2.0, and the upgrade is never finished.
+  /// Created by the previous release, and the upgrade is never finished.
   PREVIOUS,
-  /// Created by release 0.1.0, without a cluster identity. The operator of a control-plane run may
-  /// finish the upgrade.
+  /// Migrated from 0.1.0, and so without a cluster identity. The operator of a control-plane run
+  /// may finish the upgrade.
   WITHOUT_IDENTITY;
 
-  /// Draws a profile for a run with fixed servers and workloads that release 0.2.0 supports.
+  /// Draws a profile for a run with fixed servers.
   public static ClusterProfile draw(SeededRandom chance) {
     if (chance.percent(70)) {
       return CURRENT;
@@ -34,15 +34,11 @@ public enum ClusterProfile {
       case CURRENT -> EnumSet.noneOf(Feature.class);
       case UPGRADING, PREVIOUS ->
           EnumSet.of(
-              Feature.PROGRAMS,
+              Feature.OLDEST_VERSION,
               Feature.AUTOMATION,
-              Feature.PROCEDURES,
-              Feature.BOUNDED_BATCHES,
-              Feature.HANDING_ON,
-              Feature.WITHDRAWALS,
-              Feature.MERGE_WITHDRAWALS,
+              Feature.LOAD_FOLLOWING,
               Feature.IDENTITIES);
-      case WITHOUT_IDENTITY -> EnumSet.of(Feature.PROGRAMS, Feature.AUTOMATION, Feature.PROCEDURES);
+      case WITHOUT_IDENTITY -> EnumSet.of(Feature.OLDEST_VERSION, Feature.AUTOMATION);
     };
   }
 

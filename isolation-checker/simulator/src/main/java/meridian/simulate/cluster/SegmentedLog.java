@@ -5,7 +5,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -19,7 +18,6 @@ import meridian.storage.memory.MemoryDisk;
 import meridian.storage.memory.MemoryLogFiles;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
-import meridian.storage.wal.MigratingLog;
 import meridian.storage.wal.SegmentLog;
 
 /// The segment log of a simulated disk, with its faults. Segments are small, so that each run
@@ -36,7 +34,7 @@ final class SegmentedLog implements LogStore {
 
   private final MemoryLogFiles files;
   private final RecordFormat format;
-  private final Supplier<LogStore> opener;
+  private final LogOptions options;
 
   /// The newest log entries and votes. Corruption targets them, because they are probably still in
   /// use.
@@ -44,23 +42,19 @@ final class SegmentedLog implements LogStore {
 
   private Optional<LogStore> opened = Optional.empty();
 
-  SegmentedLog(BooleanSupplier isEnabled, MemoryDisk disk, RecordFormat format) {
+  SegmentedLog(MemoryDisk disk, RecordFormat format) {
 
     this.files = new MemoryLogFiles(chance);
     this.format = format;
-    var options =
+    this.options =
         new LogOptions(format, SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX, disk::archiveBytesMax, chance);
-    this.opener = () -> MigratingLog.open(files, options, disk::openLog, isEnabled);
+    SegmentLog.create(files, options);
   }
 
   LogStore reopen() {
     files.losePower();
-    opened = Optional.of(opener.get());
+    opened = Optional.of(SegmentLog.open(files, options));
     return this;
-  }
-
-  boolean isMigrated() {
-    return files.size(SegmentLog.HEAD_FILE) > 0;
   }
 
   void setFull(boolean full) {

@@ -44,7 +44,7 @@ public final class SimDataDirectory implements Gatekeeper.Store {
   }
 
   private SimDataDirectory(boolean isCached) {
-    this.stores = new SimStores(isCached, () -> features.contains(Feature.SEGMENT_LOG));
+    this.stores = new SimStores(isCached);
   }
 
   /// Returns the volume of a server that has just joined.

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.runtime.CachedStateStore;
@@ -40,7 +39,6 @@ public final class SimStores implements SimDisk.Stores {
   private static final long SMALL_ARCHIVE_MICROS = 12_000_000;
 
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
-  private final BooleanSupplier usesSegments;
   private SegmentedLog log;
   private final boolean isCached;
   private Optional<CellStateStore> opened = Optional.empty();
@@ -49,14 +47,10 @@ public final class SimStores implements SimDisk.Stores {
 
   /// @param isCached whether the state is read through the production cache
   public SimStores(boolean isCached) {
-    this(isCached, () -> true);
-  }
 
-  SimStores(boolean isCached, BooleanSupplier usesSegments) {
     disk.setRunPolicy(RunPolicy.TINY);
     this.isCached = isCached;
-    this.usesSegments = usesSegments;
-    this.log = new SegmentedLog(usesSegments, disk, FORMAT);
+    this.log = new SegmentedLog(disk, FORMAT);
   }
 
   /// In a run with a small write buffer, usually caps the size of this disk's log archive. The cap
@@ -95,15 +89,9 @@ public final class SimStores implements SimDisk.Stores {
     return damagedRuns;
   }
 
-  boolean hasSegments() {
-    return log.isMigrated();
-  }
-
   @Override
   public void tearLog(List<LogWrite> batch) {
-    if (log.isMigrated()) {
-      log.tear(batch);
-    }
+    log.tear(batch);
   }
 
   @Override
@@ -149,7 +137,7 @@ public final class SimStores implements SimDisk.Stores {
   @Override
   public void wipe() {
     disk.wipe();
-    log = new SegmentedLog(usesSegments, disk, FORMAT);
+    log = new SegmentedLog(disk, FORMAT);
   }
 
   @Override
@@ -160,14 +148,6 @@ public final class SimStores implements SimDisk.Stores {
 
   @Override
   public void damageLog(SeededRandom chance) {
-    if (log.isMigrated()) {
-      log.corrupt();
-      return;
-    }
-    for (long left = chance.between(1, 3); left > 0; left--) {
-      if (!(chance.percent(25) && disk.corruptVote(chance))) {
-        disk.corruptLogEntry(chance);
-      }
-    }
+    log.corrupt();
   }
 }

@@ -199,7 +199,7 @@ final class IdentityEpisodes {
     Roster roster = new Roster(hasIdentity ? chance.nextLong() | 1 : 0, disks);
     NodeId id = chance.pick(List.copyOf(disks.keySet()));
     var identity = new NodeIdentity(roster.disk(id).orElseThrow().id(), 0, true, roster);
-    Set<Feature> features = EnumSet.of(Feature.PROGRAMS, Feature.CONFIGURATIONS);
+    Set<Feature> features = EnumSet.of(Feature.OLDEST_VERSION, Feature.CONFIGURATIONS);
 
     // The old coordinator stops only once a majority of the initial servers has presented the new
     // cluster identity to it, so test it only if a majority of those servers remains.

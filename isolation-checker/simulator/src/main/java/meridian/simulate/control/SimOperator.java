@@ -249,7 +249,8 @@ public final class SimOperator {
                 process
                     .filter(
                         node ->
-                            node.isInUse(Feature.IDENTITIES) && node.isInUse(Feature.SEGMENT_LOG))
+                            node.isInUse(Feature.IDENTITIES)
+                                && node.isInUse(Feature.NEWEST_VERSION))
                     .isPresent());
   }
 

@@ -100,7 +100,6 @@ record Fingerprint(long high, long low) {
           // Read when a client connects, commits or sends a program, but constant.
           "meridian.coordinate.Coordinator.isInUse",
           "meridian.coordinate.Coordinator.clusterIdentity",
-          "meridian.coordinate.program.ProgramHandler.isInUse",
           "meridian.coordinate.Coordinator.gate",
           "meridian.coordinate.commit.CommitHandler.marks",
           "meridian.coordinate.Coordinator.procedures");

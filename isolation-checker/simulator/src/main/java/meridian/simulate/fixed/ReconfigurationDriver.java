@@ -66,7 +66,8 @@ final class ReconfigurationDriver {
   private boolean isUpgraded() {
     return cluster.servers().stream()
         .allMatch(
-            id -> cluster.process(id).filter(one -> one.isInUse(Feature.SEGMENT_LOG)).isPresent());
+            id ->
+                cluster.process(id).filter(one -> one.isInUse(Feature.NEWEST_VERSION)).isPresent());
   }
 
   /// Stops starting changes. Those in progress continue.

@@ -266,7 +266,13 @@ public final class Simulation {
             .orElseGet(() -> drawWorkloads(chance));
     this.phases = new WorkloadPhases(workloads);
     this.cluster =
-        new FixedCluster(options.seed(), plan, profile(options, chance), workloads, phases, trace);
+        new FixedCluster(
+            options.seed(),
+            plan,
+            ClusterProfile.draw(chance.split("profile")),
+            workloads,
+            phases,
+            trace);
     if (options.includes(SimWatcher.WORKLOAD)) {
       cluster.addWatchers(mixed.isPresent() ? 1 : 2);
     }
@@ -285,14 +291,6 @@ public final class Simulation {
         options.includes(LedgerChecks.WORKLOAD)
             ? Optional.of(new LedgerChecks(cluster))
             : Optional.empty();
-  }
-
-  /// Picks the release that created the cluster. Leaderless runs and named workloads use the
-  /// current one, since leaderless shards and several workloads need a finished upgrade.
-  private static ClusterProfile profile(Options options, SeededRandom chance) {
-    return options.workload().equals(Options.ALL) && options.leaderless().isEmpty()
-        ? ClusterProfile.draw(chance.split("profile"))
-        : ClusterProfile.CURRENT;
   }
 
   /// The plan of a run, without running it.

@@ -11,6 +11,7 @@ import meridian.simulate.control.ControlPlan;
 import meridian.simulate.control.SimOperator;
 import meridian.simulate.kernel.Observer;
 import meridian.simulate.kernel.Trace;
+import meridian.storage.Feature;
 import meridian.storage.StateFlush;
 import org.junit.jupiter.api.Test;
 
@@ -18,17 +19,17 @@ class ClusterProfileTest {
   private final ControlPlan usual = ControlPlan.of(3, 3, Tuning.DEFAULT, 1_000);
 
   @Test
-  void aDirectedClusterUsesCurrentStorage() {
+  void aNewClusterHasTheNewestVersion() {
     var cluster = new ControlCluster(1, usual, Trace.silent());
     try {
-      assertStorage(true, cluster, new SimOperator(cluster, 60 * SimOperator.SECONDS));
+      assertVersion(true, cluster, new SimOperator(cluster, 60 * SimOperator.SECONDS));
     } finally {
       cluster.close();
     }
   }
 
   @Test
-  void anEarlierClusterKeepsItsFormatsUntilTheUpgradeIsFinished() {
+  void anEarlierClusterKeepsItsVersionUntilTheUpgradeIsFinished() {
     var plan =
         new ControlPlan(
             usual.firstMap(),
@@ -43,15 +44,15 @@ class ClusterProfileTest {
     var cluster = new ControlCluster(1, plan, Trace.silent());
     try {
       var operator = new SimOperator(cluster, 60 * SimOperator.SECONDS);
-      assertStorage(false, cluster, operator);
+      assertVersion(false, cluster, operator);
       operator.finishUpgrade();
-      assertStorage(true, cluster, operator);
+      assertVersion(true, cluster, operator);
     } finally {
       cluster.close();
     }
   }
 
-  private static void assertStorage(
+  private static void assertVersion(
       boolean isCurrent, ControlCluster cluster, SimOperator operator) {
     List<StateFlush> flushes = new ArrayList<>();
     cluster
@@ -64,11 +65,11 @@ class ClusterProfileTest {
               }
             });
     operator.await("a flush", () -> !flushes.isEmpty());
-    assertEquals(isCurrent, flushes.getLast().options().usesBlocks());
-    assertEquals(isCurrent, flushes.getLast().options().usesRuns());
     cluster
         .servers()
         .forEach(
-            id -> assertEquals(isCurrent, cluster.machine(id).volume().stores().hasSegments()));
+            id ->
+                assertEquals(
+                    isCurrent, cluster.process(id).orElseThrow().isInUse(Feature.NEWEST_VERSION)));
   }
 }

@@ -1,4 +1,4 @@
-package meridian.storage.legacylog;
+package meridian.storage.wal;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,14 +15,11 @@ import meridian.model.ShardId;
 import meridian.storage.LogWrite;
 
 /// Locates the log entries that are archived for lagging followers (rule M13). It is immutable, so
-/// the node can read it while the log thread commits, and a failed commit just restores the
-/// previous instance. In a segment log, a "cell" is the address of a record.
+/// the node can read it while the log thread commits. A "cell" is the address of a record.
 ///
 /// @param shelves the archive of each shard whose log this process has cut
-/// @param dropped runs that have left the archive and whose cells are not deleted yet
-public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped) {
-  public static final ArchiveIndex EMPTY =
-      new ArchiveIndex(Collections.emptySortedMap(), List.of());
+record ArchiveIndex(Map<ShardId, ArchivedLog> shelves) {
+  static final ArchiveIndex EMPTY = new ArchiveIndex(Collections.emptySortedMap());
 
   /// The maximum number of archived entries on a node. Each takes 8 bytes of heap in this index,
   /// for 32 MiB in total.
@@ -30,17 +27,17 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
 
   /// The cells of the entries that one log truncation has archived, in slot order.
   @SuppressWarnings("ArrayRecordComponent") // Runs are never compared or modified.
-  public record Run(ShardId shard, long[] cells, long bytes) {
+  record Run(ShardId shard, long[] cells, long bytes) {
     private Run with(LongUnaryOperator moved) {
       return new Run(shard, Arrays.stream(cells).map(moved).toArray(), bytes);
     }
   }
 
   /// One shard's archive: the runs hold the slots after `droppedThrough`, without holes.
-  public record ArchivedLog(long droppedThrough, List<Run> runs) {
+  record ArchivedLog(long droppedThrough, List<Run> runs) {
     static final ArchivedLog EMPTY = new ArchivedLog(0, List.of());
 
-    public long entries() {
+    long entries() {
       return runs.stream().mapToLong(run -> run.cells().length).sum();
     }
 
@@ -50,7 +47,7 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
 
     /// Returns up to `most` cells, starting at `slot`. They span runs, or a follower would need a
     /// message for each truncation, however small.
-    public List<Long> cellsFrom(long slot, int most) {
+    List<Long> cellsFrom(long slot, int most) {
       if (slot <= droppedThrough) {
         return List.of();
       }
@@ -66,7 +63,7 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
     }
   }
 
-  public ArchivedLog of(ShardId shard) {
+  ArchivedLog of(ShardId shard) {
     return shelves.getOrDefault(shard, ArchivedLog.EMPTY);
   }
 
@@ -75,45 +72,44 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
   ArchiveIndex with(long slotBefore, Run run) {
     ArchivedLog shelf = of(run.shard());
     long droppedThrough = shelf.runs().isEmpty() ? slotBefore : shelf.droppedThrough();
-    return with(
-        run.shard(), new ArchivedLog(droppedThrough, join(shelf.runs(), List.of(run))), List.of());
+    return with(run.shard(), new ArchivedLog(droppedThrough, join(shelf.runs(), List.of(run))));
   }
 
   /// Returns whether a log truncation archives the entries that it has removed, which follow
   /// `slotBefore`.
-  public static boolean keeps(LogWrite.Cut cut, long slotBefore, long[] removed) {
+  static boolean keeps(LogWrite.Cut cut, long slotBefore, long[] removed) {
     return cut.archiveFrom() <= cut.slotThrough()
         && slotBefore + removed.length == cut.slotThrough();
   }
 
   /// Archives the entries that a log truncation has removed, and drops archived entries that are no
   /// longer needed or exceed the limits.
-  public ArchiveIndex withCut(LogWrite.Cut cut, long[] removed, long bytesMax) {
+  ArchiveIndex withCut(LogWrite.Cut cut, long[] removed, long bytesMax) {
     return with(cut.slotThrough() - removed.length, new Run(cut.shard(), removed, cut.bytes()))
         .withoutBefore(cut.shard(), cut.archiveFrom())
         .within(bytesMax, ENTRIES_MAX);
   }
 
-  public void forEachCell(LongConsumer visitor) {
+  void forEachCell(LongConsumer visitor) {
     for (ArchivedLog shelf : shelves.values()) {
       shelf.runs().forEach(run -> Arrays.stream(run.cells()).forEach(visitor));
     }
   }
 
   /// Returns a copy with each cell mapped to its new location.
-  public ArchiveIndex withCells(LongUnaryOperator moved) {
+  ArchiveIndex withCells(LongUnaryOperator moved) {
     Map<ShardId, ArchivedLog> changed = new TreeMap<>(shelves);
     changed.replaceAll(
         (_, shelf) ->
             new ArchivedLog(
                 shelf.droppedThrough(),
                 shelf.runs().stream().map(run -> run.with(moved)).toList()));
-    return new ArchiveIndex(changed, dropped);
+    return new ArchiveIndex(changed);
   }
 
   /// Drops a shard's whole archive; its log is cut through a slot.
-  public ArchiveIndex withoutAll(ShardId shard, long cutThrough) {
-    return with(shard, new ArchivedLog(cutThrough, List.of()), of(shard).runs());
+  ArchiveIndex withoutAll(ShardId shard, long cutThrough) {
+    return with(shard, new ArchivedLog(cutThrough, List.of()));
   }
 
   /// Drops the runs that end before a slot.
@@ -126,11 +122,11 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
       through += runs.get(count++).cells().length;
     }
     ArchivedLog rest = new ArchivedLog(through, List.copyOf(runs.subList(count, runs.size())));
-    return with(shard, rest, runs.subList(0, count));
+    return with(shard, rest);
   }
 
   /// Drops the oldest runs of the largest archives, until all are within the limits together.
-  public ArchiveIndex within(long bytesMax, long entriesMax) {
+  ArchiveIndex within(long bytesMax, long entriesMax) {
     ArchiveIndex index = this;
     while (true) {
       Optional<ShardId> largest = index.largestBeyond(bytesMax, entriesMax);
@@ -152,14 +148,10 @@ public record ArchiveIndex(Map<ShardId, ArchivedLog> shelves, List<Run> dropped)
         : Optional.empty();
   }
 
-  public ArchiveIndex withDropped(List<Run> runs) {
-    return new ArchiveIndex(shelves, List.copyOf(runs));
-  }
-
-  private ArchiveIndex with(ShardId shard, ArchivedLog shelf, List<Run> more) {
+  private ArchiveIndex with(ShardId shard, ArchivedLog shelf) {
     Map<ShardId, ArchivedLog> changed = new TreeMap<>(shelves);
     changed.put(shard, shelf);
-    return new ArchiveIndex(changed, more.isEmpty() ? dropped : join(dropped, more));
+    return new ArchiveIndex(changed);
   }
 
   private static List<Run> join(List<Run> first, List<Run> second) {

@@ -1,4 +1,4 @@
-package meridian.storage.legacylog;
+package meridian.storage.upgrade;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -18,35 +18,28 @@ import meridian.storage.RecoveredLog;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.CellChecksums;
 import meridian.storage.cells.Cells;
-import meridian.storage.cells.LogCellNames;
-import meridian.storage.cells.LongDeque;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.ShardLogMetadata;
 
-/// Recovers the legacy log from its cells at startup.
+/// Reads the log that releases up to 0.4.0 could keep in LMDB.
 ///
 /// Commits are atomic, so any stored entry may have been acknowledged, and silently dropping an
 /// unreadable one could lose a chosen entry (rule M2). Recovery therefore ends the shard's log
 /// before that entry, and reports the log as damaged. If it cannot tell which shard the entry
 /// belongs to, it reports every shard whose log might have ended with that entry. Peers have no
 /// copy of the ballots: if those are lost, the node must start with an empty disk (rule M4).
-final class LogRecovery {
-  /// The number of cut entries that are queued for deletion at a time.
-  private static final int RUN_CELLS = 16_384;
+final class LegacyLog {
+  /// The size of a record's head: its shard and slot.
+  private static final int HEAD_BYTES = Integer.BYTES + Long.BYTES;
 
-  final LogIndex index = new LogIndex();
-  final SortedMap<ShardId, RecoveredLog> logs = new TreeMap<>();
   Timestamp clockBound = Timestamp.ZERO;
 
   /// Human-readable descriptions of the damage found.
   final List<String> findings = new ArrayList<>();
 
-  private final Cells.Reader cells;
+  private final SortedMap<ShardId, ShardLogMetadata> groups = new TreeMap<>();
   private final RecordFormat format;
   private final String place;
-
-  /// The cells of entries that were cut. An archive may have left millions (rule M13).
-  private final SortedMap<ShardId, LongDeque> cut = new TreeMap<>();
 
   /// The cell of each shard's last entry, cut or not.
   private final SortedMap<ShardId, Long> cellLast = new TreeMap<>();
@@ -62,49 +55,42 @@ final class LogRecovery {
   /// The last damaged cell whose shard is unknown, or 0.
   private long cellUnknown;
 
+  private byte[] nameLast = {};
+
   /// A log entry's cell that recovery has found.
   ///
   /// @param entry the entry, or empty if it is unreadable
-  private record Found(long cell, long slot, Optional<LogEntry> entry) {}
+  private record Found(long slot, Optional<LogEntry> entry) {}
 
-  LogRecovery(Cells.Reader cells, RecordFormat format, String place) {
-    this.cells = cells;
+  LegacyLog(RecordFormat format, String place) {
     this.format = format;
     this.place = place;
   }
 
-  void run() {
-    readCells();
-    index.shards.forEach((shard, log) -> logs.put(shard, recover(shard, log)));
-    List<ArchiveIndex.Run> runs = new ArrayList<>();
-    cut.forEach(
-        (shard, all) -> {
-          while (all.size() > 0) {
-            runs.add(
-                new ArchiveIndex.Run(shard, all.removeFirst(Math.min(all.size(), RUN_CELLS)), 0));
-          }
-        });
-    index.archive = index.archive.withDropped(runs);
+  /// Returns the logs of all shards, once all cells have been read.
+  SortedMap<ShardId, RecoveredLog> logs() {
+    SortedMap<ShardId, RecoveredLog> logs = new TreeMap<>();
+    groups.forEach((shard, group) -> logs.put(shard, recover(shard, group)));
+    return logs;
   }
 
-  private void readCells() {
+  LegacyLog readCells(Cells.Reader cells) {
     long count = 0;
-    byte[] before = {};
     for (boolean more = cells.seek(new byte[1]); more; more = cells.next()) {
-      byte[] name = cells.name();
-      if (Arrays.compareUnsigned(before, name) >= 0) {
-        throw unusable("its records are out of order");
-      }
-      readCell(name, cells.content());
-      before = name;
+      readCell(cells.name(), cells.content());
       count++;
     }
     if (count != cells.count()) {
       throw unusable("it has " + count + " records of " + cells.count());
     }
+    return this;
   }
 
-  private void readCell(byte[] name, byte[] content) {
+  void readCell(byte[] name, byte[] content) {
+    if (Arrays.compareUnsigned(nameLast, name) >= 0) {
+      throw unusable("its records are out of order");
+    }
+    nameLast = name;
     if ((LogCellNames.isEntry(name) || LogCellNames.isVote(name))
         && !LogCellNames.hasSequence(name)) {
       // The record's position is unknown, so it could be the last entry of any shard.
@@ -118,10 +104,9 @@ final class LogRecovery {
       clockBound = new Timestamp(ByteBuffer.wrap(body).getLong());
     } else if (LogCellNames.isGroup(name)) {
       ShardId shard = LogCellNames.shardOf(name);
-      var log = index.shard(shard);
-      log.group =
-          ShardLogMetadata.decode(whole("the record of ballots of " + shard, name, content));
-      log.known = true;
+      groups.put(
+          shard,
+          ShardLogMetadata.decode(whole("the record of ballots of " + shard, name, content)));
     } else {
       throw new StoreUnusable(
           "The log in "
@@ -133,82 +118,64 @@ final class LogRecovery {
   }
 
   private void readEntry(byte[] name, byte[] content) {
-    long cell = LogCellNames.cellOf(name);
-    index.sequenceNext = LogCellNames.sequenceOf(cell) + 1;
-    Optional<ByteBuffer> head = CellChecksums.head(name, content, LogBatch.HEAD_BYTES);
+    long cell = LogCellNames.sequenceOf(name);
+    Optional<ByteBuffer> head = CellChecksums.head(name, content, HEAD_BYTES);
     if (head.isEmpty()) {
-      findings.add("record " + LogCellNames.sequenceOf(cell) + " of some shard is damaged");
+      findings.add("record " + cell + " of some shard is damaged");
       cellUnknown = cell;
-      index.unusableCells.add(cell);
       return;
     }
     ShardId shard = new ShardId(head.get().getInt());
     long slot = head.get().getLong();
     cellLast.put(shard, cell);
-    if (slot <= index.shard(shard).group.cutThrough()) {
-      cut.computeIfAbsent(shard, _ -> new LongDeque()).addLast(cell);
+    if (slot <= group(shard).cutThrough()) {
       return;
     }
-    Optional<LogEntry> entry =
-        CellChecksums.body(name, content, LogBatch.HEAD_BYTES).map(format::entry);
+    Optional<LogEntry> entry = CellChecksums.body(name, content, HEAD_BYTES).map(format::entry);
     if (entry.isEmpty()) {
-      findings.add(
-          "record "
-              + LogCellNames.sequenceOf(cell)
-              + ", slot "
-              + slot
-              + " of "
-              + shard
-              + ", is damaged");
+      findings.add("record " + cell + ", slot " + slot + " of " + shard + ", is damaged");
     }
-    found.computeIfAbsent(shard, _ -> new ArrayList<>()).add(new Found(cell, slot, entry));
+    found.computeIfAbsent(shard, _ -> new ArrayList<>()).add(new Found(slot, entry));
   }
 
   /// Reads a vote. An unreadable one marks its shard as damaged: it may have counted towards a
   /// commit, and the replica's promises would omit it.
   private void readVote(byte[] name, byte[] content) {
-    long cell = LogCellNames.cellOf(name);
-    index.sequenceNext = LogCellNames.sequenceOf(cell) + 1;
-    Optional<ByteBuffer> head = CellChecksums.head(name, content, LogBatch.HEAD_BYTES);
-    Optional<byte[]> body = CellChecksums.body(name, content, LogBatch.HEAD_BYTES);
+    long cell = LogCellNames.sequenceOf(name);
+    Optional<ByteBuffer> head = CellChecksums.head(name, content, HEAD_BYTES);
+    Optional<byte[]> body = CellChecksums.body(name, content, HEAD_BYTES);
     if (head.isEmpty() || body.isEmpty()) {
       Optional<ShardId> shard = head.map(ByteBuffer::getInt).map(ShardId::new);
       findings.add(
           "record "
-              + LogCellNames.sequenceOf(cell)
+              + cell
               + ", a vote of "
               + shard.map(ShardId::toString).orElse("some shard")
               + ", is damaged");
-      shard.ifPresentOrElse(votesLost::add, () -> votesLost.addAll(index.shards.keySet()));
-      index.unusableCells.add(cell);
+      shard.ifPresentOrElse(votesLost::add, () -> votesLost.addAll(groups.keySet()));
       return;
     }
     ShardId shard = new ShardId(head.get().getInt());
     Tentative vote = format.tentative(body.get());
-    index.shard(shard).votes.put(vote.part().txn(), cell);
+    groups.putIfAbsent(shard, ShardLogMetadata.NEW);
     votes.computeIfAbsent(shard, _ -> new TreeMap<>()).put(vote.part().txn(), vote);
   }
 
-  private RecoveredLog recover(ShardId shard, LogIndex.ShardLog log) {
+  private RecoveredLog recover(ShardId shard, ShardLogMetadata group) {
     List<Found> all = found.getOrDefault(shard, List.of());
     List<LogEntry> entries = new ArrayList<>();
     boolean broken = cellLast.getOrDefault(shard, 0L) < cellUnknown;
     boolean joined = true;
     for (Found one : all) {
-      joined &= one.slot() == log.slotLast() + 1 && one.entry().isPresent();
+      joined &= one.slot() == group.cutThrough() + entries.size() + 1 && one.entry().isPresent();
       if (joined) {
-        log.cells.addLast(one.cell());
         entries.add(one.entry().get());
-      } else {
-        index.unusableCells.add(one.cell());
       }
     }
     broken |= !joined || votesLost.contains(shard);
-    if (broken && !log.group.damaged()) {
-      findings.add(shard + " may lack entries after slot " + log.slotLast());
-      index.unmarked.add(shard);
+    if (broken && !group.damaged()) {
+      findings.add(shard + " may lack entries after slot " + (group.cutThrough() + entries.size()));
     }
-    ShardLogMetadata group = log.group;
     return new RecoveredLog(
         group.promised(),
         group.logBallot(),
@@ -230,5 +197,9 @@ final class LogRecovery {
             + " cannot be used: "
             + fault
             + ", and what this node promised is no longer known");
+  }
+
+  private ShardLogMetadata group(ShardId shard) {
+    return groups.computeIfAbsent(shard, _ -> ShardLogMetadata.NEW);
   }
 }

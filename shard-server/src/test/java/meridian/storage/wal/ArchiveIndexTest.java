@@ -1,4 +1,4 @@
-package meridian.storage.legacylog;
+package meridian.storage.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -35,7 +35,7 @@ class ArchiveIndexTest {
 
   @Test
   void withinTheLimitsNothingIsDropped() {
-    assertEquals(0, index.within(1_020, 22).dropped().size());
+    assertEquals(index, index.within(1_020, 22));
   }
 
   @Test

@@ -1,0 +1,3 @@
+/// Migrates the stores of earlier releases at their first start. No other package reads an old
+/// format. Each migration can be repeated after a crash at any step. [LogUpgrade] converts the log.
+package meridian.storage.upgrade;
