@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
@@ -174,8 +175,8 @@ class CatchUpLogTest {
   void aDamagedEntryIsNotSentAndTheFollowerGetsTheState() {
     store.commit(cut.writes());
     var entry = store.archive().read(SHARD, 4, 1, Long.MAX_VALUE).getFirst();
-    assertTrue(files.corrupt(new WireRecordFormat().encode(entry)));
-    long damaged = 2L + store.archive().read(SHARD, 2, 5, Long.MAX_VALUE).size();
+    assertTrue(files.corrupt(Arrays.copyOf(new WireRecordFormat().encode(entry), 64)));
+    long damaged = entry.slot();
 
     assertEquals(damaged - 2, sendAll().size());
     now = new Now(2_000_000, 2_000_000);

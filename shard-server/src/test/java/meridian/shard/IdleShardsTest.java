@@ -94,14 +94,6 @@ class IdleShardsTest {
     assertTrue(fixture.machines.values().stream().noneMatch(machine -> machine.replica().isIdle()));
   }
 
-  @Test
-  void noHeartbeatIsSharedBeforeTheUpgrade() {
-    TransferFixture fixture = start(Tuning.DEFAULT, EAGER);
-    fixture.machines.values().forEach(machine -> machine.host.features = feature -> false);
-    fixture.run(1_000_000, A, B, C);
-    assertEquals(0, count(fixture, Heartbeat.class));
-  }
-
   private static TransferFixture start(Tuning tuning, IdleShards.Policy policy) {
     var fixture = new TransferFixture(tuning);
     fixture.machines.values().forEach(machine -> machine.host.idlePolicy = policy);

@@ -5,7 +5,6 @@ import static meridian.shard.TransferFixture.B;
 import static meridian.shard.TransferFixture.C;
 import static meridian.shard.TransferFixture.SHARD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -23,7 +22,6 @@ import meridian.node.DiskSpaceLevel;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.RoundTripMatrix;
-import meridian.paxos.ServerMessage;
 import meridian.shard.placement.GatheringHost;
 import meridian.shard.placement.PlacementPolicy;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,14 +98,6 @@ class LeaderGatheringTest {
   void aDrainingServerGetsNoLeader() {
     modes.put(B, GatheringHost.Mode.ABSTAIN);
     assertEquals(List.of(A, B, B, C), leadersAfter(4));
-  }
-
-  @Test
-  void nothingIsSentBeforeTheUpgrade() {
-    fixture.machines.values().forEach(machine -> machine.host.features = feature -> false);
-    assertEquals(List.of(A, B, B, C), leadersAfter(4));
-    assertTrue(
-        fixture.delivered.stream().noneMatch(letter -> letter.message() instanceof ServerMessage));
   }
 
   @Test

@@ -254,7 +254,7 @@ class TelemetryTest {
   @Test
   void reportsRangeTombstonesAndTheHistoryThatAFeedRetains() throws Exception {
     KeyRange keys = KeyRange.prefix(Key.utf8("order/"));
-    await(() -> node.featuresInUse().contains("watches"));
+    await(() -> node.featuresInUse().contains("automation"));
     long now = System.currentTimeMillis();
     var feeds = node.map().feedAdmin();
     feeds.create(new ChangeFeed("late", keys, Timestamp.ofMillis(now - 7_200_000), 86_400_000));
@@ -277,7 +277,7 @@ class TelemetryTest {
 
   @Test
   void countsExpiredKeysLeasesAndWatches() throws Exception {
-    await(() -> node.featuresInUse().contains("watches"));
+    await(() -> node.featuresInUse().contains("automation"));
     db.put(Key.utf8("brief"), ONE, Duration.ofMillis(100));
     await(
         () ->
