@@ -147,7 +147,10 @@ class RangeTombstoneTest {
   @Test
   void aSweepKeepsAnUnappliedWrite() {
     committed(DELETE);
-    logged(put("b", "8"));
+    // The earlier keys spend the budget with which a commit sweeps its own keys.
+    Stream<Write> earlier =
+        LongStream.range(0, ScanBudget.KEYS_MAX).mapToObj(i -> put("a" + (1_000_000 + i), ""));
+    logged(Stream.concat(earlier, Stream.of(put("b", "8"))).toArray(Write[]::new));
     pass(1);
     assertEquals(Optional.of(Value.number(8)), versions.latest(B).flatMap(Version::value));
   }

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
+import meridian.client.Version;
 import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -63,6 +64,7 @@ class ClientSessionsTest {
     var server = nodes.start(SERVER, probe);
     ClientMessage done = ExpiryCompatibilityGuardTest.done(new Lifetime.Deadline(new Timestamp(9)));
     assertEquals(done, received(RawStream.session(nodes.vertx, server.port(), CLIENT), done));
+    assertEquals(List.of(Version.CURRENT), server.clientReleases());
 
     var released = RawStream.open(nodes.vertx, server.port(), RawStream.STORE);
     var hello = new WireWriter();
@@ -76,6 +78,7 @@ class ClientSessionsTest {
         });
     released.send(hello.toByteArray());
     assertEquals(Refused.class, received(released, done).getClass());
+    assertEquals(List.of("0.4.0 or earlier"), server.clientReleases());
   }
 
   private ClientMessage received(RawStream client, ClientMessage answer) throws Exception {

@@ -2,10 +2,13 @@ package meridian.storage.wal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
+import meridian.storage.memory.MemoryLogFiles;
 import org.junit.jupiter.api.Test;
 
 /// Fails writes, syncs and directory operations during commits and recoveries.
@@ -22,6 +25,18 @@ class SegmentCrashTest {
         fixture.files.setCapacity(life == 3 ? fixture.files.usedBytes() : Long.MAX_VALUE);
         recover(fixture, commitUntilFailure(fixture), "seed " + seed + ", life " + life);
       }
+    }
+  }
+
+  @Test
+  void aNewLogIsDurableBeforeItIsOpened() {
+    var random = new SplittableRandom(1);
+    var options = new LogOptions(LogFixture.FORMAT, 16 << 10, 16 << 10, () -> 0, random);
+    for (int attempt = 0; attempt < 20; attempt++) {
+      var files = new MemoryLogFiles(random);
+      SegmentLog.create(files, options);
+      files.losePower();
+      assertTrue(SegmentLog.isUnused(files));
     }
   }
 
