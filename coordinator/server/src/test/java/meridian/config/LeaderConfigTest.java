@@ -15,6 +15,7 @@ import meridian.directory.ClusterMap;
 import meridian.directory.OperatorSettings;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +55,8 @@ class LeaderConfigTest {
     var map = new ClusterMap(0, nodes, shards);
     assertEquals(
         "true", LiveSettings.effectiveSettings(file, map, _ -> true).get("leaders.follow-load"));
-    assertFalse(LiveSettings.followsLoadByDefault(file, map, used -> !used.isOnlyForNewClusters()));
+    assertFalse(
+        LiveSettings.followsLoadByDefault(file, map, used -> used != Feature.LOAD_FOLLOWING));
     assertFalse(
         LiveSettings.followsLoadByDefault(read("leaders: {follow-load: false}\n"), map, _ -> true));
     var off =
