@@ -201,7 +201,7 @@ public final class Gatekeeper {
   public AdmissionVerdict verdict(NodeId peer, Greeting theirs) {
     return dismissal
         .map(why -> self + " is stopping: " + why.getMessage())
-        .or(() -> SupportWindow.refusal(peer, theirs))
+        .or(() -> SupportWindow.refusal(self, peer, theirs))
         .or(() -> refusalReason(peer, theirs))
         .<AdmissionVerdict>map(AdmissionVerdict.Refuse::new)
         .orElseGet(() -> admission(peer, theirs.identity()));
@@ -267,7 +267,7 @@ public final class Gatekeeper {
     if (self.isServer() && own().isBlank() && peer.isServer()) {
       dismissal = dismissal.or(() -> SupportWindow.firstStartRefusal(peer, theirs));
     }
-    if (SupportWindow.refusal(peer, theirs).isPresent()) {
+    if (SupportWindow.refusal(self, peer, theirs).isPresent()) {
       return;
     }
     if (!peer.isServer()

@@ -14,9 +14,28 @@ public final class SupportWindow {
 
   private SupportWindow() {}
 
-  /// Returns why no messages may be exchanged with a peer. A peer that knows the oldest cluster
-  /// version adopts it from this node's greeting, before any message.
-  static Optional<String> refusal(NodeId peer, Greeting theirs) {
+  /// Returns why no messages may be exchanged with a peer. A server that knows the oldest cluster
+  /// version adopts it from another server's greeting, before any message. It adopts nothing from a
+  /// coordinator, whose requests it could log beside servers that cannot read them.
+  static Optional<String> refusal(NodeId self, NodeId peer, Greeting theirs) {
+    return !self.isServer() && peer.isServer() && theirs.identity().isConfirmed()
+        ? earlierRelease(peer, theirs).or(() -> unfinishedUpgrade(peer, theirs))
+        : earlierRelease(peer, theirs);
+  }
+
+  /// Returns why a server must not start this release for the first time beside another server. Its
+  /// greeting would finish an upgrade that the operator may still want to roll back.
+  public static Optional<NodeRejectedException> firstStartRefusal(NodeId server, Greeting theirs) {
+    return earlierRelease(server, theirs)
+        .or(() -> unfinishedUpgrade(server, theirs).filter(_ -> !theirs.isNew()))
+        .map(
+            why ->
+                new NodeRejectedException(
+                    NodeRejectedException.Reason.UNSUPPORTED_UPGRADE,
+                    why + " This server's data is unchanged."));
+  }
+
+  private static Optional<String> earlierRelease(NodeId peer, Greeting theirs) {
     return theirs.knows(Feature.OLDEST_VERSION)
         ? Optional.empty()
         : Optional.of(
@@ -24,22 +43,11 @@ public final class SupportWindow {
                 .formatted(peer, PREVIOUS_RELEASE, REMEDIES));
   }
 
-  /// Returns why a server must not start this release for the first time beside another server. Its
-  /// greeting would finish an upgrade that the operator may still want to roll back.
-  public static Optional<NodeRejectedException> firstStartRefusal(NodeId server, Greeting theirs) {
-    boolean isUnfinished = !theirs.isNew() && !theirs.uses(Feature.OLDEST_VERSION);
-    return refusal(server, theirs)
-        .or(
-            () ->
-                isUnfinished
-                    ? Optional.of(
-                        "%s has not finished its upgrade to release %s. %s"
-                            .formatted(server, PREVIOUS_RELEASE, REMEDIES))
-                    : Optional.empty())
-        .map(
-            why ->
-                new NodeRejectedException(
-                    NodeRejectedException.Reason.UNSUPPORTED_UPGRADE,
-                    why + " This server's data is unchanged."));
+  private static Optional<String> unfinishedUpgrade(NodeId server, Greeting theirs) {
+    return !theirs.uses(Feature.OLDEST_VERSION)
+        ? Optional.of(
+            "%s has not finished its upgrade to release %s. %s"
+                .formatted(server, PREVIOUS_RELEASE, REMEDIES))
+        : Optional.empty();
   }
 }

@@ -222,4 +222,16 @@ class FeaturesTest {
     }
     assertEquals(Optional.empty(), SupportWindow.firstStartRefusal(N2, released(N2)));
   }
+
+  @Test
+  void aCoordinatorRefusesAServerWhoseUpgradeIsUnfinished() {
+    Gatekeeper gate = Gatekeeper.ofCoordinator(COORDINATOR, new TreeSet<>(List.of(N2)));
+    var unfinished =
+        new Greeting(PREVIOUS, new TreeSet<>(List.of("programs")), false, released(N2).identity());
+    gate.onGreeting(N2, unfinished);
+    assertTrue(gate.verdict(N2, unfinished).toString().contains("has not finished its upgrade"));
+
+    gate.onGreeting(N2, released(N2));
+    assertEquals(AdmissionVerdict.ADMIT, gate.verdict(N2, released(N2)));
+  }
 }
