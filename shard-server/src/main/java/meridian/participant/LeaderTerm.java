@@ -13,7 +13,6 @@ import meridian.participant.group.Settings;
 import meridian.participant.leaderless.LeaderlessParticipant;
 import meridian.participant.maintenance.KeyExpirer;
 import meridian.participant.maintenance.LedgerChainStarter;
-import meridian.participant.maintenance.OutcomeCleanup;
 import meridian.participant.migration.Resharding;
 import meridian.participant.turn.TurnMaintenance;
 import meridian.participant.vote.Leadership;
@@ -32,8 +31,8 @@ final class LeaderTerm {
   /// The tasks, in the order in which they run.
   private final List<LeaderTask> tasks;
 
-  /// Creates the voter and the tasks. `leaderless` and `outcomeCleanup` are passed in and outlive
-  /// the term, because followers need them too.
+  /// Creates the voter and the tasks. `leaderless` and `inputPruning` are passed in and outlive the
+  /// term, because followers need them too.
   LeaderTerm(
       Settings settings,
       Group group,
@@ -41,7 +40,7 @@ final class LeaderTerm {
       Electorate electorate,
       Leadership leadership,
       LeaderlessParticipant leaderless,
-      OutcomeCleanup outcomeCleanup,
+      LeaderTask inputPruning,
       RandomGenerator random) {
     this.voter = new Voter(settings, group, shardState, electorate);
     this.expirer = new KeyExpirer(settings, group, shardState, voter, leadership, random);
@@ -52,7 +51,7 @@ final class LeaderTerm {
             turns,
             expirer,
             leaderless,
-            outcomeCleanup,
+            inputPruning,
             voter.sweeper(),
             new LedgerChainStarter(group, shardState, voter),
             resharding);

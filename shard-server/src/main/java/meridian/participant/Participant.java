@@ -27,7 +27,6 @@ import meridian.participant.leaderless.LeaderlessParticipant;
 import meridian.participant.maintenance.GarbageCollector;
 import meridian.participant.maintenance.HorizonTracker;
 import meridian.participant.maintenance.KeyExpirer;
-import meridian.participant.maintenance.OutcomeCleanup;
 import meridian.participant.maintenance.TimestampCloser;
 import meridian.participant.maintenance.WatchTimestampCloser;
 import meridian.participant.migration.Resharding;
@@ -46,7 +45,6 @@ import meridian.participant.vote.VoteRequestHandler;
 import meridian.participant.vote.Voter;
 import meridian.participant.vote.Votes;
 import meridian.paxos.PaxosMessage;
-import meridian.state.OutcomePruner;
 import meridian.state.ProgramInputPruner;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
@@ -66,9 +64,11 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   private final TxnRecovery recovery;
   private final HorizonTracker horizon;
   private final GarbageCollector collector;
-  private final OutcomePruner outcomePruner;
   private final ProgramInputPruner inputPruner;
-  private final OutcomeCleanup outcomeCleanup;
+
+  /// It logs nothing, so followers run it too.
+  private final LeaderTask inputPruning;
+
   private final TimestampCloser closer;
   private final WatchTimestampCloser watchCloser;
 
@@ -114,9 +114,8 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
         new TxnRecovery(shard, settings, group, shardState, lookup, statuses, leadership, random);
     this.horizon = new HorizonTracker(settings, shardState);
     this.collector = new GarbageCollector(shard, settings, group, shardState, horizon);
-    this.outcomePruner = new OutcomePruner(shardState, other -> group.map().isDissolved(other));
     this.inputPruner = new ProgramInputPruner(shard, shardState, group.settledShards());
-    this.outcomeCleanup = new OutcomeCleanup(group, outcomePruner, inputPruner);
+    this.inputPruning = (_, _, _) -> inputPruner.tick();
     this.watchCloser = new WatchTimestampCloser(shardState);
     this.closer = new TimestampCloser(group, shardState, leadership, reads, collector, watchCloser);
     this.leaderless = new LeaderlessParticipant(settings, group, shardState, tentatives, this);
@@ -151,7 +150,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   /// Whether the shard may be dissolved.
   public boolean mayDissolve() {
-    return outcomePruner.mayDissolve();
+    return shardState.mayDissolve();
   }
 
   /// Handles one message.
@@ -375,7 +374,6 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     leaderless.apply(entry, settled, out);
     if (entry.command() instanceof Command.Collect || entry.command() instanceof Command.Remap) {
       elector.collected(out);
-      outcomePruner.risen();
     }
     horizon.applied(now);
     if (leadership.term().isPresent()) {
@@ -403,7 +401,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
             elector.electorate(),
             leadership,
             leaderless,
-            outcomeCleanup,
+            inputPruning,
             random);
     leadership.lead(term);
     Voter voter = term.voter();
@@ -447,7 +445,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   /// Returns the background tasks to run after [#tick], in order.
   public List<LeaderTask> tasks() {
-    return leadership.term().map(LeaderTerm::tasks).orElseGet(() -> List.of(outcomeCleanup));
+    return leadership.term().map(LeaderTerm::tasks).orElseGet(() -> List.of(inputPruning));
   }
 
   /// Returns whether coordinators send this server their requests to retain snapshots. They do so

@@ -3,7 +3,9 @@ package meridian.runtime;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -11,6 +13,7 @@ import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
@@ -28,10 +31,9 @@ import meridian.storage.VersionBlock;
 /// flush could put an old version back, so a result is cached only if no flush began or ended
 /// during the read. A cache entry is briefly stale during a flush, which is normally harmless
 /// because readers find the newer version in the replica's memory first. Rows from a snapshot chunk
-/// or a repair have no such copy in memory, so their keys are invalidated before the flush.
+/// or a repair have no such copy in memory, so their shard is invalidated before the flush.
 ///
-/// Tombstones are never cached: any flush may garbage-collect them, whichever rows it writes. A
-/// snapshot transfer must see that they are gone, or it resurrects the deleted values.
+/// Tombstones are never cached: any merge may garbage-collect them.
 public final class CachedStateStore implements StateStore {
   private static final int ENTRY_OVERHEAD_BYTES = 160;
 
@@ -40,7 +42,10 @@ public final class CachedStateStore implements StateStore {
   private static final int ROWS_PER_ENTRY = 16;
 
   /// A key of a shard.
-  private record CacheKey(ShardId shard, Key key) {}
+  private record CacheKey(ShardId shard, long epoch, Key key) {}
+
+  /// Raising a shard's epoch invalidates all its entries at once. They are evicted in time.
+  private final Map<ShardId, Long> epochs = new ConcurrentHashMap<>();
 
   private final StateStore store;
   private final Cache<CacheKey, Optional<Version>> newest;
@@ -63,11 +68,20 @@ public final class CachedStateStore implements StateStore {
   /// The cache's hits and misses since startup, and its current size.
   public record Usage(long hits, long misses, long bytes) {}
 
+  /// Returns the store below the cache.
+  public StateStore store() {
+    return store;
+  }
+
   public Usage usage() {
     return new Usage(
         newest.stats().hitCount(),
         newest.stats().missCount(),
         newest.policy().eviction().orElseThrow().weightedSize().orElse(0));
+  }
+
+  private CacheKey place(ShardId shard, Key key) {
+    return new CacheKey(shard, epochs.getOrDefault(shard, 0L), key);
   }
 
   private static int weigh(CacheKey place, Optional<Version> version) {
@@ -81,12 +95,12 @@ public final class CachedStateStore implements StateStore {
     if (!atMost.equals(Timestamp.MAX)) {
       return store.version(shard, key, atMost);
     }
-    CacheKey place = new CacheKey(shard, key);
+    long before = flushes.get();
+    CacheKey place = place(shard, key);
     Optional<Version> kept = newest.getIfPresent(place);
     if (kept != null) {
       return kept;
     }
-    long before = flushes.get();
     Optional<Version> found = store.version(shard, key, atMost);
     boolean isDeletion = found.isPresent() && found.get().value().isEmpty();
     if ((before & 1) == 0 && !isDeletion) {
@@ -101,28 +115,26 @@ public final class CachedStateStore implements StateStore {
   @Override
   public void flush(StateFlush flush) {
     flushes.incrementAndGet();
-    if (!flush.tables().isComplete() || !flush.repaired().isEmpty()) {
-      invalidateBulkRows(flush);
-      flush.rows().forEach(row -> newest.invalidate(new CacheKey(flush.shard(), row.key())));
+    boolean discards = flush.erases() || flush.effect() instanceof StateFlush.Effect.Replaces;
+    if (discards || !flush.tables().isComplete()) {
+      invalidateShard(flush.shard());
     }
     boolean done = false;
     try {
       store.flush(flush);
       done = true;
     } finally {
-      if (flush.erases()) {
+      if (discards) {
         invalidateShard(flush.shard());
       }
       for (SnapshotRow row : flush.rows()) {
         if (done) {
           renew(flush.shard(), row);
         } else {
-          newest.invalidate(new CacheKey(flush.shard(), row.key()));
+          newest.invalidate(place(flush.shard(), row.key()));
         }
       }
       invalidateBulkRows(flush);
-      flush.repaired().forEach(key -> newest.invalidate(new CacheKey(flush.shard(), key)));
-      flush.substitutes().forEach(row -> newest.invalidate(new CacheKey(flush.shard(), row.key())));
       flushes.incrementAndGet();
     }
   }
@@ -134,12 +146,12 @@ public final class CachedStateStore implements StateStore {
     } else {
       flush.bulkRows().stream()
           .flatMap(VersionBlock::keys)
-          .forEach(key -> newest.invalidate(new CacheKey(flush.shard(), key)));
+          .forEach(key -> newest.invalidate(place(flush.shard(), key)));
     }
   }
 
   private void invalidateShard(ShardId shard) {
-    newest.asMap().keySet().removeIf(place -> place.shard().equals(shard));
+    epochs.merge(shard, 1L, Long::sum);
   }
 
   /// Updates a key's cache entry if the flushed row has a newer version.
@@ -147,7 +159,7 @@ public final class CachedStateStore implements StateStore {
     newest
         .asMap()
         .computeIfPresent(
-            new CacheKey(shard, row.key()),
+            place(shard, row.key()),
             (place, kept) -> {
               Version brought = row.versions().getFirst();
               boolean newer = kept.map(k -> k.ts().isBefore(brought.ts())).orElse(true);
@@ -159,19 +171,9 @@ public final class CachedStateStore implements StateStore {
   }
 
   @Override
-  public List<SnapshotRow> rows(ShardId shard, KeyRange range, boolean reverse, int keysMax) {
-    return store.rows(shard, range, reverse, keysMax);
-  }
-
-  @Override
   public StateChunk page(
       ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
     return store.page(shard, range, reverse, at, keysMax, bytesMax);
-  }
-
-  @Override
-  public Optional<Version> oldestSince(ShardId shard, Key key, Timestamp atLeast) {
-    return store.oldestSince(shard, key, atLeast);
   }
 
   @Override
@@ -185,8 +187,8 @@ public final class CachedStateStore implements StateStore {
   }
 
   @Override
-  public SnapshotRow intactVersions(ShardId shard, Key key, long bytesMax) {
-    return store.intactVersions(shard, key, bytesMax);
+  public List<CorruptRecord> damage(ShardId shard) {
+    return store.damage(shard);
   }
 
   @Override

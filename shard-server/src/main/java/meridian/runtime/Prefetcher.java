@@ -19,7 +19,7 @@ import meridian.node.Node;
 import meridian.node.Now;
 import meridian.storage.StateReader;
 
-/// Keeps reads that miss the page cache off the event loop. While the process takes page faults, a
+/// Keeps reads that miss the page cache off the event loop. While reads wait for the disk, a
 /// message that names keys waits until another thread has read them. To the node this is a delay in
 /// the network: it reads the keys again, now from memory.
 public final class Prefetcher implements ForwardingNode, AutoCloseable {
@@ -27,8 +27,8 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
   static final long HELD_BYTES_MAX = 32L << 20;
   private static final long SAMPLE_MICROS = 100_000;
 
-  /// The page faults per sample that enable prefetching. A single fault may be a page of code.
-  private static final long FAULTS_MIN = 2;
+  /// The cache misses per sample that enable prefetching.
+  private static final long MISSES_MIN = 2;
 
   private static final int THREADS = 16;
 
@@ -47,12 +47,12 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
 
   private final Node node;
   private final StateReader store;
-  private final LongSupplier pageFaults;
+  private final LongSupplier cacheMisses;
   private final Map<QueueId, Queue> queues = new LinkedHashMap<>();
   private final Executor threads;
   private volatile Runnable wakeUp = () -> {};
   private long heldBytes;
-  private long faults;
+  private long misses;
   private long sampleAtMicros;
   private long coldUntilMicros;
 
@@ -60,8 +60,8 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
   ///
   /// @param store the state store. Several threads read it at once, so it must not be a
   ///   [CachedStateStore]
-  public Prefetcher(Node node, StateReader store, LongSupplier pageFaults) {
-    this(node, store, pageFaults, elasticPool());
+  public Prefetcher(Node node, StateReader store, LongSupplier cacheMisses) {
+    this(node, store, cacheMisses, elasticPool());
   }
 
   /// Returns a pool whose threads end once reads stop missing the page cache.
@@ -81,12 +81,12 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
   /// Wraps a node, and prefetches on the given executor.
   ///
   /// @param threads runs the reads; closed with this prefetcher if it is an `ExecutorService`
-  public Prefetcher(Node node, StateReader store, LongSupplier pageFaults, Executor threads) {
+  public Prefetcher(Node node, StateReader store, LongSupplier cacheMisses, Executor threads) {
     this.threads = threads;
     this.node = node;
     this.store = store;
-    this.pageFaults = pageFaults;
-    this.faults = pageFaults.getAsLong();
+    this.cacheMisses = cacheMisses;
+    this.misses = cacheMisses.getAsLong();
   }
 
   /// Sets the callback that wakes the driver after a prefetch. Without it, messages wait for the
@@ -144,9 +144,9 @@ public final class Prefetcher implements ForwardingNode, AutoCloseable {
   private void sample(long nowMicros) {
     if (nowMicros >= sampleAtMicros) {
       sampleAtMicros = nowMicros + SAMPLE_MICROS;
-      long before = faults;
-      faults = pageFaults.getAsLong();
-      if (faults - before >= FAULTS_MIN) {
+      long before = misses;
+      misses = cacheMisses.getAsLong();
+      if (misses - before >= MISSES_MIN) {
         coldUntilMicros = nowMicros + COLD_MICROS;
       }
     }

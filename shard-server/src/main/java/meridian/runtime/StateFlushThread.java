@@ -1,6 +1,5 @@
 package meridian.runtime;
 
-import java.util.OptionalLong;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.storage.LogStore;
@@ -18,10 +17,6 @@ final class StateFlushThread {
 
     void failed(Throwable why);
   }
-
-  /// How long queued flushes keep their full allowance for old garbage. Idle shards flush in the
-  /// same tick, and would otherwise never get it.
-  private static final long PATIENCE_NANOS = 500_000_000;
 
   private final StateStore store;
   private final Listener listener;
@@ -65,7 +60,7 @@ final class StateFlushThread {
     try {
       boolean full = false;
       StateFlush flush = null;
-      OptionalLong busySinceNanos = OptionalLong.empty();
+
       while (!stopped) {
         if (flush == null) {
           flush = queue.poll(retryMillis, TimeUnit.MILLISECONDS);
@@ -73,10 +68,7 @@ final class StateFlushThread {
         }
         try {
           long startNanos = System.nanoTime();
-          long sinceNanos = busySinceNanos.orElse(startNanos);
-          store.flush(
-              startNanos - sinceNanos < PATIENCE_NANOS ? flush : flush.aheadOf(queue.size()));
-          busySinceNanos = queue.isEmpty() ? OptionalLong.empty() : OptionalLong.of(sinceNanos);
+          store.flush(flush);
           meters.flushes().record((System.nanoTime() - startNanos) / 1_000);
           meters.add(Meter.FLUSHES, 1);
           listener.flushed(flush);

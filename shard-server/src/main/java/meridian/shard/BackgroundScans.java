@@ -7,21 +7,18 @@ import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.node.StepPacer;
 
-/// Runs the watch, expiry and scrub scans of a node's replicas in round-robin order, under one
-/// budget (rule W18). If each replica scanned in its own tick with its own budget, hundreds of
-/// concurrent scans would stall the node, while the scan of a rarely ticked replica would be very
-/// slow.
+/// Runs the watch and expiry scans of a node's replicas in round-robin order, under one budget
+/// (rule W18). If each replica scanned in its own tick with its own budget, hundreds of concurrent
+/// scans would stall the node, while the scan of a rarely ticked replica would be very slow.
 final class BackgroundScans {
   private static final int CHANGE_STEPS_PER_TICK = 16;
   private static final int DEADLINE_STEPS_PER_TICK = 4;
-  private static final int SCRUBS_PER_TICK = 8;
 
   /// Keys expire late until their deadlines are found, so those scans pause only if they are slow.
   private static final long SLOW_TICK_MICROS = 50_000;
 
   private final SequencedSet<ShardReplica> forChanges = new LinkedHashSet<>();
   private final SequencedSet<ShardReplica> forDeadlines = new LinkedHashSet<>();
-  private final SequencedSet<ShardReplica> forScrubbing = new LinkedHashSet<>();
   private final StepPacer deadlinePacer = new StepPacer(SLOW_TICK_MICROS);
 
   /// Queues a replica if it has something to scan.
@@ -32,12 +29,9 @@ final class BackgroundScans {
     if (replica.participant().isScanningDeadlines(now)) {
       forDeadlines.add(replica);
     }
-    if (replica.repairer().isScrubDue(now)) {
-      forScrubbing.add(replica);
-    }
   }
 
-  /// Whether no scan needs frequent ticks. Scrubbing never ends, and does not count.
+  /// Whether no scan needs frequent ticks.
   boolean isEmpty() {
     return forChanges.isEmpty() && forDeadlines.isEmpty();
   }
@@ -45,7 +39,7 @@ final class BackgroundScans {
   void closed(ShardReplica replica) {
     forChanges.remove(replica);
     forDeadlines.remove(replica);
-    forScrubbing.remove(replica);
+
     replica.changes().close();
   }
 
@@ -54,9 +48,6 @@ final class BackgroundScans {
     if (deadlinePacer.isDue(now) && !forDeadlines.isEmpty()) {
       deadlinePacer.stepped(now);
       takeTurns(forDeadlines, DEADLINE_STEPS_PER_TICK, replica -> replica.scanDeadlines(now, out));
-    }
-    for (int i = 0; i < SCRUBS_PER_TICK && !forScrubbing.isEmpty(); i++) {
-      forScrubbing.removeFirst().repairer().scrub(now, out);
     }
   }
 

@@ -34,7 +34,6 @@ import meridian.participant.leaderless.LeaderlessParticipant;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
 import meridian.state.StateMessage;
-import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.LogWrite;
@@ -301,11 +300,7 @@ public final class ShardNode implements Node {
   }
 
   private boolean hasState(ShardId shard) {
-    try {
-      return state.tables(shard).isPresent();
-    } catch (CorruptRecord damagedTables) {
-      return true; // A shard with damaged metadata can still be erased.
-    }
+    return state.tables(shard).isPresent();
   }
 
   /// Whether another server is so near that a client of this one may as well use it.

@@ -33,8 +33,8 @@ import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
 import meridian.paxos.ServerMessage;
 import meridian.paxos.StateMachine;
-import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.LogReconciler;
+import meridian.shard.transfer.RecordSender;
 import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.SnapshotSender;
 import meridian.shard.transfer.StateRepairer;
@@ -113,12 +113,19 @@ public final class ShardReplica implements StateMachine {
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer, scanPermit);
     long chunkBytes = SnapshotSender.pieceBytes(tuning.flushBytes());
-    this.receiver = new SnapshotReceiver(owned.id(), state, chunkBytes, this::nearest);
+    this.receiver = new SnapshotReceiver(owned.id(), this::nearest);
     this.sender = new SnapshotSender(owned.id(), state, chunkBytes);
-    this.repairer = new StateRepairer(owned.id(), this::repairers, state, chunkBytes);
+    this.repairer = new StateRepairer(owned.id(), this::repairers, state);
     ShardMetadata stored = state.tables(owned.id()).orElse(ShardMetadata.empty());
     this.flusher = new StateFlusher(this, layout, tuning, buffer, chains, sender, receiver, stored);
-    this.synchronizer = new StateSynchronizer(this, flusher, sender, receiver, repairer);
+    this.synchronizer =
+        new StateSynchronizer(
+            this,
+            flusher,
+            sender,
+            receiver,
+            repairer,
+            new RecordSender(owned.id(), state, chunkBytes));
     this.tentatives = new TentativeVotes(owned.id(), recovered.tentatives());
     this.participant = newParticipant(new VersionStore(owned.id(), state), stored);
     this.changes = newChangeReads();
@@ -276,7 +283,7 @@ public final class ShardReplica implements StateMachine {
       return; // Partial state may reflect entries that no survivor's log has.
     }
     receiver.abandon();
-    repairer.dropAnswers();
+    repairer.abandon();
     chosenElsewhere = 0;
     replica.on(rebuild, from, now, out);
     replica.acceptor().catchUpWith(shardState().barrier(), out);
@@ -305,22 +312,22 @@ public final class ShardReplica implements StateMachine {
     switch (message) {
       case ParticipantMessage.LoadReport m -> mover.reported(from, m, now);
       case ParticipantMessage.ChangesRequest m ->
-          synchronizer.runOrRepair(() -> changes.on(m, from, now, out), now, out);
+          synchronizer.runOrRepair(() -> changes.on(m, from, now, out));
       case ParticipantMessage.PinLeader m -> mover.pin(m.leader());
       default -> {
         Timestamp clock = Timestamp.ofMicros(now.wallMicros());
         Timestamp sentAt = deliver.sent().time();
         synchronizer.runOrRepair(
-            () -> participant.on(message, from, sentAt, clock, shard(), now, out), now, out);
+            () -> participant.on(message, from, sentAt, clock, shard(), now, out));
       }
     }
-    participant.takeDamage().ifPresent(damaged -> repairer.requestRepair(damaged, now, out));
+    participant.takeDamage().ifPresent(repairer::found);
   }
 
   void on(LeaderlessMessage.ToReplica message, NodeId from, Now now, Effects out) {
     idleTracker.received(message);
-    synchronizer.runOrRepair(() -> participant.leaderless().on(message, from, now, out), now, out);
-    participant.takeDamage().ifPresent(damaged -> repairer.requestRepair(damaged, now, out));
+    synchronizer.runOrRepair(() -> participant.leaderless().on(message, from, now, out));
+    participant.takeDamage().ifPresent(repairer::found);
   }
 
   void onDiskSpace(DiskSpaceLevel room, Now now, Effects out) {
@@ -354,32 +361,29 @@ public final class ShardReplica implements StateMachine {
     sender.tick(now);
     replica.tick(now, out);
     Timestamp clock = Timestamp.ofMicros(now.wallMicros());
-    synchronizer.runOrRepair(() -> participant.tick(clock, now, out), now, out);
+    synchronizer.runOrRepair(() -> participant.tick(clock, now, out));
     for (LeaderTask task : participant.tasks()) {
-      synchronizer.runOrRepair(() -> task.tick(clock, now, out), now, out);
+      synchronizer.runOrRepair(() -> task.tick(clock, now, out));
     }
     // If this replica leads, pass the maximum slot, which makes the receiver abandon any incoming
     // snapshot. A leader accepts no chunks, so the transfer would never finish and would keep
     // blocking flushes (rule M5).
     receiver.tick(replica.leader().isPresent() ? Long.MAX_VALUE : replica.applied(), now, out);
+    synchronizer.repairIfDue(now, out);
     flusher.flushIfDue(now, out);
-    synchronizer.runOrRepair(() -> changes.tick(now, out), now, out);
+    synchronizer.runOrRepair(() -> changes.tick(now, out));
     mover.tick(participant.electorate(), now, out);
-  }
-
-  StateRepairer repairer() {
-    return repairer;
   }
 
   /// Takes one step of a scan for watches, and returns whether more remains.
   boolean scanChanges(Now now, Effects out) {
-    synchronizer.runOrRepair(() -> changes.scanNext(now, out), now, out);
+    synchronizer.runOrRepair(() -> changes.scanNext(now, out));
     return changes.isScanning();
   }
 
   /// Runs one step of the scan for expiring keys, and returns whether more remains.
   boolean scanDeadlines(Now now, Effects out) {
-    synchronizer.runOrRepair(() -> participant.scanDeadlines(now), now, out);
+    synchronizer.runOrRepair(() -> participant.scanDeadlines(now));
     return participant.isScanningDeadlines(now);
   }
 
@@ -445,7 +449,7 @@ public final class ShardReplica implements StateMachine {
   void finish(Now now, Effects out) {
     participant.finish(Timestamp.ofMicros(now.wallMicros()), now, out);
     replica.finish(now, out);
-    synchronizer.runOrRepair(() -> changes.finish(now, out), now, out);
+    synchronizer.runOrRepair(() -> changes.finish(now, out));
   }
 
   /// Completes the flush in progress, which is now durable.
@@ -455,13 +459,10 @@ public final class ShardReplica implements StateMachine {
     switch (flusher.complete(slot)) {
       case STATE -> flusher.stateStored(now, out);
       case CHUNK -> synchronizer.chunkStored(now, out);
-      case METADATA -> restore(out);
-      case REPAIR -> {
-        repairer.repaired();
-        flusher.flushIfDue(now, out); // Keep repairs from starving regular flushes.
-      }
+      case REPAIR -> repairer.repaired();
     }
-    synchronizer.repairNext(out);
+    synchronizer.flushed(now, out);
+    synchronizer.repairIfDue(now, out);
   }
 
   /// Switches the in-memory state to a received snapshot that is now durable.
@@ -470,15 +471,8 @@ public final class ShardReplica implements StateMachine {
     if (metadata.slot() <= replica.applied()) {
       return;
     }
-    VersionStore versions;
-    try {
-      versions = new VersionStore(owned.id(), state);
-    } catch (CorruptRecord damagedMetadata) {
-      flusher.begin(FlushKind.METADATA, flusher.metadataFlush(), out);
-      return;
-    }
     flusher.restored();
-    participant = newParticipant(versions, metadata);
+    participant = newParticipant(new VersionStore(owned.id(), state), metadata);
     changes.close();
     changes = newChangeReads();
     shareMap();
@@ -494,6 +488,9 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public boolean apply(LogEntry entry, Now now, Effects out) {
+    if (receiver.isRewinding()) {
+      return false;
+    }
     try {
       changes.applying(entry.command());
       participant.apply(entry, now, out);
@@ -506,7 +503,7 @@ public final class ShardReplica implements StateMachine {
       }
       return true;
     } catch (CorruptRecord damaged) {
-      repairer.requestRepair(damaged, now, out);
+      repairer.found(damaged);
       return false;
     }
   }
@@ -563,7 +560,7 @@ public final class ShardReplica implements StateMachine {
     try {
       return Optional.of(participant.adoptable(logBallot, suffix, promises));
     } catch (CorruptRecord damaged) {
-      repairer.requestRepair(damaged, now, out);
+      repairer.found(damaged);
       return Optional.empty();
     }
   }

@@ -1,12 +1,10 @@
 package meridian.shard;
 
-import java.util.List;
 import java.util.Optional;
 import meridian.entry.LogEntry;
 import meridian.ledger.ChainArchives;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
-import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Log;
@@ -15,7 +13,6 @@ import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.SnapshotSender;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
-import meridian.storage.Feature;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateFlush;
 
@@ -36,18 +33,13 @@ final class StateFlusher {
   /// its shards at once, and could otherwise fill the heap (rule M7).
   private static final long CATCH_UP_LOGS_PER_NODE = 4;
 
-  /// About as many scans as background work makes between two flushes.
-  private static final int NEGLIGIBLE_SCANS = 256;
-
   /// The kind of data that a flush writes.
   enum FlushKind {
     /// Applied changes that are buffered in memory.
     STATE,
     /// A chunk of an incoming snapshot.
     CHUNK,
-    /// The metadata of a received snapshot, rewritten because the stored copy is damaged.
-    METADATA,
-    /// The replacement for a damaged record.
+    /// The replacement for damaged data.
     REPAIR
   }
 
@@ -146,7 +138,7 @@ final class StateFlusher {
             // to wait for the log to complete it.
             || (shardState().isComplete() && !flushedMetadata.isComplete())
             || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
-    if (due && mayFlush()) {
+    if (due && mayFlush() && !owner.damage().isAwaitingChunk()) {
       flush(now, out);
     }
   }
@@ -169,19 +161,15 @@ final class StateFlusher {
     flushBegunMicros = now.monotonicMicros();
     flushingEntryBytes = freshEntryBytes;
     freshEntryBytes = 0;
-    long scans = versions().scansSinceFlush();
     StateFlush flush = chains.addTo(versions().flush(shardState().tables()));
-    // Runs cost a short scan more than they save a write.
-    boolean usesRuns =
-        owner.group().isInUse(Feature.SORTED_RUNS)
-            && scans <= NEGLIGIBLE_SCANS + flush.rows().size();
-    begin(FlushKind.STATE, usesRuns ? flush.inRuns() : flush, out);
+    // Only regular flushes settle old outcomes. A received snapshot's metadata may mark outcomes as
+    // obsolete that the state in use still needs.
+    begin(FlushKind.STATE, flush.settlingUnder(owner.group().map()), out);
   }
 
   /// Returns the flush interval, which is longer for a shard without writes.
   private long flushMicros() {
-    if (shardState().ownership().migratedRange().filter(KeyRange.ALL::equals).isPresent()
-        && owner.group().isInUse(Feature.STATE_BLOCKS)) {
+    if (shardState().ownership().migratedRange().filter(KeyRange.ALL::equals).isPresent()) {
       // A shard that has handed off all its keys can be removed only after its transaction outcomes
       // are deleted (rule H9). Flushes delete them, so do not use the longer idle interval.
       return Math.min(tuning.flushMicros(), tuning.settings().collectMicros());
@@ -189,11 +177,6 @@ final class StateFlusher {
     return versions().unflushedBytes() > 0
         ? tuning.flushMicros()
         : IDLE_FLUSH_FACTOR * tuning.flushMicros();
-  }
-
-  /// Returns a flush that only rewrites the stored metadata.
-  StateFlush metadataFlush() {
-    return new StateFlush(owner.id(), List.of(), List.of(), List.of(), flushedMetadata);
   }
 
   /// Starts a repair's flush. Its metadata applies at once, because reads may see the repaired rows
@@ -205,11 +188,7 @@ final class StateFlusher {
 
   void begin(FlushKind kind, StateFlush flush, Effects out) {
     flushing = Optional.of(new Flush(kind, flush.tables()));
-    // Only regular flushes delete old outcomes. A received snapshot's metadata may mark outcomes as
-    // obsolete that the state in use still needs.
-    Optional<ShardMap> forgetsUnder =
-        kind == FlushKind.STATE ? Optional.of(owner.group().map()) : Optional.empty();
-    out.flush(owner.group().isInUse(Feature.STATE_BLOCKS) ? flush.inBlocks(forgetsUnder) : flush);
+    out.flush(flush);
   }
 
   /// Ends the flush in progress, which is now durable, and returns its kind.

@@ -1,12 +1,14 @@
 package meridian.shard;
 
-import meridian.model.Key;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Replica;
 import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.PreRebuildFilter;
+import meridian.shard.transfer.RecordSender;
 import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.SnapshotSender;
 import meridian.shard.transfer.StateRepairer;
@@ -24,13 +26,19 @@ final class StateSynchronizer {
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
   private final StateRepairer repairer;
+  private final RecordSender records;
+
+  /// The peers' requests for repairs that wait for a flush of this replica.
+  private final SortedMap<NodeId, StateMessage.SnapshotFetch> deferred = new TreeMap<>();
 
   StateSynchronizer(
       ShardReplica owner,
       StateFlusher flusher,
       SnapshotSender sender,
       SnapshotReceiver receiver,
-      StateRepairer repairer) {
+      StateRepairer repairer,
+      RecordSender records) {
+    this.records = records;
     this.owner = owner;
     this.flusher = flusher;
     this.sender = sender;
@@ -47,6 +55,7 @@ final class StateSynchronizer {
       // forgotten (rule M4). If it stored a snapshot now and then restarted, its disk would no
       // longer be empty, and it would skip that step.
       case StateMessage.SnapshotOffer m when replica().isNewcomer() -> {}
+      case StateMessage.SnapshotChunk m when repairer.awaits(m) -> onRepairChunk(m, out);
       // Ignore an offer whose configuration comes from a rebuild that excludes this replica. The
       // node must learn that configuration from a `Members` message instead, because handling that
       // message erases the replica (rule N13).
@@ -58,22 +67,17 @@ final class StateSynchronizer {
       }
       case StateMessage.SnapshotFetch m -> onFetch(m, from, now, out);
       case StateMessage.SnapshotChunk m when receiver.isLateRefusal(m, from) -> {}
-      case StateMessage.SnapshotChunk m -> runOrRepair(() -> onChunk(m, now, out), now, out);
+      case StateMessage.SnapshotChunk m -> runOrRepair(() -> onChunk(m, now, out));
       case StateMessage.RepairFetch m ->
-          runOrRepair(
-              () -> repairer.onRepairFetch(m, from, owner.group().configuration(), out), now, out);
+          runOrRepair(() -> records.onRepairFetch(m, from, owner.group().configuration(), out));
       case StateMessage.Inspect m -> {} // The node answers it.
       case StateMessage.Holding _, StateMessage.Inspection _ -> {} // Meant for the control plane.
-      case StateMessage.RepairRow m -> onRepairRow(m, from, out);
+      case StateMessage.RepairRow _, StateMessage.OutcomeRepair _ -> {} // Meant for release 0.4.0.
       case StateMessage.OutcomeFetch m ->
           runOrRepair(
               () ->
-                  repairer.onOutcomeFetch(
-                      m, from, owner.group().configuration(), shardState(), out),
-              now,
-              out);
-      case StateMessage.OutcomeRepair m ->
-          queueRepair(metadata -> repairer.repair(m, metadata), out);
+                  records.onOutcomeFetch(
+                      m, from, owner.group().configuration(), shardState(), out));
     }
   }
 
@@ -82,8 +86,7 @@ final class StateSynchronizer {
   /// limit (rule M7). The sender might also need one of those versions to repair its own state, and
   /// repairs are served only from disk.
   ///
-  /// If a damaged record prevents the flush, the replica waits until the record is repaired. A
-  /// transfer would have to wait for that repair too.
+  /// If damage prevents the flush, the replica waits until that is repaired.
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
     if (flusher.bufferedBytes() == 0) {
       receiver.onOffer(m, from, replica().applied(), now, out);
@@ -100,7 +103,23 @@ final class StateSynchronizer {
         .leader()
         .filter(leader -> leader.ballot().equals(m.ballot()))
         .ifPresent(leader -> leader.shown(m.slot()));
-    runOrRepair(() -> sender.onFetch(m, from, replica().slotFirstToSend(), now, out), now, out);
+    ShardMetadata flushed = flusher.flushedMetadata();
+    boolean isTooOld = flushed.slot() < m.slot() || !flushed.isComplete();
+    if (m.isRepair() && isTooOld && shardState().slot() >= m.slot() && shardState().isComplete()) {
+      deferred.put(from, m);
+      if (flusher.mayFlush()) {
+        flusher.flush(now, out);
+      }
+    } else {
+      runOrRepair(() -> sender.onFetch(m, from, replica().slotFirstToSend(), now, out));
+    }
+  }
+
+  /// Answers the requests that have waited for a flush.
+  void flushed(Now now, Effects out) {
+    var waiting = new TreeMap<>(deferred);
+    deferred.clear();
+    waiting.forEach((peer, fetch) -> onFetch(fetch, peer, now, out));
   }
 
   private void onChunk(StateMessage.SnapshotChunk m, Now now, Effects out) {
@@ -113,6 +132,7 @@ final class StateSynchronizer {
     if (replica().leader().isPresent()) {
       return;
     }
+    receiver.yieldToLog(replica().applied());
     receiver
         .onChunk(m, shardState(), flusher.flushedMetadata(), now, out)
         .ifPresent(
@@ -128,64 +148,51 @@ final class StateSynchronizer {
       owner.restore(out);
     }
     receiver.yieldToLog(replica().applied());
-    receiver.takeAhead().ifPresent(m -> runOrRepair(() -> onChunk(m, now, out), now, out));
+    receiver.takeAhead().ifPresent(m -> runOrRepair(() -> onChunk(m, now, out)));
   }
 
-  /// Handles a peer's reply to a repair request. The reply can prove that a damaged version was
-  /// garbage-collected only if the peer's state is as new as the snapshot chunks stored here.
-  ///
-  /// The leader's state may be older than those chunks because the leader does not know that their
-  /// slot is chosen. This replica then requests a snapshot of that slot, which the leader takes as
-  /// evidence that the slot is chosen. Otherwise the repair, and with it the transfer, could stall
-  /// (rule M15).
-  private void onRepairRow(StateMessage.RepairRow m, NodeId from, Effects out) {
-    long slotShown = flusher.flushedMetadata().wholeFromSlot();
-    if (m.slot() < slotShown && from.equals(replica().ballot().leader())) {
-      var start = new StateMessage.Cursor.Keys(Key.EMPTY);
-      out.send(
-          from, new StateMessage.SnapshotFetch(owner.id(), replica().ballot(), slotShown, start));
+  private void onRepairChunk(StateMessage.SnapshotChunk m, Effects out) {
+    replica().leader().ifPresent(leading -> leading.shown(m.sentAtSlot()));
+    if (!flusher.isFlushing() && !receiver.isReceiving()) {
+      repairer
+          .onChunk(m, flusher.flushedMetadata(), repairSlotMax(m))
+          .ifPresent(flush -> repair(flush, out));
     }
-    replica().leader().ifPresent(leading -> leading.shown(m.slot()));
-    queueRepair(metadata -> repairer.repair(m, metadata, repairSlotMax()), out);
   }
 
   /// Returns the highest slot that a repair may reflect. A leader votes and answers waiting reads
   /// from its state and its log. It may be deposed without knowing, so its state must not include a
-  /// successor's writes (rule M3).
-  private long repairSlotMax() {
-    return replica().leader().isPresent() ? replica().acceptor().chosenThrough() : Long.MAX_VALUE;
+  /// successor's writes. Nor may it lack an outcome that its own watermark has not passed, or it
+  /// would report a commit as aborted (rule M3).
+  private long repairSlotMax(StateMessage.SnapshotChunk m) {
+    if (replica().leader().isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    return m.after() instanceof StateMessage.Cursor.Keys
+        ? replica().acceptor().chosenThrough()
+        : replica().applied();
   }
 
-  /// Runs `step`, and requests a repair if it reads a damaged record. This method does not rerun
-  /// the failed step; a later tick or a resent message does.
-  void runOrRepair(Runnable step, Now now, Effects out) {
+  /// Runs `step`, and schedules a repair if it reads damaged data. This method does not rerun the
+  /// failed step; a later tick or a resent message does.
+  void runOrRepair(Runnable step) {
     try {
       step.run();
     } catch (CorruptRecord damaged) {
-      repairer.requestRepair(damaged, now, out);
-      // Rewrite damaged metadata now. Any flush would rewrite it, but a shard that waits for a
-      // state transfer does not flush (rule M15).
-      if (damaged.isMetadata() && !flusher.isFlushing()) {
-        repair(flusher.metadataFlush(), out);
-      }
+      repairer.found(damaged);
     }
   }
 
-  /// Queues a repair reply until no flush is in progress. If replies were dropped during flushes,
-  /// the repair might never happen. A slow disk is always flushing. Also, the nearest peer's reply
-  /// may start a flush that repairs nothing, during which the useful replies would arrive.
-  private void queueRepair(StateRepairer.Answer answer, Effects out) {
-    repairer.enqueue(answer);
-    repairNext(out);
-  }
-
-  void repairNext(Effects out) {
-    if (!flusher.isFlushing()) {
-      repairer.nextRepair(flusher.flushedMetadata()).ifPresent(flush -> repair(flush, out));
+  /// Continues a repair. A transfer makes one unnecessary, since it replaces all stored data.
+  void repairIfDue(Now now, Effects out) {
+    if (receiver.isReceiving()) {
+      repairer.abandon();
+    } else if (!flusher.isFlushing()) {
+      repairer.requestIfDue(flusher.flushedMetadata(), replica().ballot(), now, out);
     }
   }
 
-  /// Starts the flush that replaces a damaged record.
+  /// Starts the flush that replaces damaged data.
   private void repair(StateFlush flush, Effects out) {
     ShardMetadata metadata = flush.tables();
     shardState().raiseHorizon(metadata.horizon());

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
@@ -398,13 +397,17 @@ public final class ShardState {
     c.resolved().forEach((from, through) -> resolved.merge(from, through, Timestamp::max));
   }
 
-  /// Returns whether every other participant has settled all transactions that began no later than
-  /// this one.
-  boolean isSettledElsewhere(TxnRecord record, Predicate<ShardId> isDissolved) {
-    return record.participants().stream()
-        .filter(participant -> !participant.equals(shard) && !isDissolved.test(participant))
-        .map(participant -> resolved.getOrDefault(participant, Timestamp.ZERO))
-        .noneMatch(through -> through.isBefore(record.txn().begin()));
+  /// Returns whether the shard has handed off all its keys and dropped all its outcomes, so that no
+  /// participant still needs it (rule H9).
+  public boolean mayDissolve() {
+    try {
+      return ownership.migratedRange().equals(Optional.of(KeyRange.ALL))
+          && isComplete()
+          && ownership.migrations().areBefore(watermark)
+          && versions.outcomes(Optional.empty(), watermark, 1).isEmpty();
+    } catch (CorruptRecord damaged) {
+      return false;
+    }
   }
 
   /// Returns the begin time up to which all transactions are settled here: none is undecided, and

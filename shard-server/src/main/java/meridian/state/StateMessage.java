@@ -11,14 +11,18 @@ import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
+import meridian.storage.StateExtent;
+import meridian.storage.StateFlush;
 import meridian.storage.TxnRecord;
 
 /// The messages by which replicas transfer and repair state. The whole state is transferred when
-/// the log no longer has the entries that a follower needs. A damaged version or outcome is fetched
-/// individually.
+/// the log no longer has the entries that a follower needs. A repair fetches only the damaged
+/// chunks. Release 0.4.0 fetches single records instead.
 ///
 /// ```
 /// leader               follower
@@ -60,9 +64,14 @@ public sealed interface StateMessage extends Message {
   /// @param piecesAhead how many further chunks may be sent without a request
   record SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead)
       implements StateMessage {
-    /// Creates a request for a single chunk.
-    public SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after) {
-      this(shard, ballot, slot, after, 0);
+    /// Returns a request for a single chunk, from any state that is no older than `slot`.
+    public static SnapshotFetch ofRepair(ShardId shard, Ballot ballot, long slot, Cursor after) {
+      return new SnapshotFetch(shard, ballot, slot, after, 0);
+    }
+
+    /// Whether this is no part of a transfer, so that the asker needs no log from the sender.
+    public boolean isRepair() {
+      return piecesAhead == 0;
     }
   }
 
@@ -104,12 +113,52 @@ public sealed interface StateMessage extends Message {
         Optional<Cursor> next) {
       this(shard, ballot, slot, after, sentAtSlot, rows, outcomes, next, Timestamp.ZERO);
     }
+
+    /// Returns the flush that replaces all that is stored between this chunk's cursors. A row that
+    /// the sender has collected must go too, since its deletion may have gone with it (rule M5).
+    public StateFlush flushWith(ShardMetadata metadata) {
+      StateExtent extent =
+          switch (after) {
+            case Cursor.Keys from ->
+                new StateExtent.Versions(
+                    new RowSpan(
+                        from.position(),
+                        next.orElse(Cursor.Outcomes.ALL) instanceof Cursor.Keys to
+                            ? to.position()
+                            : RowPosition.END));
+            case Cursor.Outcomes from ->
+                new StateExtent.Outcomes(
+                    Optional.of(from.after()).filter(_ -> !from.equals(Cursor.Outcomes.ALL)),
+                    next.map(to -> ((Cursor.Outcomes) to).after()));
+          };
+      return new StateFlush(shard, rows, outcomes, List.of(), metadata).replacing(extent);
+    }
   }
 
   /// The progress of a state transfer, which sends first the keys and then the outcomes, each in
   /// order. It names a key or transaction instead of an offset, so that any replica can continue
   /// from it.
   sealed interface Cursor {
+    /// Returns the position at the start of an extent.
+    static Cursor before(StateExtent extent) {
+      return switch (extent) {
+        case StateExtent.Versions(RowSpan span) -> new Keys(span.from().key(), span.from().ts());
+        case StateExtent.Outcomes outcomes ->
+            outcomes.after().map(Outcomes::new).orElse(Outcomes.ALL);
+      };
+    }
+
+    /// Whether a part of an extent follows this position, which is not before its start.
+    default boolean isWithin(StateExtent extent) {
+      return switch (extent) {
+        case StateExtent.Versions(RowSpan span) ->
+            this instanceof Keys keys && keys.position().isBefore(span.to());
+        case StateExtent.Outcomes outcomes ->
+            this instanceof Outcomes(TxnId after)
+                && outcomes.through().filter(last -> last.compareTo(after) <= 0).isEmpty();
+      };
+    }
+
     /// Continues with a key's versions at or before a timestamp, and then with the following keys.
     record Keys(Key from, Timestamp atMost) implements Cursor {
       /// Creates a cursor at the newest version of a key.
@@ -123,9 +172,8 @@ public sealed interface StateMessage extends Message {
         return new Keys(last.key(), new Timestamp(last.versions().getLast().ts().packed() - 1));
       }
 
-      /// Whether a version comes before this position: keys ascend, and timestamps descend.
-      public boolean isPast(Key key, Timestamp ts) {
-        return key.equals(from) ? ts.isAfter(atMost) : key.compareTo(from) < 0;
+      public RowPosition position() {
+        return new RowPosition(from, atMost);
       }
     }
 

@@ -68,8 +68,6 @@ public final class VersionStore {
 
   private long flushedBytes;
 
-  private long scansSinceFlush;
-
   private BiConsumer<Key, Timestamp> observer = (key, ts) -> {};
   private BooleanSupplier isObserved = () -> false;
 
@@ -458,10 +456,6 @@ public final class VersionStore {
     scanStored(range, reverse, at, tombstones.isEmpty() ? visitor : masking);
   }
 
-  public long scansSinceFlush() {
-    return scansSinceFlush;
-  }
-
   /// Like [#scanAsOf], but ignores range tombstones.
   public void scanStored(KeyRange range, boolean reverse, Timestamp at, PastVisitor visitor) {
     if (range.isPoint()) {
@@ -470,7 +464,7 @@ public final class VersionStore {
       return;
     }
     if (!range.isEmpty()) {
-      scansSinceFlush++;
+
       new MergedScan(shard, flushed, reverse, at)
           .run(
               range,
@@ -597,7 +591,7 @@ public final class VersionStore {
 
   /// Starts to flush the active memtable. Only one flush may run at a time.
   public StateFlush flush(ShardMetadata tables) {
-    scansSinceFlush = 0;
+
     List<SnapshotRow> rows = fresh.versions.rows();
     StateFlush flush =
         new StateFlush(shard, rows, fresh.outcomes.all(), List.copyOf(fresh.forgotten), tables)

@@ -16,18 +16,19 @@ public class EmptyStateReader implements StateReader {
   }
 
   @Override
-  public List<SnapshotRow> rows(ShardId shard, KeyRange range, boolean reverse, int keysMax) {
+  public StateChunk page(
+      ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
+    return new StateChunk(List.of(), true);
+  }
+
+  @Override
+  public List<Version> versionsSince(ShardId shard, Key key, Timestamp atLeast, int versionsMax) {
     return List.of();
   }
 
   @Override
   public StateChunk piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
     return new StateChunk(List.of(), true);
-  }
-
-  @Override
-  public SnapshotRow intactVersions(ShardId shard, Key key, long bytesMax) {
-    return new SnapshotRow(key, List.of());
   }
 
   @Override

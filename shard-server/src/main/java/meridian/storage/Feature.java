@@ -37,12 +37,6 @@ public enum Feature {
   /// The cluster has an identity, and records its servers' disks.
   IDENTITIES("identities"),
 
-  /// Old versions and outcomes in blocks.
-  STATE_BLOCKS("state-blocks"),
-
-  /// Scattered writes in sorted runs.
-  SORTED_RUNS("sorted-runs"),
-
   /// The shard map in many rows of the directory.
   MAP_PAGES("map-pages"),
 

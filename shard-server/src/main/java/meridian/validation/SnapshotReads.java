@@ -207,7 +207,7 @@ public final class SnapshotReads {
       }
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
-      refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
+      refuse(request, from, damaged.refusal(), out);
       return;
     }
     host.served(pages);

@@ -6,18 +6,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.model.Value;
+import meridian.storage.EmptyStateReader;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
-import meridian.storage.StateChunk;
+import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.StateStoreContract;
-import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
@@ -112,14 +111,8 @@ class CachedStateStoreTest extends StateStoreContract {
         List.of(
             new StateFlush(
                 SHARD, rows, List.of(), List.of(), ShardMetadata.empty().withWholeFrom(2)),
-            new StateFlush(
-                SHARD,
-                rows,
-                List.of(),
-                List.of(),
-                ShardMetadata.empty(),
-                List.of(KEY),
-                List.of()))) {
+            new StateFlush(SHARD, rows, List.of(), List.of(), ShardMetadata.empty())
+                .replacing(new StateExtent.Versions(RowSpan.ALL)))) {
       Counting below = new Counting();
       CachedStateStore cache = new CachedStateStore(below, 1 << 20);
       cache.version(SHARD, KEY, Timestamp.MAX);
@@ -142,7 +135,7 @@ class CachedStateStoreTest extends StateStoreContract {
 
   /// A store with one key that records its calls. The key's version has slot 1 until the first
   /// flush.
-  private static final class Counting implements StateStore {
+  private static final class Counting extends EmptyStateReader implements StateStore {
     private final List<String> calls = new ArrayList<>();
     private Runnable duringRead = () -> {};
     private Runnable afterFlush = () -> {};
@@ -163,42 +156,6 @@ class CachedStateStoreTest extends StateStoreContract {
       calls.add("flush");
       version = flush.rows().getFirst().versions().getFirst();
       afterFlush.run();
-    }
-
-    @Override
-    public List<SnapshotRow> rows(ShardId shard, KeyRange range, boolean reverse, int keysMax) {
-      return List.of();
-    }
-
-    @Override
-    public StateChunk piece(ShardId shard, KeyRange range, Timestamp atMost, long bytesMax) {
-      return new StateChunk(List.of(), true);
-    }
-
-    @Override
-    public SnapshotRow intactVersions(ShardId shard, Key key, long bytesMax) {
-      return new SnapshotRow(key, List.of());
-    }
-
-    @Override
-    public Optional<TxnRecord> outcome(ShardId shard, TxnId txn) {
-      return Optional.empty();
-    }
-
-    @Override
-    public List<TxnRecord> outcomesAfter(
-        ShardId shard, Optional<TxnId> after, int most, long bytesMax) {
-      return List.of();
-    }
-
-    @Override
-    public Optional<TxnId> newestOutcome(ShardId shard) {
-      return Optional.empty();
-    }
-
-    @Override
-    public Optional<ShardMetadata> tables(ShardId shard) {
-      return Optional.empty();
     }
 
     @Override

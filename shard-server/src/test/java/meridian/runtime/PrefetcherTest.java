@@ -19,6 +19,8 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import meridian.storage.StateReader;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.AfterEach;
@@ -45,7 +47,7 @@ class PrefetcherTest {
               (_, _, arguments) -> {
                 if (arguments[0].equals(SLOW)) {
                   disk.await();
-                  throw new CorruptRecord(SLOW, "damaged");
+                  throw new CorruptRecord(SLOW, new StateExtent.Versions(RowSpan.ALL), "damaged");
                 }
                 return Optional.empty();
               });
@@ -136,10 +138,5 @@ class PrefetcherTest {
     disk.countDown();
     awaitBatch();
     assertEquals(List.of(1L, 2L), delivered);
-  }
-
-  @Test
-  void majorFaultsFollowAnyCommandName() {
-    assertEquals(42, PageFaults.parse("7 (a) b) S 1 7 7 0 -1 4194304 900 3 42 5 10 11"));
   }
 }

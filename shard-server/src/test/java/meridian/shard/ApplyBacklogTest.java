@@ -15,7 +15,6 @@ import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
-import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// Tests that unapplied entries take bounded memory while a replica waits for a repair or a
@@ -110,7 +109,7 @@ class ApplyBacklogTest {
   /// Damages the counter on these nodes and drops the repairs, so that they cannot apply an
   /// addition to it.
   private void stall(NodeId... nodes) {
-    fixture.lost = letter -> letter.message() instanceof StateMessage.RepairRow;
+    fixture.lost = TransferFixture::isRepairRequest;
     // The leader reads the counter when it votes, so the damage comes after the vote.
     fixture.write(A, new Write.Add(COUNTER, 1));
     for (NodeId node : nodes) {

@@ -23,7 +23,6 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
-import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.state.VersionStore;
 import meridian.storage.Version;
@@ -134,37 +133,6 @@ class BackgroundScansTest {
     assertEquals(5, shardsWithSwept("1") - before);
     fixture.run(4 * SHARDS * TICK_MICROS, A);
     assertEquals(SHARDS, shardsWithSwept("999"));
-  }
-
-  @Test
-  void aReplicaThatScansMoreThanItWritesAddsNoRuns() {
-    var flusher = fixture.machines.get(A).replica().flusher();
-    for (int scans : List.of(1_000, 100)) {
-      for (int i = 0; i < scans; i++) {
-        versions(1).scanStored(KeyRange.ALL, false, Timestamp.MAX, (_, _, _) -> false);
-      }
-      var out = new Effects();
-      flusher.flush(fixture.now(), out);
-      assertEquals(scans == 100, out.flushes().getFirst().options().usesRuns());
-      fixture.machines.get(A).flushes.addAll(out.flushes());
-      fixture.endFlush(A);
-    }
-  }
-
-  @Test
-  void replicasThatAreDueTogetherAreScrubbedOverSeveralTicks() {
-    fixture.micros += 2_000_000;
-    List<Long> due = new ArrayList<>();
-    var scans = new BackgroundScans();
-    var replicas = fixture.machines.get(A).node.replicas().stream().limit(SHARDS).toList();
-    replicas.forEach(replica -> scans.offer(replica, fixture.now()));
-
-    for (int tick = 0; tick < 3; tick++) {
-      scans.tick(fixture.now(), new Effects());
-      due.add(replicas.stream().filter(one -> one.repairer().isScrubDue(fixture.now())).count());
-    }
-
-    assertEquals(List.of(16L, 8L, 0L), due);
   }
 
   private long shardsWithSwept(String name) {

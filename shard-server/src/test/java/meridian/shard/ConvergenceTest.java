@@ -24,10 +24,10 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
-import meridian.shard.transfer.RepairTest;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
+import meridian.storage.SnapshotRow;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Tag;
@@ -64,8 +64,8 @@ class ConvergenceTest {
     assertEquals(Optional.of(Value.utf8("new")), valueAt(C, K, Timestamp.MAX));
   }
 
-  /// B repairs only the newest versions from a peer, and raises its horizon. C gets its shard
-  /// metadata from A, which has the logged horizon, and its chunks from B.
+  /// B's horizon is above the logged one, since it has repaired a key from a peer that has
+  /// collected more. C gets its shard metadata from A, and its chunks from B.
   @Test
   void aHorizonThatARepairHasRaisedComesWithThePieces() {
     fixture =
@@ -85,10 +85,20 @@ class ConvergenceTest {
       fixture.write(A, "a", 1_000_000, A, B);
     }
     fixture.run(500_000, A, B);
-    RepairTest.damageVersionAt(fixture, B, K, early);
-    // As in an earlier release, the request names no version.
-    fixture.lost = letter -> letter.message() instanceof StateMessage.RepairFetch;
-    fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, new StateMessage.RepairFetch(SHARD, K)));
+    StateMessage.SnapshotChunk first = fixture.askForRepair(B, A, K);
+    Version newest = first.rows().getFirst().versions().getFirst();
+    var onlyNewest =
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            first.ballot(),
+            first.slot(),
+            first.after(),
+            first.sentAtSlot(),
+            List.of(new SnapshotRow(K, List.of(newest))),
+            List.of(),
+            Optional.of(StateMessage.Cursor.Outcomes.ALL),
+            newest.ts());
+    fixture.step(B, new Input.Deliver(A, Timestamp.ZERO, onlyNewest));
     fixture.run(5_000_000, A, B);
     assertTrue(shardState(B).horizon().isAfter(early) && !shardState(A).horizon().isAfter(early));
 
@@ -131,9 +141,7 @@ class ConvergenceTest {
     fixture.run(1_000_000, A, B, C);
     NodeId rotting = ALL.get(random.nextInt(3));
 
-    int upgradePhase = random.nextInt(3) == 0 ? random.nextInt(15) : 0;
     for (int phase = 0; phase < 10; phase++) {
-      fixture.usesBlocks = phase >= upgradePhase;
       NodeId absent = random.nextBoolean() ? ALL.get(random.nextInt(3)) : NodeId.NONE;
       NodeId[] present = ALL.stream().filter(id -> !id.equals(absent)).toArray(NodeId[]::new);
       int writePercent = random.nextBoolean() ? 5 : 70;

@@ -8,16 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
-import meridian.entry.Configuration;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.simulate.kernel.Machine;
 import meridian.storage.StateFlush;
 import org.junit.jupiter.api.Test;
 
@@ -56,44 +54,8 @@ class DamageDuringChangesTest {
     fixture.catchUp(A);
   }
 
-  @Test
-  void damagedTablesOfTheLastPieceAreWrittenAgain() {
-    TransferFixture.Machine receiver = fixture.machines.get(C);
-    receiver.isStuck = true;
-    for (int i = 0; i < 100 && receiver.flushes.stream().noneMatch(this::isLastPiece); i++) {
-      fixture.endFlush(C);
-      fixture.run(50_000, A, B, C);
-    }
-    long slot = receiver.flushes.element().tables().slot();
-
-    endFlushWithDamagedTables();
-
-    assertEquals(slot, fixture.slot(C));
-    fixture.catchUp(A);
-  }
-
-  @Test
-  void damagedTablesDoNotStopAnErasure() {
-    fixture.machines.get(C).isStuck = true;
-    Configuration next = replica(C).group().configuration().next(List.of(A, B));
-    tell(C, new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, next, PaxosMessage.Wish.LEAVE));
-
-    endFlushWithDamagedTables();
-
-    assertEquals(Optional.empty(), fixture.machines.get(C).state.tables(SHARD));
-  }
-
   private boolean isLastPiece(StateFlush flush) {
     return flush.tables().slot() > fixture.slot(C);
-  }
-
-  private void endFlushWithDamagedTables() {
-    TransferFixture.Machine machine = fixture.machines.get(C);
-    StateFlush flush = machine.flushes.remove();
-    machine.state.flush(flush);
-    assertTrue(machine.disk.corruptTables(SHARD, new Random(1)));
-    machine.isStuck = false;
-    fixture.step(C, new Input.Flushed(SHARD, flush.tables().slot()));
   }
 
   private void tell(NodeId to, Message message) {

@@ -29,7 +29,6 @@ import meridian.model.Write;
 import meridian.node.Input;
 import meridian.paxos.FastPathSettings;
 import meridian.shard.TransferFixture.Letter;
-import meridian.state.StateMessage;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
 
@@ -74,9 +73,8 @@ class DeposedRepairTest {
     fixture.letters.addAll(confirmations);
     fixture.deliver(letter -> letter.to().equals(A));
 
-    var reply = sent(CoordinatorMessage.ReadReply.class).findFirst().orElseThrow();
-    assertTrue(reply.strong());
-    assertEquals(1, reply.pages().getFirst().rows().size());
+    assertEquals(List.of(), sent(CoordinatorMessage.ReadReply.class).toList());
+    assertTrue(sent(CoordinatorMessage.ReadRefused.class).findAny().isPresent());
   }
 
   /// The successor does not adopt an addition to a value that is no number. A fast YES would
@@ -112,8 +110,7 @@ class DeposedRepairTest {
   }
 
   private void repair() {
-    fixture.step(B, new Input.Deliver(A, Timestamp.ZERO, new StateMessage.RepairFetch(SHARD, KEY)));
-    fixture.deliver(letter -> letter.message() instanceof StateMessage.RepairRow);
+    fixture.repair(A, B, KEY);
     assertTrue(fixture.leads(A));
     fixture.letters.clear();
   }

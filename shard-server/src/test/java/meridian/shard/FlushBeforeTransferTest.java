@@ -13,7 +13,6 @@ import meridian.model.Timestamp;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
-import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// A transfer holds up flushes, so a replica flushes before it begins one (rule M7).
@@ -27,9 +26,9 @@ class FlushBeforeTransferTest {
               .retainedEntries(0)
               .build());
 
-  /// B is down. A cannot send its state before C has repaired it, and repairs come from the disk.
+  /// A cannot send its state before it is repaired, and C's is too old for that.
   @Test
-  void theReceiverCanRepairItsSender() {
+  void aDamagedSenderWaitsForACurrentPeer() {
     fixture.run(1_000_000, A, B, C);
     fixture.write(A, "damaged", 1, A, B, C);
     fixture.run(200_000, A, B, C);
@@ -40,8 +39,16 @@ class FlushBeforeTransferTest {
         fixture.machines.get(A).disk.corruptVersion(SHARD, Key.utf8("damaged"), new Random(1)));
 
     fixture.run(5_000_000, A, C);
+    assertTrue(fixture.slot(C) < fixture.slot(B), "the transfer has passed the damage");
+    fixture.run(5_000_000, A, B, C);
 
-    assertTrue(fixture.slot(C) >= fixture.slot(B), "the transfer has not ended");
+    assertTrue(
+        fixture
+            .machines
+            .get(C)
+            .state
+            .version(SHARD, Key.utf8("damaged"), Timestamp.MAX)
+            .isPresent());
     fixture.catchUp(A);
     assertFalse(fixture.fetches().isEmpty());
   }
@@ -55,7 +62,7 @@ class FlushBeforeTransferTest {
     fixture.write(A, new Write.Add(counter, 1), A, B, C);
     fixture.write(A, "big", 2_000, A, B, C);
     fixture.run(200_000, A, B, C);
-    fixture.lost = letter -> letter.message() instanceof StateMessage.RepairRow;
+    fixture.lost = TransferFixture::isRepairRequest;
     assertTrue(fixture.machines.get(C).disk.corruptVersion(SHARD, counter, new Random(1)));
     fixture.write(A, "unflushed", 1, A, B, C);
     fixture.write(A, new Write.Add(counter, 1), A, B, C);

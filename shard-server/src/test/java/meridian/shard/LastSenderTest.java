@@ -35,17 +35,9 @@ class LastSenderTest {
   }
 
   @Test
-  void aSenderRewritesItsDamagedTables() {
-    fixture.run(200_000, A);
-    assertTrue(fixture.machines.get(A).disk.corruptTables(SHARD, new Random(1)));
-
-    assertCommitsWithoutB();
-  }
-
-  @Test
   void aLeaderAppliesTheSlotsThatARepairHasShown() {
     putBAhead();
-    repairAFromB();
+    fixture.repair(A, B, Key.utf8("a"));
     fixture.lost = letter -> letter.message() instanceof StateMessage;
     fixture.run(200_000, A, C);
     assertEquals(fixture.slot(B), fixture.slot(A));
@@ -80,7 +72,7 @@ class LastSenderTest {
     long pausedMicros = fixture.micros;
     fixture.run(3_000_000, B, C);
     fixture.micros = pausedMicros; // A's clock stood still, so it has not missed its followers yet.
-    repairAFromB();
+    fixture.repair(A, B, Key.utf8("a"));
 
     fixture.run(200_000, A);
 
@@ -125,11 +117,6 @@ class LastSenderTest {
     fixture.step(B, new Input.Tick());
     fixture.lost = _ -> false;
     assertTrue(fixture.slot(B) > fixture.slot(A));
-  }
-
-  private void repairAFromB() {
-    tell(A, B, new StateMessage.RepairFetch(SHARD, Key.utf8("a")));
-    fixture.deliver(letter -> letter.message() instanceof StateMessage.RepairRow);
   }
 
   private void assertCommitsWithoutB() {

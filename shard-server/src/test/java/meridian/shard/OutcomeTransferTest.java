@@ -17,6 +17,7 @@ import meridian.node.Input;
 import meridian.shard.TransferFixture.Letter;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
+import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +51,6 @@ class OutcomeTransferTest {
     fixture.run(50_000, A, B, C);
     fixture.run(1_000_000, A, B);
     for (int i = 0; i < 90; i++) {
-      fixture.usesBlocks = seed % 3 == 0 || (seed % 3 == 1 && i > 40);
       write(fixture, A, random);
     }
     fixture.run(300_000, A, B);
@@ -74,7 +74,10 @@ class OutcomeTransferTest {
         case 2 -> redirectFetches(fixture);
         case 3 -> fixture.letters.addAll(List.copyOf(fixture.letters));
         case 4 -> isDamaged = isDamaged || fixture.machines.get(A).disk.corruptOutcome(random);
-        case 5 -> isDamaged = isDamaged || fixture.machines.get(A).disk.corruptName(random);
+        case 5 ->
+            isDamaged =
+                isDamaged
+                    || fixture.machines.get(A).disk.damage(MemoryDisk.Fault.ZEROED_SECTOR, random);
         default -> {}
       }
     }

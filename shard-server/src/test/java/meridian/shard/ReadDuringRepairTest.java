@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
@@ -44,7 +45,21 @@ class ReadDuringRepairTest {
         A,
         new ParticipantMessage.ReadRequest(SHARD, 0, 1, ranges, Reading.Mode.STRICT));
     fixture.run(200_000, A, B, C);
-    tell(A, B, new StateMessage.RepairFetch(SHARD, Key.utf8("b")));
+    // The chunk ends before the counter, which stays damaged.
+    StateMessage.SnapshotChunk all = fixture.askForRepair(A, B, Key.utf8("b"));
+    var end = new StateMessage.Cursor.Keys(Key.utf8("b").next());
+    tell(
+        B,
+        A,
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            all.ballot(),
+            all.slot(),
+            all.after(),
+            all.sentAtSlot(),
+            all.rows().subList(0, 1),
+            List.of(),
+            Optional.of(end)));
     fixture.run(1_200_000, A, B, C);
     assertFalse(fixture.machines.get(A).replica().shardState().isComplete());
     assertEquals(List.of(), replies());
@@ -61,7 +76,7 @@ class ReadDuringRepairTest {
     fixture.run(200_000, A, B, C);
     TxnId txn = fixture.vote(A, new Write.Add(COUNTER, 1), List.of(SHARD, new ShardId(2)), A, B, C);
     assertTrue(fixture.machines.get(A).disk.corruptVersion(SHARD, COUNTER, new Random(1)));
-    fixture.lost = letter -> letter.message() instanceof StateMessage.RepairFetch;
+    fixture.lost = TransferFixture::isRepairRequest;
     var commit = new Decision.Commit(Timestamp.ofMicros(fixture.now().wallMicros()));
     tell(COORDINATOR, A, new ParticipantMessage.Decided(SHARD, txn, commit));
   }

@@ -24,13 +24,14 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.LogWrite;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateExtent;
 import org.junit.jupiter.api.Test;
 
 /// Tests that no replica mixes two histories when a rebuilt shard reuses slots that other replicas
@@ -184,8 +185,8 @@ class RebuildTest {
     assertTrue(fixture.machines.get(B).node.replica(SHARD).isPresent());
   }
 
-  /// A is cut off with entries that are never chosen. A repair then shows it a later ballot's slot.
-  private void leaveInPiecesWithLongLog() {
+  /// A is cut off with entries that are never chosen. Returns a repair that shows it a later slot.
+  private Input.Deliver leaveInPiecesWithLongLog() {
     fixture.run(1_000_000, A, B, C);
     fixture.write(A, "k", 1, A, B, C);
     for (int i = 0; i < 100; i++) {
@@ -196,14 +197,12 @@ class RebuildTest {
     fixture.write(fixture.leads(B) ? B : C, "k", 2, B, C);
     fixture.run(500_000, B, C);
     fixture.restart(A); // A leader would ignore rows of later slots anyway (rule M3).
-    var fetch = new StateMessage.RepairFetch(SHARD, Key.utf8("k"));
-    fixture.step(B, new Input.Deliver(A, Timestamp.ZERO, fetch));
+    return new Input.Deliver(B, Timestamp.ZERO, fixture.askForRepair(A, B, Key.utf8("k")));
   }
 
   @Test
   void aStateInPiecesIsNotCompletedFromALogThatWasNeverChosen() {
-    leaveInPiecesWithLongLog();
-    fixture.deliver(among(A, B));
+    fixture.step(A, leaveInPiecesWithLongLog());
     assertFalse(replica(A).shardState().isComplete());
     assertTrue(replica(A).shardState().wholeFromSlot() <= replica(A).group().log().slotLast());
     assertTrue(replica(A).obstacleToLeading().isPresent());
@@ -216,9 +215,11 @@ class RebuildTest {
 
   @Test
   void aSurvivorTakesNoRepairFromAReplicaThatWasLeftOut() {
-    leaveInPiecesWithLongLog();
+    Input.Deliver repair = leaveInPiecesWithLongLog();
     announce(A, rebuilt(A));
-    fixture.deliver(among(A, B));
+    // Even a chunk that the survivor awaits again must be refused.
+    var _ = fixture.askForRepair(A, B, Key.utf8("k"));
+    fixture.step(A, repair);
     assertTrue(replica(A).shardState().isComplete());
   }
 
@@ -230,22 +231,30 @@ class RebuildTest {
       fixture.write(A, "lost", 1, A, B);
     }
     fixture.run(200_000, A, B);
-    tell(A, new StateMessage.RepairFetch(SHARD, Key.utf8("lost")));
-    Message late = fixture.letters.getLast().message();
-    assertTrue(late instanceof StateMessage.RepairRow);
+    var start = new StateMessage.Cursor.Keys(Key.EMPTY);
+    tell(A, StateMessage.SnapshotFetch.ofRepair(SHARD, ballotOfA(0), 1, start));
+    var late = (StateMessage.SnapshotChunk) fixture.letters.getLast().message();
     fixture.letters.clear();
     continueWithC();
     addB();
     fixture.restart(C); // A leader would ignore rows of later slots anyway (rule M3).
     replica(C)
         .damage()
-        .requestRepair(
-            new CorruptRecord(SHARD, Key.utf8("k"), Timestamp.ZERO, "damaged"),
-            fixture.now(),
-            new Effects());
-
-    fixture.step(C, new Input.Deliver(A, Timestamp.ZERO, late));
-
+        .found(new CorruptRecord(SHARD, new StateExtent.Versions(RowSpan.ALL), "damaged"));
+    fixture.step(C, new Input.Tick());
+    long slot = fixture.machines.get(C).state.tables(SHARD).orElseThrow().slot();
+    var matching =
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            late.ballot(),
+            slot,
+            start,
+            late.sentAtSlot(),
+            late.rows(),
+            List.of(),
+            late.next());
+    assertTrue(replica(C).damage().awaits(matching));
+    fixture.step(C, new Input.Deliver(A, Timestamp.ZERO, matching));
     assertFalse(has(C, "lost"));
   }
 
@@ -273,17 +282,36 @@ class RebuildTest {
       fixture.write(A, "k", 2, A, B);
     }
     fixture.run(200_000, A, B);
-    tell(B, new StateMessage.RepairFetch(SHARD, Key.utf8("k")));
-    Message late = fixture.letters.getLast().message();
+    StateMessage.SnapshotChunk late = fixture.askForRepair(C, B, Key.utf8("k"));
     fixture.letters.clear();
     continueWithC();
     addB();
     fixture.restart(C); // A leader would ignore rows of later slots anyway (rule M3).
+    long slot = fixture.askForRepair(C, B, Key.utf8("k")).slot();
 
-    fixture.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
+    var matching =
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            late.ballot(),
+            slot,
+            late.after(),
+            late.sentAtSlot(),
+            late.rows(),
+            List.of(),
+            late.next());
+    fixture.step(C, new Input.Deliver(B, Timestamp.ZERO, matching));
 
     assertEquals(
-        1, replica(C).shardState().latest(Key.utf8("k")).orElseThrow().value().get().size());
+        1,
+        fixture
+            .machines
+            .get(C)
+            .state
+            .version(SHARD, Key.utf8("k"), Timestamp.MAX)
+            .orElseThrow()
+            .value()
+            .get()
+            .size());
   }
 
   @Test
@@ -329,7 +357,7 @@ class RebuildTest {
     fixture.leaveBehind();
     ShardMetadata tables = fixture.machines.get(A).state.tables(SHARD).orElseThrow();
     var start = new StateMessage.Cursor.Keys(Key.EMPTY);
-    tell(A, new StateMessage.SnapshotFetch(SHARD, ballotOfA(0), tables.slot(), start));
+    tell(A, new StateMessage.SnapshotFetch(SHARD, ballotOfA(0), tables.slot(), start, 1));
     announce(C, rebuilt(B, C).next(List.of(A, B, C)));
     var offer = new StateMessage.SnapshotOffer(SHARD, ballotOfA(1_001), tables);
     fixture.step(C, new Input.Deliver(A, Timestamp.ZERO, offer));
@@ -337,18 +365,6 @@ class RebuildTest {
     fixture.deliver(letter -> letter.message() instanceof StateMessage.SnapshotChunk);
 
     assertFalse(has(C, "k000"));
-  }
-
-  @Test
-  void aLateOutcomeIsIgnoredIfItsSenderIsAMemberAgain() {
-    fixture.run(1_000_000, A, B, C);
-    var txn = fixture.write(A, new Write.Delete(Key.utf8("k")), A, B);
-    tell(A, new StateMessage.OutcomeFetch(SHARD, txn));
-    announce(C, rebuilt(C).next(List.of(C, A)));
-
-    fixture.deliver(letter -> letter.message() instanceof StateMessage.OutcomeRepair);
-
-    assertEquals(Optional.empty(), fixture.machines.get(C).state.outcome(SHARD, txn));
   }
 
   @Test
@@ -411,30 +427,6 @@ class RebuildTest {
     fixture.deliver(among(A, C));
 
     assertTrue(has(C, "k000"));
-  }
-
-  /// The answer arrives before the rebuild, and waits for a flush that ends after it.
-  @Test
-  void aSurvivorDropsARepairThatWaitsForAFlush() {
-    fixture.run(1_000_000, A, B, C);
-    TransferFixture.Machine survivor = fixture.machines.get(C);
-    survivor.isStuck = true;
-    fixture.write(A, "k", 1, A, B, C);
-    fixture.run(500_000, A, B, C);
-    assertTrue(replica(C).flusher().isFlushing());
-    fixture.write(A, "k", 2, A, B);
-    fixture.run(500_000, A, B);
-    var fetch = new StateMessage.RepairFetch(SHARD, Key.utf8("k"));
-    fixture.step(B, new Input.Deliver(C, Timestamp.ZERO, fetch));
-    fixture.deliver(among(B, C));
-
-    announce(C, rebuilt(C));
-    record(C);
-    survivor.isStuck = false;
-    fixture.run(5_000_000, C);
-    assertTrue(fixture.leads(C));
-    assertEquals(
-        1, replica(C).shardState().latest(Key.utf8("k")).orElseThrow().value().get().size());
   }
 
   /// A server whose replica lags reports that it is unhealthy.

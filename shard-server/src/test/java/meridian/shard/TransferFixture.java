@@ -30,9 +30,12 @@ import meridian.node.Input;
 import meridian.node.Now;
 import meridian.participant.group.Settings;
 import meridian.state.StateMessage;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.WireRecordFormat;
@@ -88,7 +91,7 @@ public final class TransferFixture {
   private final ShardLayout layout;
 
   public final class Machine {
-    public final MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    public final MemoryDisk disk = new MemoryDisk(new WireRecordFormat()).collectingEagerly();
     private MemoryLogFiles logFiles = new MemoryLogFiles(new Random(0));
     private final Random salts = new Random(0);
     public LogStore log = openLog();
@@ -106,8 +109,7 @@ public final class TransferFixture {
     public final ArrayDeque<StateFlush> flushes = new ArrayDeque<>();
 
     public Machine(NodeId id, Now now) {
-      host.features =
-          feature -> feature == Feature.STATE_BLOCKS ? usesBlocks : feature != Feature.LEDGER;
+      host.features = feature -> feature != Feature.LEDGER;
       node = boot(id, now);
     }
 
@@ -137,8 +139,6 @@ public final class TransferFixture {
   public final Map<NodeId, Machine> machines = new LinkedHashMap<>();
   public final List<Letter> letters = new ArrayList<>();
   public final List<Letter> delivered = new ArrayList<>();
-
-  boolean usesBlocks = true;
 
   /// Selects the messages that are never delivered.
   public Predicate<Letter> lost = _ -> false;
@@ -345,5 +345,38 @@ public final class TransferFixture {
     machine.log = machine.openLog();
     machine.state = machine.disk.openState();
     machine.node = machine.boot(node, now());
+  }
+
+  public static boolean isRepairRequest(Letter letter) {
+    return letter.message() instanceof StateMessage.SnapshotFetch fetch && fetch.isRepair();
+  }
+
+  /// Makes a replica ask one peer to repair a key, and returns the answer without delivering it.
+  public StateMessage.SnapshotChunk askForRepair(NodeId node, NodeId peer, Key key) {
+    return askForRepair(node, peer, new StateExtent.Versions(RowSpan.of(KeyRange.point(key))));
+  }
+
+  public StateMessage.SnapshotChunk askForRepair(NodeId node, NodeId peer, StateExtent extent) {
+    ShardReplica replica = machines.get(node).replica();
+    var asked = new Effects();
+    replica.damage().abandon();
+    replica.damage().found(new CorruptRecord(SHARD, extent, "damaged"));
+    replica
+        .damage()
+        .requestIfDue(
+            replica.flusher().flushedMetadata(), replica.replica().ballot(), now(), asked);
+    step(peer, new Input.Deliver(node, Timestamp.ZERO, asked.sendsAhead().getFirst().message()));
+    Letter answer =
+        letters.reversed().stream()
+            .filter(letter -> letter.message() instanceof StateMessage.SnapshotChunk)
+            .findFirst()
+            .orElseThrow();
+    letters.remove(answer);
+    return (StateMessage.SnapshotChunk) answer.message();
+  }
+
+  /// Repairs a key from one peer.
+  public void repair(NodeId node, NodeId peer, Key key) {
+    step(node, new Input.Deliver(peer, Timestamp.ZERO, askForRepair(node, peer, key)));
   }
 }

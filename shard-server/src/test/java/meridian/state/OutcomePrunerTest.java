@@ -27,7 +27,6 @@ import meridian.model.TxnPart;
 import meridian.participant.LeaderFixture;
 import meridian.participant.group.Settings;
 import meridian.paxos.ServerMessage;
-import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
 /// Tests when a shard discards old outcomes and collects old versions (rules G3, G5).
@@ -79,20 +78,11 @@ class OutcomePrunerTest {
   /// decide differently.
   @Test
   void anOutcomeIsKeptForAsLongAsAnotherParticipantMayAskAndGoesWhenNoneWill() {
-    assertKeptUntilSettled(4_000_000, Feature.STATE_BLOCKS);
-  }
-
-  /// With blocks, flushes forget outcomes, and an idle shard is flushed every 100 seconds.
-  @Test
-  void aFlushForgetsAnOutcomeOnlyOnceItIsSettled() {
-    assertKeptUntilSettled(200_000_000);
-  }
-
-  private void assertKeptUntilSettled(long delayMicros, Feature... unused) {
+    long delayMicros = 200_000_000;
     for (Decision how : List.of(ABORT, new Decision.Commit(Timestamp.MAX))) {
       TxnId[] txn = new TxnId[1];
       LeaderFixture fixture = forgetful(how, txn);
-      fixture.useFeaturesExcept(unused);
+
       settle(fixture, 20_000_000);
       assertTrue(
           fixture.shardState().watermark().isAfter(txn[0].begin()), "the watermark did not move");

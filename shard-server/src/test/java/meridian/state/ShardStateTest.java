@@ -22,18 +22,21 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.node.Now;
 import meridian.storage.CorruptRecord;
 import meridian.storage.RacingFlush;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
+import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
+import meridian.storage.StoredRows;
 import meridian.storage.Version;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
@@ -253,9 +256,7 @@ class ShardStateTest {
         var resolved = new TreeMap<ShardId, Timestamp>();
         resolved.put(ELSEWHERE, ts(elsewhere));
         replica.apply(new Command.Collect(ts(watermark), resolved, 0, Timestamp.ZERO));
-        OutcomePruner forgetting = new OutcomePruner(replica.shardState, shard -> false);
-        forgetting.risen();
-        forgetting.tick(new Now(SECOND, SECOND));
+        settle(replica);
         boolean kept = replica.versions.outcome(txn(3)).isPresent();
         assertEquals(watermark < 103 || elsewhere < 103, kept, watermark + ", " + elsewhere);
       }
@@ -273,12 +274,9 @@ class ShardStateTest {
           new Command.Fence(txn(i), participants, NodeId.NONE, AbortReason.heldBy(A, txn(0))));
     }
     replica.flush();
-    OutcomePruner forgetting = new OutcomePruner(replica.shardState, shard -> false);
+
     replica.apply(new Command.Collect(Timestamp.MAX, new TreeMap<>(), 0, Timestamp.ZERO));
-    forgetting.risen();
-    for (long second = 1; second < 20; second++) {
-      forgetting.tick(new Now(second * SECOND, second * SECOND));
-    }
+    settle(replica);
     for (int i = 1; i <= outcomes; i++) {
       assertEquals(i % 3 != 0, replica.versions.outcome(txn(i)).isPresent());
     }
@@ -346,7 +344,7 @@ class ShardStateTest {
         source.flush();
 
         Replica copy = new Replica();
-        List<SnapshotRow> rows = source.store.rows(SHARD, KeyRange.ALL, false, 100);
+        List<SnapshotRow> rows = StoredRows.of(source.store, SHARD, KeyRange.ALL, false, 100);
         copy.store.flush(new StateFlush(SHARD, rows, List.of(), List.of(), tables));
         copy.restart();
         assertEquals(tablesAt == rowsAt, copy.shardState.isComplete());
@@ -384,7 +382,7 @@ class ShardStateTest {
         Replica copy = new Replica();
         log.subList(0, applied).forEach(copy::apply);
         copy.shardState.markPartialUntil(rowsAt);
-        List<SnapshotRow> rows = source.store.rows(SHARD, KeyRange.ALL, false, 100);
+        List<SnapshotRow> rows = StoredRows.of(source.store, SHARD, KeyRange.ALL, false, 100);
         ShardMetadata tables = ShardMetadata.empty().withWholeFrom(rowsAt);
         copy.store.flush(new StateFlush(SHARD, rows, List.of(), List.of(), tables));
         log.subList(applied, 5).forEach(copy::apply);
@@ -527,7 +525,8 @@ class ShardStateTest {
       replica.flush();
       replica.shardState.markPartialUntil(wholeFrom);
     }
-    racing.failAfter(reads, new CorruptRecord(SHARD, A, Timestamp.ZERO, "a version is damaged"));
+    racing.failAfter(
+        reads, new CorruptRecord(SHARD, new StateExtent.Versions(RowSpan.ALL), "damaged"));
     try {
       damaged.apply(command);
       racing.end();
@@ -538,5 +537,14 @@ class ShardStateTest {
     }
     healthy.apply(command);
     assertEquals(healthy.shardState.digest(), damaged.shardState.digest(), reads + " reads");
+  }
+
+  /// Flushes as a replica does, which lets the store drop settled outcomes.
+  private static void settle(Replica replica) {
+    var map =
+        new ShardMap(
+            0, List.of(new ShardMap.Shard(SHARD, KeyRange.ALL, 0, List.of(new NodeId(1)))));
+    replica.store.flush(replica.versions.flush(replica.shardState.tables()).settlingUnder(map));
+    replica.versions.flushed();
   }
 }

@@ -1,6 +1,7 @@
 package meridian.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import meridian.entry.Decision;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -19,11 +21,11 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.runtime.CachedStateStore;
 import meridian.simulate.kernel.ExhaustiveChoices;
+import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
-import meridian.storage.StateStoreContract;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.lmdb.WireRecordFormat;
@@ -304,10 +306,28 @@ class VersionStoreTest {
     MemoryDisk faulty = new MemoryDisk(new WireRecordFormat());
     StateStore state = new CachedStateStore(faulty.openState(), 1 << 20);
     Key key = Key.utf8("k");
-    StateStoreContract.flush(state, 2, 0, key, Optional.of(Value.number(2)));
-    assertTrue(faulty.corruptVersion(SHARD, key, new Random(1)));
-    StateStoreContract.flush(state, 1, 0, key, Optional.of(Value.number(1)));
-    StateStoreContract.flush(state, 3, 0, key, Optional.of(Value.number(3)));
+    List<Version> versions =
+        LongStream.of(3, 2, 1)
+            .mapToObj(
+                slot -> new Version(new Timestamp(slot), slot, Optional.of(Value.number(slot))))
+            .toList();
+    state.flush(
+        new StateFlush(
+            SHARD,
+            List.of(new SnapshotRow(key, versions)),
+            List.of(),
+            List.of(),
+            ShardMetadata.empty()));
+    assertTrue(
+        faulty.corruptVersion(
+            SHARD,
+            key,
+            new Random() {
+              @Override
+              public int nextInt(int bound) {
+                return 1;
+              } // The middle version.
+            }));
     for (boolean reverse : new boolean[] {false, true}) {
       List<Long> slots = new ArrayList<>();
       new VersionStore(SHARD, state)
@@ -319,7 +339,7 @@ class VersionStoreTest {
                   slots.add(then.orElseThrow().slot()) && slots.add(newest.slot()));
       assertEquals(List.of(1L, 3L), slots);
     }
-    assertEquals(1, state.oldestSince(SHARD, key, Timestamp.ZERO).orElseThrow().slot());
+    assertThrows(CorruptRecord.class, () -> state.version(SHARD, key, new Timestamp(2)));
   }
 
   @Test

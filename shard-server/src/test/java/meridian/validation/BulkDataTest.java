@@ -42,7 +42,6 @@ import meridian.state.VersionStore;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
-import meridian.storage.cells.RunPolicy;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
 import meridian.wire.BadMessage;
@@ -74,7 +73,7 @@ class BulkDataTest {
 
     Replica() {
       var disk = new MemoryDisk(new WireRecordFormat());
-      disk.setRunPolicy(RunPolicy.TINY);
+
       store = new CachedStateStore(disk.openState(), 1 << 20);
       versions = new VersionStore(SHARD, store);
       state = new ShardState(SHARD, versions, ShardMetadata.empty());
@@ -98,8 +97,8 @@ class BulkDataTest {
 
     void advanceFlush() {
       if (flushing.isEmpty()) {
-        StateFlush flush = versions.flush(state.tables()).inBlocks(Optional.empty());
-        flushing = Optional.of(slot % 3 == 0 ? flush : flush.inRuns());
+        StateFlush flush = versions.flush(state.tables());
+        flushing = Optional.of(flush);
       } else {
         flushedBlocks += flushing.get().bulkRows().size();
         store.flush(flushing.get());
@@ -244,26 +243,6 @@ class BulkDataTest {
     assertEquals(message, decoded);
     assertArrayEquals(bytes, MessageCodec.encode(decoded));
     return type.cast(decoded);
-  }
-
-  /// Rule M21.
-  @Test
-  void aBlockMovesItsKeysOutOfRuns() throws BadMessage {
-    var disk = new MemoryDisk(new WireRecordFormat());
-    disk.setRunPolicy(new RunPolicy(1, 0, 600, 1, 1_000, 1, 64));
-    StateStore store = disk.openState();
-    var state = new ShardState(SHARD, new VersionStore(SHARD, store), ShardMetadata.empty());
-    List<Write> puts = Loops.map(List.of(1, 2, 3), i -> new Write.Put(key(i), value()));
-    for (List<Write> writes : List.of(puts.subList(0, 1), puts.subList(1, 2), puts.subList(1, 3))) {
-      long slot = state.slot() + 1;
-      state.apply(
-          new LogEntry(
-              slot, Ballot.ZERO, new Command.OnePhase(packed(part(writes)), new Timestamp(slot))));
-      StateFlush flush = state.versions().flush(state.tables()).inBlocks(Optional.empty());
-      store.flush(slot == 2 ? flush.inRuns() : flush);
-      state.versions().flushed();
-      assertEquals(slot == 2, disk.hasRuns());
-    }
   }
 
   /// A coordinator does not validate the rows of a block.

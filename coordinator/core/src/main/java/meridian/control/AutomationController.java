@@ -24,7 +24,7 @@ import meridian.model.Timestamp;
 import meridian.node.ClockBound;
 import meridian.node.ClockRule;
 import meridian.storage.Feature;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// A server's automatic cluster management. It reports on the shards that the server leads. While
 /// the server leads the directory, it also executes replica moves, splits, merges and clock-bound

@@ -19,7 +19,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Message;
 import meridian.model.ShardId;
-import meridian.storage.cells.SplitKeyFinder;
+import meridian.storage.tables.SplitKeyFinder;
 import meridian.txn.Reading;
 
 /// Counts the vote and read requests to a node's replicas, and samples their keys. One thread

@@ -16,8 +16,8 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.RoundTripMatrix;
-import meridian.storage.cells.LiveSizeCounter;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.LiveSizeCounter;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// Measures the size and load of the shards that a server leads. A shard is rescanned only after
 /// enough writes, so measuring costs a fraction of writing.

@@ -5,7 +5,7 @@ import java.util.Locale;
 import meridian.directory.MapText;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// Formats a shard's key range, migration and size for display.
 public final class ShardDescriptions {

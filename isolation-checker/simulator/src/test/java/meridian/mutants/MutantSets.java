@@ -28,7 +28,6 @@ final class MutantSets {
           entry("entries in flight keep a copy from being ready", 52),
           entry("a stalled split is never withdrawn", 58),
           entry("an old reader stops collection for ever", 121),
-          entry("a damaged name is trusted", 4),
           entry("a transfer loses the horizon of its source", 4),
           entry("a snapshot deletes only keys that it lacks", 39),
           entry("a replica whose state is in pieces does not run for leader", 131),
@@ -53,7 +52,6 @@ final class MutantSets {
           entry("each deletion scans all dead keys", 1),
           entry("a swept tombstone waits for the horizon", 1),
           entry("a lock waits for the contended keys of its lease", 1),
-          entry("a repair of a long history raises the horizon", 2),
           entry("one replica's horizon ends a watch", 1));
 
   /// Faults of SQL and of leaderless shards that the seeds of release 0.4.0 missed.

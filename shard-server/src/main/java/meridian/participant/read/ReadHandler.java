@@ -393,7 +393,7 @@ public final class ReadHandler {
       found = LatestReadResult.read(shardState, request, settings.budgets(), slot);
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
-      refuse(request, from, "a stored copy is damaged and is being fetched from a peer", out);
+      refuse(request, from, damaged.refusal(), out);
       return Timestamp.ZERO;
     }
     Timestamp newest = found.newest();

@@ -216,7 +216,7 @@ public final class VoteRequestHandler {
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
       leading.wakeBehind(part);
-      busy(part, from, "a stored copy is damaged and is being fetched from a peer", out);
+      busy(part, from, damaged.refusal(), out);
     }
   }
 

@@ -1,6 +1,5 @@
 package meridian.shard.transfer;
 
-import java.util.Optional;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
 import meridian.model.NodeId;
@@ -23,8 +22,7 @@ public final class PreRebuildFilter {
     return switch (message) {
       case StateMessage.SnapshotOffer offer -> !isPeer || isLost(offer.ballot(), newest);
       case StateMessage.SnapshotChunk chunk -> !isPeer || isLost(chunk.ballot(), newest);
-      case StateMessage.RepairRow row -> !isPeer || isLost(row.configuration(), newest);
-      case StateMessage.OutcomeRepair m -> !isPeer || isLost(m.configuration(), newest);
+      case StateMessage.RepairRow _, StateMessage.OutcomeRepair _ -> false;
       case StateMessage.SnapshotFetch m -> false;
       case StateMessage.RepairFetch m -> false;
       case StateMessage.OutcomeFetch m -> false;
@@ -34,10 +32,6 @@ public final class PreRebuildFilter {
 
   private static boolean isLost(Ballot ballot, Configuration newest) {
     return isLost(ballot.configuration(), newest);
-  }
-
-  private static boolean isLost(Optional<Configuration> ofSender, Configuration newest) {
-    return ofSender.isPresent() && isLost(ofSender.get().number(), newest);
   }
 
   /// Returns whether a configuration predates the last rebuild. Rebuilds are counted by the

@@ -16,7 +16,6 @@ import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateFlush;
-import meridian.storage.StateReader;
 
 /// Brings a replica whose log is too far behind up to date, by copying a peer's state in chunks
 /// while both keep running.
@@ -30,10 +29,6 @@ public final class SnapshotReceiver {
   /// How many chunks the sender may send beyond the requested one. This allows 40 MB/s at a round
   /// trip of 100 ms.
   private static final int CHUNKS_AHEAD = 3;
-
-  /// The limit on local state read per merge, in chunks, so that a range with many deletions takes
-  /// several steps.
-  private static final int LOCAL_CHUNKS_MAX = 4;
 
   private static final long RETRY_MICROS = 1_000_000;
 
@@ -69,6 +64,9 @@ public final class SnapshotReceiver {
 
     Optional<StateMessage.Cursor> next = Optional.empty();
 
+    /// Whether that chunk is older than some rows that it may replace.
+    boolean isRewinding;
+
     /// Chunks that arrived early, in order of arrival.
     final List<StateMessage.SnapshotChunk> ahead = new ArrayList<>();
 
@@ -87,7 +85,6 @@ public final class SnapshotReceiver {
   }
 
   private final ShardId shard;
-  private final ChunkMerger merge;
   private final Supplier<Optional<NodeId>> nearest;
 
   private Optional<Incoming> incoming = Optional.empty();
@@ -95,15 +92,19 @@ public final class SnapshotReceiver {
   /// Creates the snapshot receiver of one replica.
   ///
   /// @param nearest supplies the nearest other replica, if one is known
-  public SnapshotReceiver(
-      ShardId shard, StateReader state, long pieceBytes, Supplier<Optional<NodeId>> nearest) {
+  public SnapshotReceiver(ShardId shard, Supplier<Optional<NodeId>> nearest) {
     this.shard = shard;
-    this.merge = new ChunkMerger(shard, state, LOCAL_CHUNKS_MAX * pieceBytes);
     this.nearest = nearest;
   }
 
   public boolean isReceiving() {
     return incoming.isPresent();
+  }
+
+  /// Whether the chunk that is being stored may remove rows of later slots. The log must then wait,
+  /// since replay skips a write whose version is stored (rule M5).
+  public boolean isRewinding() {
+    return incoming.filter(running -> running.storing && running.isRewinding).isPresent();
   }
 
   /// Whether a transfer is in progress, and this replica has applied no log entry since it began.
@@ -165,9 +166,6 @@ public final class SnapshotReceiver {
   }
 
   /// Handles a chunk. The caller writes the returned flush, and calls `stored` once it is durable.
-  ///
-  /// @throws meridian.storage.CorruptRecord if a local version in the chunk's range is damaged;
-  ///   nothing changes, and the chunk is requested again
   public Optional<StateFlush> onChunk(
       StateMessage.SnapshotChunk m,
       ShardState shardState,
@@ -194,13 +192,9 @@ public final class SnapshotReceiver {
       }
       return Optional.empty();
     }
-    ChunkMerger.Merged merged =
-        switch (m.after()) {
-          case StateMessage.Cursor.Keys from -> merge.merge(m, from, running.tables.horizonSlot());
-          case StateMessage.Cursor.Outcomes outcomes -> new ChunkMerger.Merged(List.of(), m.next());
-        };
     running.storing = true;
-    running.next = merged.next();
+    running.next = m.next();
+    running.isRewinding = m.sentAtSlot() < shardState.wholeFromSlot();
     // The shard state keeps the highest slot and horizon over all chunks, earlier transfers and
     // repairs.
     shardState.markPartialUntil(Math.max(running.tables.slot(), m.sentAtSlot()));
@@ -210,7 +204,7 @@ public final class SnapshotReceiver {
         (running.next.isPresent() ? flushedTables : running.tables)
             .withWholeFrom(shardState.wholeFromSlot())
             .withHorizon(shardState.horizon());
-    return Optional.of(new StateFlush(shard, merged.rows(), m.outcomes(), List.of(), tables));
+    return Optional.of(m.flushWith(tables));
   }
 
   /// Records that the flush from `onChunk` is durable.

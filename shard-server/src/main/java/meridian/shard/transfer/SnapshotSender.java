@@ -125,9 +125,13 @@ public final class SnapshotSender {
       // ask another replica.
       return;
     }
-    if (m.slot() > tables.get().slot() || slotFirst > m.slot() + 1) {
+    if (m.slot() > tables.get().slot() || (slotFirst > m.slot() + 1 && !m.isRepair())) {
       // This replica cannot serve a snapshot of that slot.
       out.send(from, refusal(m, m.after()));
+      return;
+    }
+    if (m.isRepair()) {
+      var _ = send(m, m.after(), state.newestOutcome(shard), from, out);
       return;
     }
     Optional<Outgoing> running =

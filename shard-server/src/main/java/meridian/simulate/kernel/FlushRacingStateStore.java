@@ -7,8 +7,8 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
-import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
@@ -38,19 +38,9 @@ final class FlushRacingStateStore implements StateStore {
   }
 
   @Override
-  public List<SnapshotRow> rows(ShardId shard, KeyRange range, boolean reverse, int keysMax) {
-    return reading().rows(shard, range, reverse, keysMax);
-  }
-
-  @Override
   public StateChunk page(
       ShardId shard, KeyRange range, boolean reverse, Timestamp at, int keysMax, long bytesMax) {
     return reading().page(shard, range, reverse, at, keysMax, bytesMax);
-  }
-
-  @Override
-  public Optional<Version> oldestSince(ShardId shard, Key key, Timestamp atLeast) {
-    return reading().oldestSince(shard, key, atLeast);
   }
 
   @Override
@@ -64,8 +54,8 @@ final class FlushRacingStateStore implements StateStore {
   }
 
   @Override
-  public SnapshotRow intactVersions(ShardId shard, Key key, long bytesMax) {
-    return reading().intactVersions(shard, key, bytesMax);
+  public List<CorruptRecord> damage(ShardId shard) {
+    return store.damage(shard);
   }
 
   @Override

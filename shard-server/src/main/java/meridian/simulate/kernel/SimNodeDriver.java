@@ -313,7 +313,7 @@ final class SimNodeDriver {
     }
     StateFlush flush = flushes.element();
     try {
-      machine.disk().state().flush(flush.aheadOf(flushes.size() - 1));
+      machine.disk().state().flush(flush);
     } catch (LogStore.NoSpace noSpace) {
       return false;
     }

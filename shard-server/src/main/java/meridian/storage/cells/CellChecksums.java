@@ -14,11 +14,8 @@ import java.util.zip.CRC32C;
 /// identifies a record whose body is damaged, and gives a version's slot without reading a large
 /// value.
 public final class CellChecksums {
-  /// The largest payload that fits in one LMDB overflow page together with its checksums, if the
-  /// cell has no header fields.
-  static final int PAGE_BODY_BYTES = 4_072;
 
-  static final int CHECKSUM_BYTES = Integer.BYTES;
+  public static final int CHECKSUM_BYTES = Integer.BYTES;
 
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
@@ -68,7 +65,7 @@ public final class CellChecksums {
   /// Whether a content that was read in two parts is intact.
   ///
   /// @param start the bytes before the body
-  static boolean isIntact(byte[] name, byte[] start, int headBytes, byte[] body) {
+  public static boolean isIntact(byte[] name, byte[] start, int headBytes, byte[] body) {
     return isHeadIntact(name, start, headBytes)
         && intAt(start, CHECKSUM_BYTES + headBytes) == checksum(body, 0);
   }
@@ -79,7 +76,7 @@ public final class CellChecksums {
   }
 
   /// Returns a buffer positioned at the head of an already verified content.
-  static ByteBuffer headOfVerified(byte[] content) {
+  public static ByteBuffer headOfVerified(byte[] content) {
     return ByteBuffer.wrap(content).position(CHECKSUM_BYTES);
   }
 

@@ -1,7 +1,6 @@
 package meridian.storage.cells;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,19 +25,8 @@ public interface Cells extends AutoCloseable {
   /// Returns the map's location, for error messages.
   String location();
 
-  /// Records in memory that the cell with this original name is stored under a damaged one.
-  /// Thread-safe.
-  void reportDamagedName(byte[] name);
-
-  /// Returns the original names of the cells whose names were reported as damaged since the last
-  /// call.
-  List<byte[]> takeDamagedNames();
-
   /// Creates an in-memory variable through which the updating thread publishes a value to readers.
   <T> SingleWriterVariable<T> publish(T initial);
-
-  /// Records that the map can no longer be trusted, so that it is not opened again.
-  void markDamaged(String fault);
 
   @Override
   void close();
@@ -100,28 +88,7 @@ public interface Cells extends AutoCloseable {
   interface Writer extends Reader {
     void put(byte[] name, byte[] content);
 
-    /// Inserts a cell unless the name exists, and returns whether it did. After an insertion,
-    /// `next` and `previous` continue from the new cell; otherwise the cursor is at the existing
-    /// one.
-    boolean putIfAbsent(byte[] name, byte[] content);
-
-    /// Like [#putIfAbsent], with the leading bytes of a buffer that the caller may then reuse.
-    default boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
-      return putIfAbsent(name, Arrays.copyOf(buffer, length));
-    }
-
-    /// Returns whether the current cell has this name.
-    default boolean isAt(byte[] name) {
-      return Arrays.equals(name(), name);
-    }
-
-    /// Inserts a cell whose name sorts after all others.
-    void append(byte[] name, byte[] content);
-
     /// Deletes the named cell, if it exists.
     void delete(byte[] name);
-
-    /// Deletes the current cell. `next` then moves to the cell that followed it.
-    void deleteHere();
   }
 }

@@ -1,7 +1,6 @@
 package meridian.storage.lmdb;
 
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,22 +9,11 @@ import meridian.storage.StoreUnusable;
 /// A file next to an LMDB environment that records why it is unusable. Startup does not read all
 /// records, so without the file it would miss the damage, and the process would later stop again.
 final class DamageMark {
-  private static final System.Logger LOG = System.getLogger("meridian.storage");
 
   private final Path file;
 
   DamageMark(Path folder) {
     this.file = folder.resolve("DAMAGED");
-  }
-
-  /// Writes the file without a sync: if it is lost, the next process finds the damage and writes it
-  /// again.
-  void write(String fault) {
-    try {
-      Files.writeString(file, fault + "\n");
-    } catch (IOException failure) {
-      LOG.log(Level.WARNING, "Cannot write {0}: {1}", file, failure.getMessage());
-    }
   }
 
   /// Checks that no damage has been recorded.

@@ -52,7 +52,6 @@ public final class DataDirectory implements AutoCloseable {
   private static final String LOG_FOLDER = "log";
   private static final String STATE_FOLDER = "state";
   private static final List<String> STORES = List.of(LOG_FOLDER, STATE_FOLDER);
-  private static final long FIRST_MAP_BYTES = 64 * 1024;
   private static final long UNLIMITED_BYTES = 1L << 60;
   private static final String UNFINISHED = TextFiles.UNFINISHED;
 
@@ -181,9 +180,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static boolean hasUsedStore(Path path, boolean ifUnreadable) {
-    var state = new LmdbFile(path.resolve(STATE_FOLDER));
     return LmdbStores.isLogUsed(path.resolve(LOG_FOLDER), ifUnreadable)
-        || (ifUnreadable ? state.mayBeUsed() : state.isUsed());
+        || new StateFolder(path.resolve(STATE_FOLDER)).isUsed(ifUnreadable);
   }
 
   /// Resets a directory without data, such as one left by a refused start, so that a node with any
@@ -287,7 +285,25 @@ public final class DataDirectory implements AutoCloseable {
   /// @throws StoreUnusable if the `FORMAT` file cannot be written
   public void use(Feature feature, String release) {
     feature.labels().forEach(label -> features.putIfAbsent(label, release));
-    StringBuilder text = new StringBuilder(FORMAT_WITH_FEATURES).append('\n');
+    writeFormat();
+  }
+
+  /// Records a label that describes this node's files, and not its cluster.
+  void addLabel(String label, String release) {
+    if (features.putIfAbsent(label, release) == null) {
+      writeFormat();
+    }
+  }
+
+  void removeLabel(String label) {
+    if (features.remove(label) != null) {
+      writeFormat();
+    }
+  }
+
+  private void writeFormat() {
+    StringBuilder text =
+        new StringBuilder(features.isEmpty() ? FORMAT : FORMAT_WITH_FEATURES).append('\n');
     features.forEach((each, since) -> text.append(each).append(' ').append(since).append('\n'));
     try {
       TextFiles.write(path, FORMAT_FILE, text.toString());
@@ -305,7 +321,7 @@ public final class DataDirectory implements AutoCloseable {
     return path.resolve(LOG_FOLDER);
   }
 
-  /// Returns the folder of the state's LMDB environment.
+  /// Returns the folder of the state's files.
   public Path state() {
     return path.resolve(STATE_FOLDER);
   }
@@ -332,7 +348,7 @@ public final class DataDirectory implements AutoCloseable {
               + " disk. It copies its data from the other replicas, once all of them are up.");
     }
     try {
-      long bytes = new LmdbFile(state()).bytesUsed();
+      long bytes = new StateFolder(state()).bytesUsed();
       if (freeBytes(path) < bytes) {
         throw new IOException(
             "the disk has no free space for another " + bytes + " bytes beside it");
@@ -414,16 +430,11 @@ public final class DataDirectory implements AutoCloseable {
         + " directory when its /healthz shows every shard applied as far as theirs does.\n";
   }
 
-  /// Returns how many bytes can still be written. The state can use the disk's free space plus the
-  /// free pages of its own LMDB file, which never shrinks. The result is the smaller of the state's
-  /// space and twice the log's space. The log's counts double because the log reuses its space,
-  /// whereas the state keeps growing.
+  /// Returns how many bytes can still be written.
   ///
   /// @throws IOException if the free space cannot be determined
   public long usableBytes() throws IOException {
-    long onDisk = freeBytes(path);
-    long forState = onDisk + new LmdbFile(state()).freedBytes();
-    return Math.min(forState, 2 * onDisk);
+    return freeBytes(state());
   }
 
   /// Returns the free space on a file's disk. A file system that reports no size counts as
@@ -554,8 +565,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static void makeStores(Path path) throws IOException {
     LmdbStores.createLog(path.resolve(LOG_FOLDER));
-    LmdbCells.create(path.resolve(STATE_FOLDER), FIRST_MAP_BYTES);
-    sync(path.resolve(STATE_FOLDER));
+    new StateFolder(path.resolve(STATE_FOLDER)).create();
     sync(path);
   }
 
@@ -585,7 +595,7 @@ public final class DataDirectory implements AutoCloseable {
     for (String line : lines.subList(1, lines.size())) {
       String[] words = line.strip().split(" ", 2);
       String release = words.length > 1 ? words[1] : "that wrote it";
-      if (!Feature.isKnown(words[0])) {
+      if (!Feature.isKnown(words[0]) && !words[0].equals(StateFolder.LABEL)) {
         throw new StoreUnusable(
             path
                 + " uses '"

@@ -262,13 +262,18 @@ final class DiskLogFiles implements LogFiles {
   }
 
   private RuntimeException writeFailed(String name, IOException failure) {
-    return NO_SPACE_MESSAGES.stream().anyMatch(failure.toString()::contains) || isNearlyFull()
+    return isOutOfSpace(folder, failure)
         ? new LogStore.NoSpace("No free space for " + folder + ": free some space on its disk.")
         : failed("Writing", name, failure);
   }
 
+  static boolean isOutOfSpace(Path folder, IOException failure) {
+    return NO_SPACE_MESSAGES.stream().anyMatch(failure.toString()::contains)
+        || isNearlyFull(folder);
+  }
+
   /// Detects a full disk in locales whose error messages are translated.
-  private boolean isNearlyFull() {
+  private static boolean isNearlyFull(Path folder) {
     try {
       return DataDirectory.freeBytes(folder) < TRANSFER_BYTES_MAX;
     } catch (IOException unknown) {

@@ -6,19 +6,13 @@ import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
-import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
@@ -58,7 +52,6 @@ final class LmdbCells implements Cells {
 
   private final Path folder;
   private final LmdbFile file;
-  private final PageScrub scrub;
   private final UncleanExitCounter uncleanExits;
   private final Optional<CommitBarrier> barrier;
   private final MapLimits limits;
@@ -77,15 +70,9 @@ final class LmdbCells implements Cells {
   /// The buffer for cell names in write transactions.
   private final ByteBuffer nameIn = ByteBuffer.allocateDirect(NAME_BYTES_MAX);
 
-  private final NavigableSet<byte[]> renamed = new ConcurrentSkipListSet<>(Arrays::compareUnsigned);
-
   private long mapBytes;
 
   private volatile boolean unreadable;
-  private volatile Optional<Thread> scrubThread = Optional.empty();
-
-  /// The damage that the scrub has found. All reads and writes then fail, which stops the server.
-  private volatile Optional<String> damage = Optional.empty();
 
   /// Whether a failed resize has left the environment without a memory map. LMDB removes the old
   /// map before it creates the new one, so starting a transaction would then crash the process.
@@ -117,14 +104,24 @@ final class LmdbCells implements Cells {
     return open(folder, limits, IS_MAC);
   }
 
+  /// Like [#open], but always verifies all pages first.
+  static LmdbCells openChecked(Path folder, MapLimits limits) {
+    return open(folder, limits, IS_MAC, Long.MAX_VALUE);
+  }
+
   static LmdbCells open(Path folder, MapLimits limits, boolean needsBarrier) {
+    return open(folder, limits, needsBarrier, SMALL_BYTES);
+  }
+
+  private static LmdbCells open(
+      Path folder, MapLimits limits, boolean needsBarrier, long checkedBytesMax) {
     try {
       new CommitBarrier(folder).recover();
       LmdbFile file = new LmdbFile(folder);
       LmdbFile.Meta meta = file.check();
       new DamageMark(folder).check();
       UncleanExitCounter ends = new UncleanExitCounter(folder);
-      if (ends.suggestsDamage() || meta.lastPage() * meta.pageBytes() <= SMALL_BYTES) {
+      if (ends.suggestsDamage() || meta.lastPage() * meta.pageBytes() <= checkedBytesMax) {
         file.checkPages();
         ends.reset();
       }
@@ -147,7 +144,7 @@ final class LmdbCells implements Cells {
   /// Opens an environment without readahead, with which each page fault would read hundreds of
   /// unrelated pages. Scans use [ScanReadAhead].
   private static Env<ByteBuffer> environment(Path folder, long mapBytes) {
-    LmdbLibrary.load(folder);
+    NativeLibraries.load(folder);
     return Env.create()
         .setMapSize(mapBytes)
         .setMaxDbs(0)
@@ -164,7 +161,6 @@ final class LmdbCells implements Cells {
       boolean needsBarrier) {
     this.folder = folder;
     this.file = file;
-    this.scrub = new PageScrub(file);
     this.uncleanExits = new UncleanExitCounter(folder);
     this.barrier = needsBarrier ? Optional.of(new CommitBarrier(folder)) : Optional.empty();
     this.limits = limits;
@@ -176,16 +172,13 @@ final class LmdbCells implements Cells {
 
   private ReadSlot newSlot() {
     Txn<ByteBuffer> txn = env.txnRead();
-    var view =
-        new LmdbCursor(
-            dbi, txn, ByteBuffer.allocateDirect(NAME_BYTES_MAX), LmdbCursor.Listener.NONE);
+    var view = new LmdbCursor(dbi, txn, ByteBuffer.allocateDirect(NAME_BYTES_MAX));
     txn.reset();
     return new ReadSlot(txn, view);
   }
 
   @Override
   public synchronized void update(Consumer<Writer> step) {
-    refuseIfDamaged();
     if (failed) {
       throw new UncheckedIOException(
           new IOException("writing to " + folder + " has failed before"));
@@ -216,7 +209,6 @@ final class LmdbCells implements Cells {
 
   @Override
   public <R> R read(Function<Reader, R> query) {
-    refuseIfDamaged();
     gate.acquireUninterruptibly();
     try {
       if (env.isClosed()) {
@@ -245,47 +237,6 @@ final class LmdbCells implements Cells {
     }
   }
 
-  /// Checks the pages in the background, from `delay` on until the store is closed.
-  void startScrub(Duration delay) {
-    scrubThread = Optional.of(ScrubThread.start(this, delay));
-  }
-
-  /// Checks the next slice of pages. Returns nothing if the store is closed, failed or damaged.
-  ///
-  /// @throws StoreUnusable if the check fails for a reason other than damage
-  synchronized Optional<PageScrub.Progress> scrub(int pages) {
-    if (failed || env.isClosed()) {
-      return Optional.empty();
-    }
-    try {
-      PageScrub.Progress progress = scrub.step(pages);
-      if (progress == PageScrub.Progress.MISCOUNTED) {
-        LOG.log(
-            Level.WARNING,
-            "Records may be missing in {0}. Flushes wait while all its pages are checked.",
-            folder);
-        file.checkPages();
-      }
-      return Optional.of(progress);
-    } catch (StoreUnusable unusable) {
-      if (!unusable.isDamage()) {
-        throw unusable;
-      }
-      // The next start decides, since the disk may only have been unreachable for a while.
-      unreadable = true;
-      uncleanExits.recordReadFailure();
-      damage = Optional.of(unusable.damage());
-      return Optional.empty();
-    }
-  }
-
-  private void refuseIfDamaged() {
-    if (damage.isPresent()) {
-      throw new UncheckedIOException(
-          new IOException(damage.get() + ". Check the disk, and restart the server."));
-    }
-  }
-
   @Override
   public String location() {
     return folder.toString();
@@ -297,33 +248,7 @@ final class LmdbCells implements Cells {
   }
 
   @Override
-  public void reportDamagedName(byte[] name) {
-    if (renamed.add(name)) {
-      LOG.log(
-          Level.WARNING,
-          "One bit has flipped in the name of a record in {0}. The name was restored from its"
-              + " checksum. Check the disk and the memory of this machine.",
-          folder);
-    }
-  }
-
-  @Override
-  public List<byte[]> takeDamagedNames() {
-    return Stream.generate(renamed::pollFirst).takeWhile(Objects::nonNull).toList();
-  }
-
-  @Override
-  public void markDamaged(String fault) {
-    new DamageMark(folder).write(fault);
-  }
-
-  @Override
-  public void close() {
-    scrubThread.ifPresent(Thread::interrupt); // It may hold the lock for a check of all pages.
-    closeEnvironment();
-  }
-
-  private synchronized void closeEnvironment() {
+  public synchronized void close() {
     gate.acquireUninterruptibly(READERS_MAX);
     try {
       if (!env.isClosed()) {
@@ -350,11 +275,10 @@ final class LmdbCells implements Cells {
     long id = 0;
     try (Txn<ByteBuffer> txn = env.txnWrite()) {
       id = txn.getId();
-      PageScrub.Changes changes = scrub.follow(() -> dbi.stat(txn).entries);
-      try (LmdbCursor view = new LmdbCursor(dbi, txn, nameIn, changes)) {
+      try (LmdbCursor view = new LmdbCursor(dbi, txn, nameIn)) {
         step.accept(view);
       }
-      changes.commit(txn::commit);
+      txn.commit();
       return true;
     } catch (Env.MapFullException full) {
       return false;

@@ -7,7 +7,6 @@ import meridian.storage.cells.Cells;
 import org.lmdbjava.Cursor;
 import org.lmdbjava.Dbi;
 import org.lmdbjava.GetOp;
-import org.lmdbjava.PutFlags;
 import org.lmdbjava.SeekOp;
 import org.lmdbjava.Txn;
 
@@ -25,25 +24,12 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
   private final Cursor<ByteBuffer> cursor;
   private final ByteBuffer nameIn;
   private final ScanReadAhead readAhead = new ScanReadAhead();
-  private final Listener listener;
-
-  /// Is told the name of each cell that is about to be written or deleted.
-  interface Listener {
-    Listener NONE = _ -> {};
-
-    void beforeChange(byte[] name);
-
-    /// If false, the cursor may omit the names that it would have to look up.
-    default boolean isListening() {
-      return false;
-    }
-  }
 
   /// Opens a cursor in a transaction.
   ///
   /// @param nameIn a direct buffer for names, for this cursor's exclusive use
-  LmdbCursor(Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn, ByteBuffer nameIn, Listener listener) {
-    this.listener = listener;
+  LmdbCursor(Dbi<ByteBuffer> dbi, Txn<ByteBuffer> txn, ByteBuffer nameIn) {
+
     this.dbi = dbi;
     this.txn = txn;
     this.cursor = dbi.openCursor(txn);
@@ -143,55 +129,14 @@ final class LmdbCursor implements Cells.Writer, AutoCloseable {
 
   @Override
   public void put(byte[] name, byte[] content) {
-    listener.beforeChange(name);
+
     dbi.reserve(txn, in(name), checked(content.length)).put(content);
   }
 
   @Override
-  public boolean isAt(byte[] name) {
-    return cursor.key().equals(in(name));
-  }
-
-  @Override
-  public boolean putIfAbsent(byte[] name, byte[] content) {
-    return putCopyIfAbsent(name, content, content.length);
-  }
-
-  @Override
-  public boolean putCopyIfAbsent(byte[] name, byte[] buffer, int length) {
-    listener.beforeChange(name);
-    readAhead.inserting();
-
-    try {
-      // Insert through the cursor, which checks its current page first: a flush writes in name
-      // order.
-      cursor.reserve(in(name), checked(length), PutFlags.MDB_NOOVERWRITE).put(buffer, 0, length);
-      return true;
-    } catch (Dbi.KeyExistsException there) {
-      var _ = cursor.seek(SeekOp.MDB_GET_CURRENT);
-      return false;
-    }
-  }
-
-  @Override
-  public void append(byte[] name, byte[] content) {
-    listener.beforeChange(name);
-    dbi.reserve(txn, in(name), checked(content.length), PutFlags.MDB_APPEND).put(content);
-  }
-
-  @Override
   public void delete(byte[] name) {
-    listener.beforeChange(name);
-    dbi.delete(txn, in(name));
-  }
 
-  @Override
-  public void deleteHere() {
-    // A write since the last move may have shifted the name within its page.
-    if (listener.isListening() && cursor.seek(SeekOp.MDB_GET_CURRENT)) {
-      listener.beforeChange(name());
-    }
-    cursor.delete();
+    dbi.delete(txn, in(name));
   }
 
   @Override

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Optional;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.RetryingFileReader.Damaged;
 
@@ -19,6 +18,8 @@ import meridian.storage.lmdb.RetryingFileReader.Damaged;
 /// header is therefore validated before LMDB opens the file, and the file is extended to the size
 /// of the map.
 final class LmdbFile {
+  static final String NAME = "data.mdb";
+
   private static final int MAGIC = 0xbeefc0de;
   private static final int VERSION = 1;
   private static final short FLAG_META = 8;
@@ -56,7 +57,7 @@ final class LmdbFile {
   }
 
   LmdbFile(Path folder, RetryingFileReader.Pause pause) {
-    this.path = folder.resolve("data.mdb");
+    this.path = folder.resolve(NAME);
     this.pause = pause;
   }
 
@@ -102,6 +103,10 @@ final class LmdbFile {
     } catch (StoreUnusable unreadable) {
       return Files.exists(path) ? Files.size(path) : 0;
     }
+  }
+
+  boolean exists() {
+    return Files.exists(path);
   }
 
   void delete() throws IOException {
@@ -187,26 +192,6 @@ final class LmdbFile {
         });
   }
 
-  /// Validates the lists of free pages, and a slice of the main tree against them. No commit may
-  /// run meanwhile.
-  ///
-  /// @throws StoreUnusable as [#checkPages] does
-  PageCheck.Slice checkSlice(byte[] from, int pagesMax) {
-    return checking(
-        file -> {
-          Meta first = meta(file, 0);
-          Meta second = meta(file, first.pageBytes());
-          Meta meta = second.txn() > first.txn() ? second : first;
-          var slice = new PageCheck(file, meta);
-          if (meta.freeRoot() != NO_ROOT) {
-            slice.checkFree();
-          }
-          return meta.mainRoot() == NO_ROOT
-              ? new PageCheck.Slice(0, Optional.empty(), meta.records())
-              : slice.checkSlice(from, pagesMax);
-        });
-  }
-
   /// Returns the size of the free pages, which LMDB reuses before it takes more disk space. May be
   /// called while the file is in use.
   ///
@@ -226,11 +211,6 @@ final class LmdbFile {
   /// Returns the number of branch, leaf and overflow pages of one of the two trees.
   private static long pages(ByteBuffer meta, int at) {
     return meta.getLong(at) + meta.getLong(at + Long.BYTES) + meta.getLong(at + 2 * Long.BYTES);
-  }
-
-  /// Returns the file's length, an upper bound of its data size.
-  long length() throws IOException {
-    return Files.size(path);
   }
 
   /// Extends the file to at least `bytes`, without allocating disk space.

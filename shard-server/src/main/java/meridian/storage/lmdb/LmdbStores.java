@@ -6,16 +6,17 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import meridian.client.Version;
-import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
+import meridian.storage.ShardMetadata;
+import meridian.storage.StateReader;
 import meridian.storage.StoreUnusable;
-import meridian.storage.cells.CellStateStore;
 import meridian.storage.upgrade.LogUpgrade;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
@@ -30,13 +31,14 @@ public final class LmdbStores {
   private static final int SEGMENT_BYTES_MIN = 256 << 10;
   private static final int SEGMENT_BYTES_MAX = 32 << 20;
 
-  /// Leaves the disk to a starting server while it catches up.
-  private static final Duration SCRUB_DELAY = Duration.ofMinutes(1);
+  /// The size of each node's cache of blocks.
+  private static final long BLOCK_CACHE_BYTES =
+      Math.min(Runtime.getRuntime().maxMemory() / 32, 256L << 20);
 
   private LmdbStores() {}
 
   /// Both stores of a node.
-  public record Opened(LogStore log, CellStateStore state) {}
+  public record Opened(LogStore log, DiskTableStore state) {}
 
   /// Opens the log and the state. If either has damage that peers cannot repair in place, both are
   /// set aside, since neither is usable without the other. This happens at most once, and the node
@@ -71,13 +73,34 @@ public final class LmdbStores {
   }
 
   private static Opened open(DataDirectory directory, MapLimits limits) {
-    LogStore log = openLog(directory, limits);
+    var stateBytes = new AtomicReference<LongSupplier>(() -> 0);
+    LogStore log = openLog(directory, limits, () -> stateBytes.get().getAsLong());
+    Optional<DiskTableStore> state = Optional.empty();
     try {
-      return new Opened(log, openState(directory, limits));
+      state = Optional.of(StateFolder.open(directory, limits, BLOCK_CACHE_BYTES));
+      requireCurrent(directory, state.get(), log);
+      stateBytes.set(state.get()::uncompressedBytes);
+      return new Opened(log, state.get().start());
     } catch (RuntimeException unusable) {
+      state.ifPresent(DiskTableStore::close);
       log.close();
       throw unusable;
     }
+  }
+
+  /// Refuses a state that is older than the start of the log. The disk has then lost a commit of
+  /// the catalog (rule M1).
+  private static void requireCurrent(DataDirectory directory, StateReader state, LogStore log) {
+    log.recovered()
+        .forEach(
+            (shard, recovered) -> {
+              long slot = state.tables(shard).map(ShardMetadata::slot).orElse(0L);
+              if (slot < recovered.cutThrough()) {
+                throw StoreUnusable.damaged(
+                    "The state in %s is outdated: it has %s as of slot %d, but the log starts after slot %d"
+                        .formatted(directory.state(), shard, slot, recovered.cutThrough()));
+              }
+            });
   }
 
   /// Puts back the stores that were set aside, once their disk is readable again.
@@ -112,8 +135,13 @@ public final class LmdbStores {
   ///
   /// @throws StoreUnusable if the log is missing, or has damage that peers cannot repair
   public static LogStore openLog(DataDirectory directory, MapLimits limits) {
+    return openLog(directory, limits, () -> 0);
+  }
+
+  private static LogStore openLog(
+      DataDirectory directory, MapLimits limits, LongSupplier stateBytes) {
     var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
-    LogOptions options = logOptions(() -> archiveBytesMax(directory));
+    LogOptions options = logOptions(() -> archiveBytesMax(directory, stateBytes));
     try {
       if (Files.notExists(directory.log())
           || !(SegmentLog.hasFiles(files) || LogUpgrade.hasLegacyLog(files))) {
@@ -222,10 +250,9 @@ public final class LmdbStores {
     }
   }
 
-  private static long archiveBytesMax(DataDirectory directory) {
+  private static long archiveBytesMax(DataDirectory directory, LongSupplier stateBytes) {
     try {
-      return archiveBytesMax(
-          new LmdbFile(directory.state()).length(), DataDirectory.freeBytes(directory.log()));
+      return archiveBytesMax(stateBytes.getAsLong(), DataDirectory.freeBytes(directory.log()));
     } catch (IOException unknown) {
       return 0;
     }
@@ -239,30 +266,17 @@ public final class LmdbStores {
     return Math.min(Math.max(ARCHIVE_BYTES_OF_SMALL_STATE, 2 * stateBytes), freeBytes / 4);
   }
 
-  /// Opens the state store. One thread may flush while another reads.
+  /// Opens the state store of a process without a log. One thread may flush while others read.
   ///
-  /// @throws StoreUnusable if the store is missing, LMDB cannot open it, or a shard's metadata is
-  ///   damaged
-  public static CellStateStore openState(DataDirectory directory, MapLimits limits) {
-    LmdbCells cells = LmdbCells.open(directory.state(), limits);
-    return reading(
-        directory.state(),
-        cells,
-        () -> {
-          CellStateStore state = new CellStateStore(cells, new WireRecordFormat());
-          state.checkMetadata();
-          cells.startScrub(SCRUB_DELAY);
-          return state;
-        });
+  /// @throws StoreUnusable if the store is missing, or its catalog is damaged
+  public static DiskTableStore openState(DataDirectory directory, MapLimits limits) {
+    return StateFolder.open(directory, limits, BLOCK_CACHE_BYTES).start();
   }
 
   /// Runs a store's startup reads, and distinguishes damage from other failures.
   private static <S> S reading(Path folder, LmdbCells cells, Supplier<S> start) {
     try {
       return start.get();
-    } catch (CorruptRecord damaged) {
-      cells.close();
-      throw StoreUnusable.damaged(folder + " cannot be used: " + damaged.getMessage());
     } catch (UncheckedIOException failure) {
       cells.close();
       new LmdbFile(folder).checkPages();

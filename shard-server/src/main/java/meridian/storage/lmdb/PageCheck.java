@@ -3,11 +3,9 @@ package meridian.storage.lmdb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import meridian.storage.lmdb.RetryingFileReader.Damaged;
 
 /// Validates the used pages of an LMDB file with ordinary reads. LMDB itself uses a memory map,
@@ -33,7 +31,6 @@ final class PageCheck {
   private static final int PAGES_PER_READ = 256;
   private static final int NUMBERS_PER_READ = 8_192;
   private static final int PAGES_PER_GROUP = 1 << 20;
-  private static final byte[] NO_NAME = {};
 
   private final RetryingFileReader file;
   private final LmdbFile.Meta meta;
@@ -44,21 +41,6 @@ final class PageCheck {
 
   /// Records in the leaves that were read.
   private long records;
-
-  /// The walk skips the records before this name. It is empty once the walk has reached that name.
-  private byte[] skipBelow = NO_NAME;
-
-  /// The walk ends at a name above `start`, once it has no pages left to read.
-  private byte[] start = NO_NAME;
-
-  private long pagesLeft = Long.MAX_VALUE;
-  private Optional<byte[]> end = Optional.empty();
-
-  /// A checked part of the main tree.
-  ///
-  /// @param end the name of the first record after it, if there is one
-  /// @param total the number of records in the whole tree, according to the header
-  record Slice(long records, Optional<byte[]> end, long total) {}
 
   PageCheck(RetryingFileReader file, LmdbFile.Meta meta) {
     this.file = file;
@@ -86,16 +68,6 @@ final class PageCheck {
     if (records != meta.records()) {
       throw new Damaged("it has " + records + " records of " + meta.records());
     }
-  }
-
-  /// Validates about `pages` pages of the main tree, from the first record at or after a name.
-  Slice checkSlice(byte[] from, int pages) throws IOException {
-    records = 0;
-    start = from;
-    skipBelow = from;
-    pagesLeft = pages;
-    checkTree(meta.mainRoot(), 0, (_, _) -> {});
-    return new Slice(records, end, meta.records());
   }
 
   /// Reads one root-to-leaf path of the main tree.
@@ -166,7 +138,7 @@ final class PageCheck {
     }
 
     BitSet offsets = new BitSet(meta.pageBytes());
-    for (int i = 0; i < nodes && end.isEmpty(); i++) {
+    for (int i = 0; i < nodes; i++) {
       int at = nodeAt(page, i);
       if (offsets.get(at)) {
         throw damaged(number); // A damaged offset shows one node twice, and hides another.
@@ -179,9 +151,7 @@ final class PageCheck {
       if (data + dataBytes > meta.pageBytes()) {
         throw damaged(number);
       }
-      if (isBeforeSlice(page, i) || (flags == FLAG_LEAF && !enterRecord(page, i))) {
-        continue;
-      }
+      records += flags == FLAG_LEAF ? 1 : 0;
       if (flags == FLAG_BRANCH) {
         checkTree(child(page, at), depth + 1, values);
       } else if (nodeFlags == NODE_OVERFLOW) {
@@ -191,38 +161,6 @@ final class PageCheck {
         values.check(number * meta.pageBytes() + data, size);
       }
     }
-  }
-
-  /// Whether a node has only names below the slice. A child ends at the key of the next one.
-  private boolean isBeforeSlice(ByteBuffer page, int index) throws Damaged {
-    if (skipBelow.length == 0) {
-      return false;
-    }
-    return flags(page) == FLAG_LEAF
-        ? Arrays.compareUnsigned(key(page, index), skipBelow) < 0
-        : index + 1 < nodes(page) && Arrays.compareUnsigned(key(page, index + 1), skipBelow) <= 0;
-  }
-
-  /// Counts a record, or returns false and ends the slice before it. A damaged name can be out of
-  /// order, and must not send the next slice backwards.
-  private boolean enterRecord(ByteBuffer leaf, int index) throws Damaged {
-    if (pagesLeft <= 0 && Arrays.compareUnsigned(key(leaf, index), start) > 0) {
-      end = Optional.of(key(leaf, index));
-      return false;
-    }
-    skipBelow = NO_NAME;
-    records++;
-    return true;
-  }
-
-  private byte[] key(ByteBuffer page, int index) throws Damaged {
-    int at = nodeAt(page, index);
-    byte[] key = new byte[Short.toUnsignedInt(page.getShort(at + 6))];
-    if (at + NODE_BYTES + key.length > meta.pageBytes()) {
-      throw damaged(page.getLong(0));
-    }
-    page.get(at + NODE_BYTES, key);
-    return key;
   }
 
   /// Validates one list of free pages: a count, followed by that many page numbers. LMDB may
@@ -284,7 +222,7 @@ final class PageCheck {
 
   private ByteBuffer read(long number, int pages) throws IOException {
     checkExists(number, pages);
-    pagesLeft -= pages;
+
     return readAt(number * meta.pageBytes(), pages * meta.pageBytes());
   }
 

@@ -5,9 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -15,7 +13,6 @@ import java.util.stream.IntStream;
 import meridian.model.Digest;
 import meridian.model.Invariant;
 import meridian.storage.LogStore;
-import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
 import meridian.storage.cells.SingleWriterVariable;
 
@@ -33,9 +30,6 @@ final class MemoryCells {
 
   private boolean full;
 
-  /// The reason why the store was marked as damaged, if it was.
-  private Optional<String> damage = Optional.empty();
-
   @SuppressWarnings("ArrayRecordComponent") // Cells are never compared.
   private record Cell(byte[] name, byte[] content) {}
 
@@ -47,16 +41,10 @@ final class MemoryCells {
   /// One simulated process's access to the cells. A crash closes it.
   final class Handle implements Cells {
     private final boolean syncsAtOnce;
-    private final NavigableSet<byte[]> renamed = new TreeSet<>(Arrays::compareUnsigned);
     private boolean open = true;
 
     /// Opens the cells for a simulated process.
-    ///
-    /// @throws StoreUnusable if the store is marked as damaged
     Handle(boolean syncsAtOnce) {
-      if (damage.isPresent()) {
-        throw StoreUnusable.damaged(damage.get());
-      }
       this.syncsAtOnce = syncsAtOnce;
     }
 
@@ -96,23 +84,6 @@ final class MemoryCells {
     }
 
     @Override
-    public void reportDamagedName(byte[] name) {
-      renamed.add(name);
-    }
-
-    @Override
-    public List<byte[]> takeDamagedNames() {
-      List<byte[]> taken = List.copyOf(renamed);
-      renamed.clear();
-      return taken;
-    }
-
-    @Override
-    public void markDamaged(String fault) {
-      damage = Optional.of(fault);
-    }
-
-    @Override
     public void close() {
       open = false;
     }
@@ -130,7 +101,7 @@ final class MemoryCells {
   MemoryCells copy() {
     MemoryCells copy = new MemoryCells();
     copy.cells.addAll(cells);
-    copy.damage = damage;
+
     copy.unsynced.addAll(unsynced);
     copy.full = full;
     return copy;
@@ -151,7 +122,7 @@ final class MemoryCells {
 
   void wipe() {
     cells.clear();
-    damage = Optional.empty();
+
     unsynced.clear();
   }
 
@@ -169,17 +140,6 @@ final class MemoryCells {
   void flip(byte[] name, int bit) {
     int index = indexOf(name);
     cells.set(index, new Cell(name, flipped(cells.get(index).content(), bit)));
-  }
-
-  /// Alters one bit of a name.
-  void flipName(byte[] name, int bit) {
-    int index = indexOf(name);
-    cells.set(index, new Cell(flipped(name, bit), cells.get(index).content()));
-  }
-
-  /// Simulates a misdirected write: one cell gets another's content.
-  void misdirect(byte[] from, byte[] to) {
-    cells.set(indexOf(to), new Cell(to, cells.get(indexOf(from)).content()));
   }
 
   byte[] content(byte[] name) {
@@ -334,8 +294,7 @@ final class MemoryCells {
       }
     }
 
-    @Override
-    public boolean putIfAbsent(byte[] name, byte[] content) {
+    private boolean putIfAbsent(byte[] name, byte[] content) {
       Invariant.check(
           name.length > 0 && name.length <= Cells.NAME_BYTES_MAX,
           "a name of %s bytes",
@@ -350,22 +309,13 @@ final class MemoryCells {
     }
 
     @Override
-    public void append(byte[] name, byte[] content) {
-      Invariant.check(
-          cells.isEmpty() || Arrays.compareUnsigned(cells.getLast().name(), name) < 0,
-          "appended a name that is not above all others");
-      put(name, content);
-    }
-
-    @Override
     public void delete(byte[] name) {
       if (moveTo(search(name))) {
         deleteHere();
       }
     }
 
-    @Override
-    public void deleteHere() {
+    private void deleteHere() {
       changes.add(new Change(here, Optional.of(cells.remove(here)), true));
       here--;
     }

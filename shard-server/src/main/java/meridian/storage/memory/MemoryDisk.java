@@ -1,75 +1,106 @@
 package meridian.storage.memory;
 
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import meridian.model.Digest;
 import meridian.model.Key;
-import meridian.model.Loops;
+import meridian.model.KeyRange;
 import meridian.model.ShardId;
-import meridian.storage.StateStore;
-import meridian.storage.cells.CellNames;
-import meridian.storage.cells.CellStateStore;
-import meridian.storage.cells.RecordFormat;
-import meridian.storage.cells.RunPolicy;
-
+import meridian.model.Timestamp;
 /// The disk of a simulated node. It outlives the stores that are opened on it, and injects the
-/// faults of real disks: lack of space, bit rot and total loss. The log is in [MemoryLogFiles].
+/// faults of real disks: lack of space, damage and total loss. The log is in [MemoryLogFiles].
 /// Deterministic and single-threaded.
+import meridian.storage.CorruptRecord;
+import meridian.storage.ShardMetadata;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StateFlush;
+import meridian.storage.StateReader;
+import meridian.storage.cells.RecordFormat;
+import meridian.storage.tables.BlockCache;
+import meridian.storage.tables.BlockCodec;
+import meridian.storage.tables.TableOptions;
+import meridian.storage.tables.TableStore;
+
 public final class MemoryDisk {
+  /// A block has one row, so that a test can damage a single record.
+  private static final TableOptions SINGLE_ROWS =
+      new TableOptions(1, 1 << 20, TableOptions.DEFAULT.garbageShare());
+
+  private static final int SECTOR_BYTES = 64;
+
+  /// The ways in which a disk damages a file.
+  public enum Fault {
+    FLIPPED_BIT,
+    ZEROED_SECTOR,
+    LOST_WRITE,
+    MISDIRECTED_WRITE,
+    MISSING_FILE,
+    READ_ERROR
+  }
+
   private final RecordFormat format;
-  private final MemoryCells state;
-
-  private Optional<MemoryCells.Handle> stateHandle = Optional.empty();
-
-  /// The names of the cells of the state that must not be damaged again.
-  private Optional<Set<ByteBuffer>> spared = Optional.empty();
-
-  /// The contents of the versions in which a bit was flipped. They identify the damage even after a
-  /// flush has copied it into a history block.
-  private final List<String> flippedVersions = new ArrayList<>();
-
+  private final MemoryCells catalog;
+  private final MemoryTableFiles files;
+  private Optional<MemoryTableStore> opened = Optional.empty();
+  private TableOptions options = SINGLE_ROWS;
+  private BooleanSupplier pausesMerges = () -> false;
+  private boolean wasDamaged;
   private long archiveBytesMax = Long.MAX_VALUE;
-  private RunPolicy runPolicy = RunPolicy.DEFAULT;
 
   /// An empty disk.
   public MemoryDisk(RecordFormat format) {
-    this(format, new MemoryCells());
+    this(format, new MemoryCells(), new MemoryTableFiles());
   }
 
-  private MemoryDisk(RecordFormat format, MemoryCells state) {
+  private MemoryDisk(RecordFormat format, MemoryCells catalog, MemoryTableFiles files) {
     this.format = format;
-    this.state = state;
+    this.catalog = catalog;
+    this.files = files;
   }
 
   /// Opens the state store, and invalidates any previously opened instance. A flush is durable on
   /// return; to simulate a slow or lost flush, delay or omit the call.
-  public StateStore openState() {
-    stateHandle.ifPresent(MemoryCells.Handle::close);
-    MemoryCells.Handle handle = state.new Handle(true);
-    stateHandle = Optional.of(handle);
-    return new CellStateStore(handle, format, runPolicy);
+  public TableStore openState() {
+    crash();
+    var store =
+        new MemoryTableStore(catalog.new Handle(true), files, format, options, pausesMerges);
+    store.deleteUnlistedFiles();
+    if (wasDamaged) {
+      store.scheduleScrub();
+    }
+    opened = Optional.of(store);
+    return store;
   }
 
-  /// Sets the policy of the state stores that are opened from now on.
-  public void setRunPolicy(RunPolicy policy) {
-    runPolicy = policy;
+  /// Configures the state stores that are opened from now on.
+  ///
+  /// @param pauses decides, before each step of a merge commits, whether a flush overtakes it
+  public void configure(TableOptions sizes, BooleanSupplier pauses) {
+    options = sizes;
+    pausesMerges = pauses;
+  }
+
+  /// Makes the state stores that are opened from now on collect even the least garbage.
+  public MemoryDisk collectingEagerly() {
+    options = new TableOptions(options.blockBytes(), options.tableBytes(), Double.MIN_VALUE);
+    return this;
   }
 
   /// Simulates a process or machine crash.
   public void crash() {
-    close();
-    state.crash(0);
+    opened.ifPresent(TableStore::close);
+    opened = Optional.empty();
   }
 
   /// Sets whether all writes fail for lack of space.
   public void setFull(boolean full) {
-    state.setFull(full);
+    catalog.setFull(full);
+    files.setFull(full);
   }
 
   /// Limits the log's archive, as the free space of a real disk does.
@@ -83,155 +114,142 @@ public final class MemoryDisk {
 
   /// Simulates the loss of the disk, which comes back empty.
   public void wipe() {
-    close();
-    state.wipe();
+    crash();
+    catalog.wipe();
+    files.list().forEach(files::delete);
   }
 
-  /// Excludes the state cells in `names` from later bit flips, and adds each damaged cell to the
-  /// set. Disks that share the set never damage two copies of one record.
-  public void spare(Set<ByteBuffer> names) {
-    spared = Optional.of(names);
+  /// Damages a random file, and returns whether there was one.
+  public boolean damage(Fault fault, RandomGenerator random) {
+    List<Long> all = files.list().stream().filter(file -> files.content(file).length > 0).toList();
+    if (all.isEmpty()) {
+      return false;
+    }
+    long file = all.get(random.nextInt(all.size()));
+    byte[] content = files.content(file).clone();
+    int at = random.nextInt(content.length);
+    int length = Math.min(SECTOR_BYTES, content.length - at);
+    switch (fault) {
+      case FLIPPED_BIT -> content[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+      case ZEROED_SECTOR -> Arrays.fill(content, at, at + length, (byte) 0);
+      case LOST_WRITE -> content = Arrays.copyOf(content, at);
+      case MISDIRECTED_WRITE -> {
+        byte[] other = files.content(all.get(random.nextInt(all.size())));
+        System.arraycopy(other, 0, content, at, Math.min(length, other.length));
+      }
+      case MISSING_FILE -> content = new byte[0];
+      case READ_ERROR -> files.failReads(file);
+    }
+    overwrite(file, content);
+    return true;
+  }
+
+  /// Returns all that a scrub would find damaged, without changing the disk.
+  public List<CorruptRecord> findDamage() {
+    MemoryDisk copy = copy();
+    copy.setFull(false);
+    TableStore store = copy.openState();
+    return store.shards().stream().flatMap(shard -> store.damage(shard).stream()).toList();
   }
 
   /// Flips a bit of some version; false if there is none. Reads of it will throw CorruptRecord.
   public boolean corruptVersion(RandomGenerator random) {
-    return corrupt(state, CellNames::isVersion, random);
+    return corruptOneOf(random, (store, shard) -> versionReads(store, shard, KeyRange.ALL));
   }
 
   /// Flips a bit of some version of the given key; false if there is none.
   public boolean corruptVersion(ShardId shard, Key key, RandomGenerator random) {
-    return corrupt(state, name -> CellNames.isVersionOf(name, shard, key), random);
-  }
-
-  /// Flips a bit in a run's block or filter, or in a list of runs; false if there is no run.
-  public boolean corruptRun(RandomGenerator random) {
-    List<byte[]> names = candidates(state, CellNames::isOfRuns);
-    if (names.isEmpty()) {
-      return false;
-    }
-    byte[] name = hit(state, names, random);
-    String before = text(state.content(name));
-    state.flip(name, random.nextInt(state.bitsOf(name)));
-    flippedVersions.add(text(state.content(name)));
-    for (var version : CellNames.versionsInRun(name, state.content(name))) {
-      if (!before.contains(text(version.getValue()))) {
-        flippedVersions.add(text(version.getValue()));
-        spared.ifPresent(all -> all.add(ByteBuffer.wrap(version.getKey())));
-      }
-    }
-    return true;
-  }
-
-  /// Whether any shard has a sorted run.
-  public boolean hasRuns() {
-    return !state.names((name, _) -> CellNames.isOfRuns(name)).isEmpty();
+    return corruptOneOf(
+        random,
+        (store, any) ->
+            any.equals(shard) ? versionReads(store, shard, KeyRange.point(key)) : List.of());
   }
 
   /// Flips a bit of some outcome; false if there is none. Reads of it will throw CorruptRecord.
   public boolean corruptOutcome(RandomGenerator random) {
-    return corrupt(state, CellNames::isOutcome, random);
+    return corruptOneOf(
+        random,
+        (store, shard) ->
+            store.outcomesAfter(shard, Optional.empty(), Integer.MAX_VALUE, Long.MAX_VALUE).stream()
+                .<Runnable>map(outcome -> () -> store.outcome(shard, outcome.txn()))
+                .toList());
   }
 
-  /// Flips a bit of a shard's stored metadata; false if there is none.
-  public boolean corruptTables(ShardId shard, RandomGenerator random) {
-    return corrupt(state, name -> CellNames.isTables(name, shard), random);
+  private static List<Runnable> versionReads(StateReader store, ShardId shard, KeyRange keys) {
+    List<Runnable> reads = new ArrayList<>();
+    for (SnapshotRow row : store.piece(shard, keys, Timestamp.MAX, Long.MAX_VALUE).rows()) {
+      row.versions()
+          .forEach(version -> reads.add(() -> store.version(shard, row.key(), version.ts())));
+    }
+    return reads;
   }
 
-  /// Flips a bit of the name of some cell of the state, of any kind; false if there is none.
-  public boolean corruptName(RandomGenerator random) {
-    List<byte[]> names = candidates(state, name -> true);
-    if (names.isEmpty()) {
+  /// Damages the block that one of some reads ends with.
+  private boolean corruptOneOf(
+      RandomGenerator random, BiFunction<StateReader, ShardId, List<Runnable>> readsOf) {
+    var store =
+        new TableStore(
+            catalog.new Handle(true), files, BlockCodec.PLAIN, BlockCache.NONE, format, options);
+    List<Runnable> reads = new ArrayList<>();
+    for (ShardId shard : store.shards()) {
+      try {
+        reads.addAll(readsOf.apply(store, shard));
+      } catch (CorruptRecord alreadyDamaged) {
+        // Another shard may still have an intact record.
+      }
+    }
+    if (reads.isEmpty()) {
       return false;
     }
-    byte[] name = hit(state, names, random);
-    state.flipName(name, random.nextInt(name.length * Byte.SIZE));
+    try {
+      reads.get(random.nextInt(reads.size())).run();
+    } catch (CorruptRecord alreadyDamaged) {
+      return false;
+    }
+    MemoryTableFiles.Read block = files.lastRead();
+    byte[] content = files.content(block.file()).clone();
+    content[block.position() + random.nextInt(block.length())] ^=
+        (byte) (1 << random.nextInt(Byte.SIZE));
+    overwrite(block.file(), content);
     return true;
   }
 
-  /// Overwrites some version with another's content, so that its name can no longer be verified;
-  /// false if there are fewer than two.
-  public boolean misdirectVersion(RandomGenerator random) {
-    return misdirect(state, CellNames::isVersion, random);
+  private void overwrite(long file, byte[] content) {
+    files.overwrite(file, content);
+    wasDamaged = true;
+    opened.ifPresent(MemoryTableStore::scheduleScrub);
+  }
+
+  /// Marks a stopped node's state of a shard as incomplete, so that it needs a transfer; false if
+  /// there is none.
+  public boolean loseState(ShardId shard) {
+    TableStore store = openState();
+    Optional<ShardMetadata> stored = store.tables(shard);
+    stored.ifPresent(
+        metadata ->
+            store.flush(
+                new StateFlush(
+                    shard,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    metadata.withWholeFrom(Long.MAX_VALUE))));
+    crash();
+    return stored.isPresent();
   }
 
   /// Returns an independent copy of this disk.
   public MemoryDisk copy() {
-    var copy = new MemoryDisk(format, state.copy());
-    copy.flippedVersions.addAll(flippedVersions);
-    copy.runPolicy = runPolicy;
+    var copy = new MemoryDisk(format, catalog.copy(), files.copy());
+    copy.options = options;
+    copy.wasDamaged = wasDamaged;
     return copy;
   }
 
-  /// A hash of all content.
+  /// A hash of all content. The catalog has the checksums of the tables.
   public long digest() {
     Digest digest = new Digest();
-    state.addTo(digest);
+    catalog.addTo(digest);
     return digest.value();
-  }
-
-  MemoryCells state() {
-    return state;
-  }
-
-  private void close() {
-    stateHandle.ifPresent(MemoryCells.Handle::close);
-  }
-
-  private boolean misdirect(MemoryCells cells, Predicate<byte[]> which, RandomGenerator random) {
-    List<byte[]> names = candidates(cells, which);
-    if (names.size() < 2) {
-      return false;
-    }
-    int to = random.nextInt(names.size());
-    int from = (to + random.nextInt(1, names.size())) % names.size();
-    cells.misdirect(names.get(from), names.get(to));
-    return true;
-  }
-
-  /// Returns the cells that may be damaged. Excludes state cells where a second flipped bit in the
-  /// name, head or pointers could make the whole store unusable (rule M3).
-  private List<byte[]> candidates(MemoryCells cells, Predicate<byte[]> which) {
-    return cells.names(
-        (name, content) ->
-            which.test(name)
-                && CellNames.isIntact(name, content)
-                && !isSpared(name)
-                && !Loops.any(CellNames.versionsInRun(name, content), one -> isSpared(one.getKey()))
-                && !holdsFlippedVersion(content));
-  }
-
-  private boolean holdsFlippedVersion(byte[] content) {
-    return !flippedVersions.isEmpty() && flippedVersions.stream().anyMatch(text(content)::contains);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.ISO_8859_1);
-  }
-
-  private boolean isSpared(byte[] name) {
-    return spared
-        .filter(names -> names.contains(ByteBuffer.wrap(CellNames.acrossReplicas(name))))
-        .isPresent();
-  }
-
-  private byte[] hit(MemoryCells cells, List<byte[]> names, RandomGenerator random) {
-    byte[] name = names.get(random.nextInt(names.size()));
-    if (cells.equals(state)) {
-      spared.ifPresent(all -> all.add(ByteBuffer.wrap(CellNames.acrossReplicas(name))));
-    }
-    return name;
-  }
-
-  private boolean corrupt(MemoryCells cells, Predicate<byte[]> which, RandomGenerator random) {
-    List<byte[]> names = candidates(cells, which);
-    if (names.isEmpty()) {
-      return false;
-    }
-    byte[] name = hit(cells, names, random);
-    cells.flip(name, random.nextInt(cells.bitsOf(name)));
-    if (cells.equals(state) && CellNames.isVersion(name)) {
-      flippedVersions.add(text(cells.content(name)));
-    }
-    return true;
   }
 }

@@ -114,7 +114,7 @@ class MigrationCopierTest {
                 : row(key, ts, "w".repeat(round % 2 * 70_000)));
         write(shardState, expected.getLast());
         if (ts == 11) {
-          store.flush(versions.flush(shardState.tables()).inBlocks(Optional.empty()));
+          store.flush(versions.flush(shardState.tables()));
           versions.flushed();
         } else if (ts == 12) {
           versions.flush(shardState.tables());

@@ -7,14 +7,13 @@ import static meridian.shard.TransferFixture.SHARD;
 import static meridian.shard.TransferFixture.among;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
@@ -22,8 +21,6 @@ import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.QueryOrFence;
 import meridian.commit.TxnStatus;
 import meridian.entry.Ballot;
-import meridian.entry.Command;
-import meridian.entry.LogEntry;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -31,19 +28,20 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.participant.group.Settings;
 import meridian.shard.TransferFixture;
 import meridian.shard.Tuning;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
-import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
+import meridian.storage.EmptyStateReader;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
-import meridian.storage.SnapshotRow;
-import meridian.storage.StateFlush;
+import meridian.storage.StateExtent;
+import meridian.storage.StoredRows;
 import meridian.storage.TxnRecord;
-import meridian.storage.Version;
 import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.Test;
 
@@ -87,77 +85,112 @@ public class RepairTest {
   }
 
   @Test
-  void aNearPeerThatCannotHelpDoesNotHideTheAnswerOfOneThatCan() {
+  void replicasThatAreAllDamagedInDifferentRangesRepairEachOther() {
     fixture.leaveBehind();
-    var a = fixture.machines.get(A);
-    Key key = Key.utf8("k007");
-    Version real = a.state.version(SHARD, key, Timestamp.MAX).orElseThrow();
-    a.disk.corruptVersion(SHARD, key, new Random(1));
-    a.isSlow = true;
-    answer(C, key, new Version(Timestamp.ofMicros(1_000), 1, Optional.empty()));
-    answer(B, key, real);
-    fixture.step(A, new Input.Tick());
-    assertTrue(isReadable(A, "k007"));
+    fixture.catchUp(A);
+    fixture.run(1_000_000, A, B, C);
+    Map<NodeId, String> damaged = Map.of(A, "k007", B, "k008", C, "k009");
+    damaged.forEach(
+        (node, key) ->
+            assertTrue(
+                fixture
+                    .machines
+                    .get(node)
+                    .disk
+                    .corruptVersion(SHARD, Key.utf8(key), new Random(1))));
+
+    fixture.run(10_000_000, A, B, C);
+
+    damaged.forEach((node, key) -> assertTrue(isReadable(node, key), key));
   }
 
   @Test
-  void theStateIsFlushedBetweenRepairs() {
+  void aMissingFileAndALongHistoryAreRepairedInSeveralChunks() {
     fixture.leaveBehind();
-    var a = fixture.machines.get(A);
-    long before = a.state.tables(SHARD).orElseThrow().slot();
-    a.isStuck = true;
-    for (int round = 0; round < 40; round++) {
-      answer(C, Key.utf8("k007"), new Version(Timestamp.ofMicros(1_000), 1, Optional.empty()));
-      answer(C, Key.utf8("k008"), new Version(Timestamp.ofMicros(1_000), 1, Optional.empty()));
-      fixture.write(A, "busy", 1, A, B);
-      fixture.run(100_000, A, B);
-      for (int left = a.flushes.size(); left > 0; left--) {
-        StateFlush flush = a.flushes.remove();
-        a.state.flush(flush);
-        fixture.step(A, new Input.Flushed(flush.shard(), flush.tables().slot()));
-      }
+    for (int i = 0; i < 25; i++) {
+      fixture.write(A, "k050", 100_000 + i, A, B);
     }
-    assertTrue(a.state.tables(SHARD).orElseThrow().slot() > before + 20);
-  }
-
-  /// A gets a version from a peer that has flushed less.
-  private void answer(NodeId from, Key key, Version version) {
-    var row = new SnapshotRow(key, List.of(version));
-    var answer = new StateMessage.RepairRow(SHARD, 0, row, Timestamp.ZERO);
-    fixture.step(A, new Input.Deliver(from, Timestamp.ZERO, answer));
-  }
-
-  @Test
-  void scrubbingComesToAnEndWhileKeysAndOutcomesAreAddedFasterThanItReads() {
-    fixture.leaveBehind();
-    StateRepairer damage = fixture.machines.get(A).replica().damage();
-    long before = damage.passes();
-    for (int key = 0; key < 1_500; key++) {
-      fixture.write(A, "z%04d".formatted(key), 1, A, B);
-      if (key % 3 == 0) {
-        fixture.run(50_000, A, B);
-      }
-    }
-    assertTrue(damage.passes() >= before + 2, () -> "passes: " + (damage.passes() - before));
-  }
-
-  /// Each replica's copy of the key is damaged, but every version is intact on one of them.
-  @Test
-  void replicasThatAreDamagedInDifferentVersionsRepairEachOther() {
-    fixture.leaveBehind();
-    fixture.write(A, "k007", 100, A, B);
     fixture.run(1_000_000, A, B);
+    var b = fixture.machines.get(B);
+    for (int seed = 0; seed < 30; seed++) {
+      b.disk.damage(MemoryDisk.Fault.MISSING_FILE, new SplittableRandom(seed));
+    }
+
+    fixture.run(20_000_000, A, B);
+
+    assertEquals(List.of(), b.disk.findDamage());
+    assertEquals(
+        StoredRows.of(fixture.machines.get(A).state, SHARD, KeyRange.ALL, false, 999),
+        StoredRows.of(b.state, SHARD, KeyRange.ALL, false, 999));
+  }
+
+  @Test
+  void damageThatNoPeerRepairsDoesNotStopFlushes() {
+    fixture.leaveBehind();
+    var a = fixture.machines.get(A);
+    a.disk.corruptVersion(SHARD, Key.utf8("k007"), new Random(1));
+    fixture.lost = letter -> letter.message() instanceof StateMessage;
+    for (int second = 0; second < 3; second++) {
+      long before = a.state.tables(SHARD).orElseThrow().slot();
+      fixture.write(A, "busy", 1, A, B);
+      fixture.run(1_500_000, A, B);
+      assertTrue(a.state.tables(SHARD).orElseThrow().slot() > before);
+    }
+    assertFalse(isReadable(A, "k007"));
+  }
+
+  /// A peer's chunk replaces a whole range, so it must reflect all that this replica has flushed.
+  @Test
+  void aChunkIsTakenOnlyIfNoFlushHasOvertakenItsRequest() {
+    var repairer = new StateRepairer(SHARD, () -> List.of(B), new EmptyStateReader());
+    var start = new StateMessage.Cursor.Keys(Key.EMPTY);
+    repairer.found(new CorruptRecord(SHARD, new StateExtent.Versions(RowSpan.ALL), "damaged"));
+    ShardMetadata flushed = ShardMetadata.builder().slot(10).build();
+    repairer.requestIfDue(flushed, Ballot.ZERO, fixture.now(), new Effects());
+    var chunk =
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            Ballot.ZERO,
+            10,
+            start,
+            30,
+            List.of(),
+            List.of(),
+            Optional.empty(),
+            new Timestamp(7));
+    assertTrue(repairer.awaits(chunk));
+
+    assertEquals(
+        Optional.empty(), repairer.onChunk(chunk, flushed.toBuilder().slot(31).build(), 99));
+    assertEquals(Optional.empty(), repairer.onChunk(chunk, flushed.withWholeFrom(31), 99));
+    assertEquals(Optional.empty(), repairer.onChunk(chunk, flushed, 29));
+    assertEquals(
+        flushed.withWholeFrom(30).withHorizon(new Timestamp(7)),
+        repairer.onChunk(chunk, flushed, 30).orElseThrow().tables());
+  }
+
+  @Test
+  void aServerOfThePreviousReleaseGetsSingleRecords() {
+    fixture.leaveBehind();
+    var state = fixture.machines.get(A).state;
     Key key = Key.utf8("k007");
-    damage(A, key, true);
-    damage(B, key, false);
-    assertFalse(isWhole(A, key) || isWhole(B, key));
-    fixture.run(10_000_000, A, B);
-    assertTrue(isWhole(A, key) && isWhole(B, key));
+    TxnRecord outcome = state.outcomesAfter(SHARD, Optional.empty(), 1, 1).getFirst();
+
+    fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, new StateMessage.RepairFetch(SHARD, key)));
+    var row = (StateMessage.RepairRow) fixture.letters.getLast().message();
+    fixture.step(
+        A,
+        new Input.Deliver(B, Timestamp.ZERO, new StateMessage.OutcomeFetch(SHARD, outcome.txn())));
+    var found = (StateMessage.OutcomeRepair) fixture.letters.getLast().message();
+
+    assertEquals(StoredRows.of(state, SHARD, KeyRange.point(key), false, 1), List.of(row.row()));
+    assertEquals(Optional.of(outcome), found.outcome());
   }
 
   private boolean isWhole(NodeId node, Key key) {
     try {
-      return fixture.machines.get(node).state.rows(SHARD, KeyRange.point(key), false, 1).size()
+      return StoredRows.of(fixture.machines.get(node).state, SHARD, KeyRange.point(key), false, 1)
+              .size()
           == 1;
     } catch (CorruptRecord damaged) {
       return false;
@@ -206,30 +239,9 @@ public class RepairTest {
     var a = fixture.machines.get(A);
     List<TxnRecord> before = a.state.outcomesAfter(SHARD, Optional.empty(), 1_000, Long.MAX_VALUE);
     assertTrue(a.disk.corruptOutcome(new Random(1)));
-    assertThrows(
-        CorruptRecord.class,
-        () -> a.state.outcomesAfter(SHARD, Optional.empty(), 1_000, Long.MAX_VALUE));
+    assertFalse(a.disk.findDamage().isEmpty());
     fixture.run(10_000_000, A, B);
     assertEquals(before, a.state.outcomesAfter(SHARD, Optional.empty(), 1_000, Long.MAX_VALUE));
-  }
-
-  /// Peers no longer have the counter's damaged version, only a later sum, whose addition this
-  /// replica has yet to apply.
-  @Test
-  void aDamagedCounterThatPeersHaveOnlyLaterIsRepairedFromWhatTheyHave() {
-    fixture.leaveBehind();
-    Key key = Key.utf8("k");
-    ShardMetadata here = fixture.machines.get(A).state.tables(SHARD).orElseThrow();
-    Version later = new Version(new Timestamp(90), here.slot() + 20, Optional.of(Value.number(11)));
-    var row =
-        new StateMessage.RepairRow(
-            SHARD, here.slot() + 30, new SnapshotRow(key, List.of(later)), Timestamp.ZERO);
-    StateRepairer damage =
-        new StateRepairer(SHARD, List::of, fixture.machines.get(A).state, 1 << 20);
-    StateFlush repair = damage.repair(row, here).orElseThrow();
-    assertEquals(List.of(key), repair.repaired());
-    assertEquals(List.of(new SnapshotRow(key, List.of(later))), repair.rows());
-    assertEquals(row.slot(), repair.tables().wholeFromSlot());
   }
 
   /// The peers have collected the key entirely. The value below the damaged deletion must not
@@ -247,24 +259,6 @@ public class RepairTest {
     assertTrue(fixture.machines.get(B).state.version(SHARD, key, Timestamp.MAX).isEmpty());
   }
 
-  /// The peer lags, or its reply was delayed. Meanwhile the key was deleted, and the deletion
-  /// collected.
-  @Test
-  void aLateAnswerBringsNoDeletedKeyBack() {
-    fixture.leaveBehind();
-    Key key = Key.utf8("k007");
-    var state = fixture.machines.get(B).state;
-    SnapshotRow before = state.rows(SHARD, KeyRange.point(key), false, 1).getFirst();
-    fixture.delete(A, "k007", A, B);
-    fixture.run(1_000_000, A, B);
-    fixture.collectAll(B);
-    assertEquals(List.of(), state.rows(SHARD, KeyRange.point(key), false, 1));
-    var answer = new StateMessage.RepairRow(SHARD, 1, before, Timestamp.ZERO);
-    fixture.step(B, new Input.Deliver(C, Timestamp.ZERO, answer));
-    fixture.run(100_000, A, B);
-    assertEquals(List.of(), state.rows(SHARD, KeyRange.point(key), false, 1));
-  }
-
   /// Damages the version of a key that is the newest at a timestamp.
   public static void damageVersionAt(TransferFixture fixture, NodeId node, Key key, Timestamp at) {
     MemoryDisk disk = fixture.machines.get(node).disk;
@@ -279,29 +273,6 @@ public class RepairTest {
       }
     }
     throw new AssertionError("there is no version of " + key + " at " + at);
-  }
-
-  /// The peer's watermark has passed the transaction, which it still holds as prepared. Another
-  /// participant that then heard *forgotten* from this replica would abort a commit.
-  @Test
-  void anOutcomeIsNotForgottenOnTheWordOfAPeerThatHasAppliedLess() {
-    fixture.leaveBehind();
-    var state = fixture.machines.get(A).state;
-    TxnId txn = state.newestOutcome(SHARD).orElseThrow();
-    var shardState =
-        new ShardState(SHARD, new VersionStore(SHARD, state), state.tables(SHARD).orElseThrow());
-    var collect = new Command.Collect(txn.begin(), new TreeMap<>(), 0, Timestamp.ZERO);
-    shardState.apply(new LogEntry(shardState.slot() + 1, Ballot.ZERO, collect));
-    ShardMetadata here = shardState.tables();
-    StateRepairer damage = new StateRepairer(SHARD, List::of, state, 1 << 20);
-    for (long behind = 0; behind <= 1; behind++) {
-      var answer =
-          new StateMessage.OutcomeRepair(
-              SHARD, txn, Optional.empty(), Timestamp.MAX, here.slot() - behind);
-      assertEquals(
-          behind == 0 ? Optional.of(List.of(txn)) : Optional.empty(),
-          damage.repair(answer, here).map(StateFlush::forgotten));
-    }
   }
 
   /// B learns first that the watermark has passed a commit, and forgets it. A leader that forgot it
@@ -329,6 +300,7 @@ public class RepairTest {
     fixture.run(1_000_000, A, B, C);
     TxnId txn = fixture.write(A, new Write.Put(Key.utf8("k"), Value.EMPTY), A, B, C);
     fixture.run(950_000, A, B, C);
+    fixture.lost = TransferFixture::isRepairRequest;
     assertTrue(fixture.machines.get(A).disk.corruptOutcome(new Random(1)));
     var query =
         new ParticipantMessage.QueryOrFence(SHARD, txn, List.of(SHARD), QueryOrFence.COORDINATOR);
@@ -342,11 +314,10 @@ public class RepairTest {
     }
     assertEquals(Optional.empty(), ahead.versions().outcome(txn));
     fixture.letters.removeIf(letter -> letter.message() instanceof StateMessage);
-    fixture.step(
-        B, new Input.Deliver(A, Timestamp.ZERO, new StateMessage.OutcomeFetch(SHARD, txn)));
-    fixture.deliver(letter -> letter.message() instanceof StateMessage.OutcomeRepair);
+    var all = new StateExtent.Outcomes(Optional.empty(), Optional.empty());
+    fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, fixture.askForRepair(A, B, all)));
     assertTrue(fixture.leads(A));
-
+    fixture.lost = _ -> false;
     for (int round = 0; round < 3; round++) {
       fixture.step(A, new Input.Deliver(new NodeId(70_000), Timestamp.ZERO, query));
       fixture.deliver(among(A, B));
@@ -365,49 +336,21 @@ public class RepairTest {
             .toList());
   }
 
-  /// The key still has its value at the slot that this replica has applied.
   @Test
-  void aReplicaThatDropsWhatAPeerAheadOfItHasCollectedIsNotWholeUntilItIsAsFar() {
-    fixture.leaveBehind();
-    var state = fixture.machines.get(A).state;
-    ShardMetadata here = state.tables(SHARD).orElseThrow();
-    var nothing = new SnapshotRow(Key.utf8("k007"), List.of());
-    var answer = new StateMessage.RepairRow(SHARD, here.slot() + 30, nothing, Timestamp.ZERO);
-    StateFlush repair =
-        new StateRepairer(SHARD, List::of, state, 1 << 20).repair(answer, here).orElseThrow();
-    assertEquals(answer.slot(), repair.tables().wholeFromSlot());
-  }
+  void aPeerFlushesInOrderToAnswer() {
+    var lazy = new TransferFixture(Tuning.DEFAULT);
+    lazy.run(1_000_000, A, B, C);
+    lazy.write(A, "k", 1, A, B, C);
+    lazy.run(200_000, A, B, C);
+    var start = new StateMessage.Cursor.Keys(Key.EMPTY);
 
-  /// The peer's state is partial, and it has replayed an addition whose base was collected, so its
-  /// value is wrong.
-  @Test
-  void onlyTheSameVersionTakesThePlaceOfADamagedOne() {
-    fixture.leaveBehind();
-    var a = fixture.machines.get(A);
-    Key key = Key.utf8("k007");
-    Version real = a.state.version(SHARD, key, Timestamp.MAX).orElseThrow();
-    a.disk.corruptVersion(SHARD, key, new Random(1));
-    for (Version sent :
-        List.of(new Version(real.ts(), real.slot(), Optional.of(Value.number(1))), real)) {
-      var answer =
-          new StateMessage.RepairRow(SHARD, 0, new SnapshotRow(key, List.of(sent)), Timestamp.ZERO);
-      fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, answer));
-      assertEquals(sent.equals(real), isReadable(A, "k007"));
-    }
-  }
+    lazy.step(
+        B,
+        new Input.Deliver(
+            A,
+            Timestamp.ZERO,
+            StateMessage.SnapshotFetch.ofRepair(SHARD, Ballot.ZERO, lazy.slot(B), start)));
 
-  /// The next flush rewrites the shard metadata from memory.
-  @Test
-  void damagedTablesStopNeitherTheServerNorATransfer() {
-    fixture.leaveBehind();
-    var a = fixture.machines.get(A);
-    a.isStuck = true;
-    fixture.run(500_000, A, B);
-    assertTrue(a.disk.corruptTables(SHARD, new Random(1)));
-    var fetch = new StateMessage.RepairFetch(SHARD, Key.utf8("k007"));
-    fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, fetch));
-    fixture.run(1_000_000, A, B, C);
-    a.isStuck = false;
-    fixture.catchUp(A);
+    assertEquals(1, ((StateMessage.SnapshotChunk) lazy.letters.getLast().message()).rows().size());
   }
 }

@@ -25,7 +25,6 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.node.Effects;
 import meridian.node.Input;
-import meridian.paxos.Log;
 import meridian.paxos.PaxosMessage;
 import meridian.program.Inputs;
 import meridian.shard.ShardReplica;
@@ -34,9 +33,9 @@ import meridian.shard.Tuning;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
-import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
+import meridian.storage.StoredRows;
 import meridian.storage.TxnRecord;
 import org.junit.jupiter.api.Test;
 
@@ -107,7 +106,7 @@ class SnapshotReceiverTest {
     }
   }
 
-  /// A server of an earlier release accepts only one chunk at a time.
+  /// A repair needs only one chunk at a time.
   @Test
   void piecesComeUnaskedOnlyForWhoeverHasRoom() {
     fixture.leaveBehind();
@@ -115,7 +114,7 @@ class SnapshotReceiverTest {
     var replica = fixture.machines.get(A).replica();
     long slot = fixture.machines.get(A).state.tables(SHARD).orElseThrow().slot();
     var first =
-        new StateMessage.SnapshotFetch(
+        StateMessage.SnapshotFetch.ofRepair(
             SHARD, replica.replica().ballot(), slot, new StateMessage.Cursor.Keys(Key.EMPTY));
     Effects out = new Effects();
     sending.onFetch(first, C, replica.group().log().slotFirst(), fixture.now(), out);
@@ -298,8 +297,7 @@ class SnapshotReceiverTest {
     var tables = source.state.tables(SHARD).orElseThrow();
     var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
     var sending = new SnapshotSender(SHARD, source.state, PIECE_BYTES);
-    var receiving =
-        new SnapshotReceiver(SHARD, fixture.machines.get(C).state, PIECE_BYTES, Optional::empty);
+    var receiving = new SnapshotReceiver(SHARD, Optional::empty);
     Effects asked = new Effects();
     receiving.onOffer(offer, A, 0, fixture.now(), asked);
     var fetch = (StateMessage.SnapshotFetch) asked.sendsAhead().getFirst().message();
@@ -351,7 +349,7 @@ class SnapshotReceiverTest {
     fixture.deliver(among(A, C).and(l -> fixture.fetches().size() < 2));
     assertFalse(fixture.machines.get(C).replica().shardState().isComplete());
     StateMessage.SnapshotFetch fetch = fixture.fetches().getFirst();
-    var all = new StateMessage.SnapshotFetch(SHARD, fetch.ballot(), 0, fetch.after());
+    var all = StateMessage.SnapshotFetch.ofRepair(SHARD, fetch.ballot(), 0, fetch.after());
     for (boolean isWhole : new boolean[] {true, false}) {
       fixture.letters.clear();
       fixture.step(isWhole ? A : C, new Input.Deliver(B, Timestamp.ZERO, all));
@@ -381,8 +379,8 @@ class SnapshotReceiverTest {
     fixture.catchUp(A);
     KeyRange key = KeyRange.point(Key.utf8("k050"));
     assertEquals(
-        fixture.machines.get(A).state.rows(SHARD, key, false, 1),
-        fixture.machines.get(C).state.rows(SHARD, key, false, 1));
+        StoredRows.of(fixture.machines.get(A).state, SHARD, key, false, 1),
+        StoredRows.of(fixture.machines.get(C).state, SHARD, key, false, 1));
     for (TransferFixture.Letter letter : fixture.delivered) {
       if (letter.message() instanceof StateMessage.SnapshotChunk chunk) {
         assertTrue(MessageCodec.encode(chunk).length < PIECE_BYTES_MAX, "a piece is too large");
@@ -460,92 +458,26 @@ class SnapshotReceiverTest {
     source.flush(new StateFlush(SHARD, List.of(), outcomes, List.of(), tables));
   }
 
-  /// A chunk that spans many deleted keys is applied in several bounded steps.
+  /// The sender has collected the deletions, so no chunk names them.
   @Test
-  void whatWasDeletedMeanwhileIsDroppedLittleByLittle() {
+  void whatWasDeletedMeanwhileIsDropped() {
     fixture.run(1_000_000, A, B, C);
     for (int i = 0; i < 300; i++) {
       fixture.write(A, String.format("k%03d", i), 40_000, A, B, C);
     }
     fixture.run(1_000_000, A, B, C);
-    long before = fixture.slot(A);
     for (int i = 0; i < 300; i++) {
       fixture.delete(A, String.format("k%03d", i), A, B);
     }
     fixture.run(1_000_000, A, B);
     fixture.collectAll(A);
-    assertEquals(List.of(), fixture.machines.get(A).state.rows(SHARD, KeyRange.ALL, false, 1));
+    assertEquals(
+        List.of(), StoredRows.of(fixture.machines.get(A).state, SHARD, KeyRange.ALL, false, 1));
     fixture.delivered.clear();
     fixture.run(5_000_000, A, C);
     assertTrue(fixture.machines.get(C).replica().shardState().isComplete());
-    assertTrue(fixture.fetches().size() > 3, "it looked at all of its own state at once");
-    assertTrue(
-        fixture.machines.get(C).state.rows(SHARD, KeyRange.ALL, false, 1_000).stream()
-            .map(row -> row.versions().getFirst())
-            .allMatch(newest -> newest.value().isEmpty() && newest.slot() <= before),
-        "a key is there, or was deleted after somebody may have read that it is not");
-  }
-
-  /// The sender has collected the deletion. If the receiver deleted the key again, its history
-  /// would differ from every other replica's.
-  @Test
-  void aDeletionThatIsKnownAlreadyStaysAsItIs() {
-    fixture.run(1_000_000, A, B, C);
-    fixture.write(A, "gone", 10, A, B, C);
-    fixture.delete(A, "gone", A, B, C);
-    fixture.run(1_000_000, A, B, C);
-    KeyRange key = KeyRange.point(Key.utf8("gone"));
-    List<SnapshotRow> before = fixture.machines.get(C).state.rows(SHARD, key, false, 1);
-    fixture.leaveBehind();
-    fixture.collectAll(A);
-    assertEquals(List.of(), fixture.machines.get(A).state.rows(SHARD, key, false, 1));
-    fixture.write(A, "other", 10, A, B); // The next flush restores the real horizon.
-    fixture.run(1_000_000, A, B);
-    fixture.run(3_000_000, A, C);
-    assertTrue(fixture.fetches().size() > 1);
-    assertEquals(before, fixture.machines.get(C).state.rows(SHARD, key, false, 1));
-  }
-
-  /// The key's newest version is an old deletion, which is collected as soon as its chunk is
-  /// stored.
-  @Test
-  void whatLiesBelowACollectedDeletionDoesNotComeBackWithTheNextPiece() {
-    fixture.leaveBehind();
-    for (int i = 0; i < 15; i++) {
-      fixture.write(A, "k000", 100_000, A, B);
-    }
-    fixture.delete(A, "k000", A, B);
-    fixture.run(1_000_000, A, B);
-    var sending = new SnapshotSender(SHARD, fixture.machines.get(A).state, PIECE_BYTES);
-    SnapshotReceiver receiving =
-        new SnapshotReceiver(SHARD, fixture.machines.get(C).state, PIECE_BYTES, Optional::empty);
-    ShardMetadata tables = fixture.machines.get(A).state.tables(SHARD).orElseThrow();
-    Effects asked = new Effects();
-    var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
-    receiving.onOffer(offer, A, 0, fixture.now(), asked);
-
-    Effects askedAgain = new Effects();
-    List<SnapshotRow> first = nextPiece(sending, receiving, asked, askedAgain);
-    assertEquals(List.of(Key.utf8("k000")), first.stream().map(SnapshotRow::key).toList());
-    receiving.stored(); // without writing the chunk
-    List<SnapshotRow> second = nextPiece(sending, receiving, askedAgain, new Effects());
-    assertTrue(second.stream().noneMatch(row -> row.key().equals(Key.utf8("k000"))));
-    assertFalse(second.isEmpty());
-  }
-
-  private List<SnapshotRow> nextPiece(
-      SnapshotSender sending, SnapshotReceiver receiving, Effects asked, Effects askedNext) {
-    var fetch = (StateMessage.SnapshotFetch) asked.sendsAhead().getFirst().message();
-    Effects sent = new Effects();
-    Log log = fixture.machines.get(A).replica().group().log();
-    var alone = new StateMessage.SnapshotFetch(SHARD, fetch.ballot(), fetch.slot(), fetch.after());
-    sending.onFetch(alone, C, log.slotFirst(), fixture.now(), sent);
-    var chunk = (StateMessage.SnapshotChunk) sent.sendsAhead().getFirst().message();
-    ShardState shardState = fixture.machines.get(C).replica().shardState();
-    return receiving
-        .onChunk(chunk, shardState, ShardMetadata.empty(), fixture.now(), askedNext)
-        .orElseThrow()
-        .rows();
+    assertEquals(
+        List.of(), StoredRows.of(fixture.machines.get(C).state, SHARD, KeyRange.ALL, false, 1));
   }
 
   /// Each replica has flushed and truncated at a different slot, and none knows the others'
@@ -601,11 +533,45 @@ class SnapshotReceiverTest {
     long slot = source.state.tables(SHARD).orElseThrow().slot();
     var start = new StateMessage.Cursor.Keys(Key.EMPTY);
     sending.onFetch(
-        new StateMessage.SnapshotFetch(SHARD, new Ballot(1, A), slot, start),
+        new StateMessage.SnapshotFetch(SHARD, new Ballot(1, A), slot, start, 1),
         follower,
         source.replica().group().log().slotFirst(),
         fixture.now(),
         new Effects());
     return slot;
+  }
+
+  /// Replay would skip a write whose version an earlier chunk has stored, and this chunk removes.
+  @Test
+  void theLogWaitsForAChunkThatIsOlderThanAnEarlierOne() {
+    fixture.leaveBehind();
+    ShardMetadata tables = fixture.machines.get(A).state.tables(SHARD).orElseThrow();
+    ShardState shardState = fixture.machines.get(C).replica().shardState();
+    var ballot = new Ballot(1, A);
+    var receiving = new SnapshotReceiver(SHARD, Optional::empty);
+    receiving.onOffer(
+        new StateMessage.SnapshotOffer(SHARD, ballot, tables), A, 0, fixture.now(), new Effects());
+    Key from = Key.EMPTY;
+    for (long ahead : new long[] {9, 9, 5}) {
+      var after = new StateMessage.Cursor.Keys(from);
+      from = from.next();
+      var chunk =
+          new StateMessage.SnapshotChunk(
+              SHARD,
+              ballot,
+              tables.slot(),
+              after,
+              tables.slot() + ahead,
+              List.of(),
+              List.of(),
+              Optional.of(new StateMessage.Cursor.Keys(from)));
+      assertTrue(
+          receiving
+              .onChunk(chunk, shardState, ShardMetadata.empty(), fixture.now(), new Effects())
+              .isPresent());
+      assertEquals(ahead == 5, receiving.isRewinding());
+      assertFalse(receiving.stored());
+    }
+    assertFalse(receiving.isRewinding());
   }
 }

@@ -26,7 +26,7 @@ import meridian.runtime.CachedStateStore;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.ShardMetadata;
-import meridian.storage.cells.CellStateStore;
+import meridian.storage.StoredRows;
 import meridian.validation.LogTail;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,10 +42,9 @@ class BulkLoadCostTest {
   @Test
   void aRowOf117BytesAllocatesAtMost500(@TempDir Path folder) throws Exception {
     var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    LmdbCells.create(folder, 64 << 20);
-    var cells = LmdbCells.open(folder, new MapLimits(64 << 20, 1L << 30));
-    try (var store =
-        new CachedStateStore(new CellStateStore(cells, new WireRecordFormat()), 1 << 20)) {
+    try (var directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
+        var store =
+            new CachedStateStore(LmdbStores.openState(directory, MapLimits.DEFAULT), 1 << 20)) {
       var versions = new VersionStore(SHARD, store);
       var state = new ShardState(SHARD, versions, ShardMetadata.empty());
       var tail = new LogTail(state, true);
@@ -61,7 +60,7 @@ class BulkLoadCostTest {
         state.apply(entry);
         tail.applied(entry);
         tail.settled(entry.command().content().orElseThrow(), slot);
-        store.flush(versions.flush(state.tables()).inBlocks(Optional.empty()).inRuns());
+        store.flush(versions.flush(state.tables()));
         versions.flushed();
         bytesPerRow = (threads.getCurrentThreadAllocatedBytes() - before) / ROWS;
       }
@@ -69,7 +68,7 @@ class BulkLoadCostTest {
       assertTrue(bytesPerRow <= 500, bytesPerRow + " bytes");
       assertEquals(
           ROWS * BATCHES,
-          store.rows(SHARD, KeyRange.ALL, false, Integer.MAX_VALUE).stream()
+          StoredRows.of(store, SHARD, KeyRange.ALL, false, Integer.MAX_VALUE).stream()
               .filter(row -> row.versions().getFirst().value().equals(Optional.of(VALUE)))
               .count());
     }

@@ -3,7 +3,6 @@ package meridian.storage.lmdb;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
@@ -21,7 +20,6 @@ import java.util.function.Consumer;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
-import meridian.storage.lmdb.PageScrub.Progress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -45,7 +43,7 @@ class FalseAlarmTest {
     DEEP_FREE_TREE,
     MAP_GROWTH,
     MAP_FULL,
-    PARTIAL_SCRUB,
+
     FAILED_HEADER
   }
 
@@ -92,7 +90,7 @@ class FalseAlarmTest {
 
   private static void deleteAll(Cells.Writer writer) {
     while (writer.first()) {
-      writer.deleteHere();
+      writer.delete(writer.name());
     }
   }
 
@@ -153,7 +151,7 @@ class FalseAlarmTest {
     private void append(Cells.Writer writer) {
       for (int i = 0; i < writesMax; i++) {
         ByteBuffer name = ByteBuffer.allocate(400).put((byte) 1).putLong(durable.txn()).putInt(i);
-        writer.append(name.array(), new byte[SIZES[i % 4]]);
+        writer.put(name.array(), new byte[SIZES[i % 4]]);
       }
     }
 
@@ -173,13 +171,6 @@ class FalseAlarmTest {
       note(Event.DEEP_FREE_TREE, now.freeDepth() > 1);
       note(Event.MAP_GROWTH, now.mapBytes() > durable.mapBytes());
       durable = now;
-      scrub();
-    }
-
-    private void scrub() {
-      Progress progress = cells.scrub(1 + (int) (durable.txn() % 16)).orElseThrow();
-      assertNotEquals(Progress.MISCOUNTED, progress);
-      note(Event.PARTIAL_SCRUB, progress != Progress.COMPLETE);
     }
 
     private void abort() {
@@ -268,7 +259,6 @@ class FalseAlarmTest {
     private void assertUnchanged() {
       new LmdbFile(live).checkPages();
       assertEquals(durable, new LmdbFile(live).check());
-      scrub();
     }
 
     private void note(Event event, boolean hasHappened) {

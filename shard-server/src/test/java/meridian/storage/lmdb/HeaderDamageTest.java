@@ -47,6 +47,20 @@ class HeaderDamageTest {
     }
   }
 
+  @Test
+  void aRecordThatADamagedOffsetHidesIsDamage() throws IOException {
+    LmdbCells.create(folder, SMALL.bytesFirst());
+    put(1, 1);
+    put(2, 1);
+    LmdbFile.Meta meta = new LmdbFile(folder).check();
+    byte[] bytes = Files.readAllBytes(folder.resolve("data.mdb"));
+    int firstOffset = (int) meta.mainRoot() * meta.pageBytes() + 16;
+    System.arraycopy(bytes, firstOffset + 2, bytes, firstOffset, 2);
+    Files.write(folder.resolve("data.mdb"), bytes);
+
+    assertTrue(assertThrows(StoreUnusable.class, () -> LmdbCells.open(folder, SMALL)).isDamage());
+  }
+
   /// A full copy-on-write file system can refuse a header write on all servers at once. LMDB then
   /// restores only the header's transaction number and last page.
   @Test

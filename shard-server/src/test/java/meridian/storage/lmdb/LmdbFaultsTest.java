@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
-import meridian.storage.CorruptRecord;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.Samples;
@@ -29,6 +29,7 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.StoreUnusable;
+import meridian.storage.StoredRows;
 import meridian.storage.Version;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,13 +73,13 @@ class LmdbFaultsTest {
       int seen = 0;
       long reads = 0;
       while (!flushes.isDone() || reads == 0) {
-        List<SnapshotRow> rows = state.rows(SHARD, KeyRange.ALL, reads % 2 == 1, 1_000);
+        List<SnapshotRow> rows = StoredRows.of(state, SHARD, KeyRange.ALL, reads % 2 == 1, 1_000);
         assertTrue(rows.size() >= seen, "a flush was seen and then not");
         seen = rows.size();
         reads++;
       }
       flushes.get();
-      assertEquals(100, state.rows(SHARD, KeyRange.ALL, false, 1_000).size());
+      assertEquals(100, StoredRows.of(state, SHARD, KeyRange.ALL, false, 1_000).size());
     }
   }
 
@@ -91,7 +92,7 @@ class LmdbFaultsTest {
         assertEquals(slot, state.version(SHARD, Key.utf8("k"), Timestamp.MAX).orElseThrow().slot());
       }
     }
-    long pages = new LmdbFile(directory.state()).check().lastPage();
+    long pages = new LmdbFile(catalog()).check().lastPage();
     assertTrue(pages < 100, pages + " pages for one version of 5 pages");
   }
 
@@ -100,8 +101,8 @@ class LmdbFaultsTest {
     try (StateStore state = LmdbStores.openState(directory, SMALL)) {
       flush(state, 1, Key.utf8("k"), new byte[10]);
     }
-    byte[] tables = {2, 0, 0, 0, (byte) SHARD.number()};
-    try (LmdbCells cells = LmdbCells.open(directory.state(), SMALL)) {
+    byte[] tables = {1, 0, 0, 0, (byte) SHARD.number()};
+    try (LmdbCells cells = LmdbCells.open(catalog(), SMALL)) {
       cells.update(
           writer -> {
             byte[] content = writer.get(tables).orElseThrow();
@@ -111,7 +112,7 @@ class LmdbFaultsTest {
     }
     String refusal =
         assertThrows(StoreUnusable.class, () -> LmdbStores.openState(directory, SMALL)).toString();
-    assertTrue(refusal.contains("tables are damaged"), refusal);
+    assertTrue(refusal.contains("does not match its checksum"), refusal);
     assertTrue(refusal.contains("Move the data directory away"), refusal);
   }
 
@@ -135,7 +136,7 @@ class LmdbFaultsTest {
       flush(state, 1, key, new byte[1]);
       FileDescriptors.leadingTo(
           "/dev/null",
-          FileDescriptors.ofPages(directory.state().resolve("data.mdb")),
+          FileDescriptors.ofPages(catalog().resolve("data.mdb")),
           () -> assertThrows(UncheckedIOException.class, () -> flush(state, 2, key, new byte[1])));
       assertThrows(UncheckedIOException.class, () -> flush(state, 2, key, new byte[1]));
     }
@@ -151,7 +152,7 @@ class LmdbFaultsTest {
       flush(state, 1, Key.utf8("k"), new byte[10]);
       FileDescriptors.leadingTo(
           "/dev/full",
-          FileDescriptors.ofPages(directory.state().resolve("data.mdb")),
+          FileDescriptors.ofPages(catalog().resolve("data.mdb")),
           () -> {
             assertThrows(
                 LogStore.NoSpace.class, () -> flush(state, 2, Key.utf8("k"), new byte[10]));
@@ -160,27 +161,6 @@ class LmdbFaultsTest {
           });
       flush(state, 2, Key.utf8("k"), new byte[10]);
       assertEquals(2, state.version(SHARD, Key.utf8("k"), Timestamp.MAX).orElseThrow().slot());
-    }
-  }
-
-  @Test
-  void aBitFlippedInAStoredValueIsDetected() throws IOException {
-    byte[] value = "a value that is easily found".getBytes(StandardCharsets.US_ASCII);
-    try (StateStore state = LmdbStores.openState(directory, SMALL)) {
-      flush(state, 1, Key.utf8("a"), value);
-      flush(state, 2, Key.utf8("b"), new byte[9]);
-    }
-    flipEvery(value, directory.state().resolve("data.mdb"));
-    try (StateStore state = LmdbStores.openState(directory, SMALL)) {
-      CorruptRecord found =
-          assertThrows(
-              CorruptRecord.class, () -> state.version(SHARD, Key.utf8("a"), Timestamp.MAX));
-      assertEquals(Optional.of(Key.utf8("a")), found.key());
-      assertThrows(CorruptRecord.class, () -> state.rows(SHARD, KeyRange.ALL, false, 9));
-      assertEquals(2, state.version(SHARD, Key.utf8("b"), Timestamp.MAX).orElseThrow().slot());
-
-      flush(state, 1, Key.utf8("a"), value); // as a repair from a peer does
-      assertEquals(2, state.rows(SHARD, KeyRange.ALL, false, 9).size());
     }
   }
 
@@ -241,7 +221,7 @@ class LmdbFaultsTest {
   @Test
   void damagedStoresAreSetAsideOnceIfOthersHaveAll() throws IOException {
     storeMuch();
-    spoilAPage(directory.state());
+    spoilAPage(catalog());
     String alone =
         assertThrows(StoreUnusable.class, () -> LmdbStores.open(directory, SMALL, false))
             .toString();
@@ -253,11 +233,11 @@ class LmdbFaultsTest {
       assertEquals(Optional.empty(), opened.stores.state().tables(SHARD));
     }
     assertTrue(directory.isReplacement());
-    assertTrue(Files.size(folder.resolve("damaged/state/data.mdb")) > 0);
+    assertTrue(Files.size(folder.resolve("damaged/state/catalog/data.mdb")) > 0);
     assertTrue(Files.readString(folder.resolve("damaged/WHY")).contains("page"));
 
     storeMuch();
-    spoilAPage(directory.state());
+    spoilAPage(catalog());
     String again =
         assertThrows(StoreUnusable.class, () -> LmdbStores.open(directory, SMALL, true)).toString();
     assertTrue(again.contains("the disk may be failing"), again);
@@ -270,7 +250,10 @@ class LmdbFaultsTest {
     if (store.equals("log")) {
       useLegacyLog();
     }
-    try (var file = new RandomAccessFile(folder.resolve(store + "/data.mdb").toFile(), "rw")) {
+    try (var file =
+        new RandomAccessFile(
+            (store.equals("log") ? directory.log() : catalog()).resolve("data.mdb").toFile(),
+            "rw")) {
       file.write(new byte[64]);
     }
     try (var opened = new Closing(LmdbStores.open(directory, SMALL, true))) {
@@ -279,15 +262,15 @@ class LmdbFaultsTest {
     assertTrue(Files.readString(folder.resolve("damaged/WHY")).contains("header is damaged"));
   }
 
-  /// A folder in place of its lock file makes LMDB fail as a full disk does, and needs no mount.
+  /// A file in place of a folder fails the start as a full disk does, and needs no mount.
   @Test
   void aFirstStartThatCannotCreateAStoreIsRefusedAndCanBeRepeated(@TempDir Path data)
       throws IOException {
-    Path obstacle = Files.createDirectories(data.resolve("state/lock.mdb"));
+    Path obstacle = Files.createFile(data.resolve("state"));
     String refusal =
         assertThrows(StoreUnusable.class, () -> DataDirectory.open(data, LmdbStoresTest.NODE))
             .toString();
-    assertTrue(refusal.contains("cannot create") && refusal.contains("free space"), refusal);
+    assertTrue(refusal.contains("free space"), refusal);
 
     Files.delete(obstacle);
     try (DataDirectory repeated = DataDirectory.open(data, LmdbStoresTest.NODE);
@@ -310,7 +293,7 @@ class LmdbFaultsTest {
     directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
     assertTrue(directory.isReplacement());
     assertTrue(Files.size(folder.resolve("damaged/log/HEAD")) > 0);
-    assertTrue(Files.size(folder.resolve("damaged/state/data.mdb")) > 0);
+    assertTrue(Files.size(folder.resolve("damaged/state/catalog/data.mdb")) > 0);
     try (var opened = new Closing(LmdbStores.open(directory, SMALL, true))) {
       assertTrue(opened.stores.log().recovered().isEmpty());
       assertEquals(Optional.empty(), opened.stores.state().tables(SHARD));
@@ -336,13 +319,13 @@ class LmdbFaultsTest {
     storeMuch();
     Path aside = directory.setAside("a page");
     directory.close();
-    Path oldFile = aside.resolve(store.equals("log") ? "log/HEAD" : "state/data.mdb");
+    Path oldFile = aside.resolve(store.equals("log") ? "log/HEAD" : "state/catalog/data.mdb");
     Path oldCopy = Files.copy(oldFile, folder.resolve("copy"));
     Files.move(aside, folder.resolve("damaged.new"));
     if (store.equals("log")) {
       Files.move(folder.resolve("log/HEAD"), folder.resolve("log/HEAD.new"));
     } else {
-      Files.write(folder.resolve("state/data.mdb"), new byte[4096]);
+      Files.write(folder.resolve("state/catalog/data.mdb"), new byte[4096]);
     }
 
     directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
@@ -359,7 +342,7 @@ class LmdbFaultsTest {
   @Test
   void aReplacementThatIsInUseIsKept() throws IOException {
     storeMuch();
-    spoilAPage(directory.state());
+    spoilAPage(catalog());
     new Closing(LmdbStores.open(directory, SMALL, true)).close();
     storeMuch();
     directory.close();
@@ -375,7 +358,7 @@ class LmdbFaultsTest {
   @EnabledOnOs(OS.LINUX)
   void aStoreThatCannotBeReadIsDamaged() throws IOException {
     leadTo("/proc/self/mem");
-    LmdbFile file = new LmdbFile(directory.state(), () -> {});
+    LmdbFile file = new LmdbFile(catalog(), () -> {});
     StoreUnusable unreadable = assertThrows(StoreUnusable.class, file::check);
     assertTrue(unreadable.isDamage(), unreadable.toString());
   }
@@ -392,7 +375,7 @@ class LmdbFaultsTest {
   }
 
   private void leadTo(String target) throws IOException {
-    Path file = directory.state().resolve("data.mdb");
+    Path file = catalog().resolve("data.mdb");
     Files.delete(file);
     Files.createSymbolicLink(file, Path.of(target));
   }
@@ -401,19 +384,26 @@ class LmdbFaultsTest {
     return assertThrows(StoreUnusable.class, () -> LmdbStores.open(directory, SMALL, true));
   }
 
-  /// Checking a large file completely is slow, so the store does it only after the file has crashed
-  /// a process.
+  /// Checking a large file completely is slow, so a record store does it only after the file has
+  /// crashed a process.
   @Test
-  void aLargeFileIsReadThroughWhenProcessesHaveEndedOnIt() throws IOException {
-    try (StateStore state = LmdbStores.openState(directory, SMALL)) {
-      for (int slot = 1; slot <= 70; slot++) {
-        flush(state, slot, Key.utf8("k" + slot), new byte[1024 * 1024]);
-      }
+  void aLargeFileIsReadThroughWhenProcessesHaveEndedOnIt(@TempDir Path records) throws IOException {
+    LmdbCells.create(records, 1 << 20);
+    try (LmdbCells cells = LmdbCells.open(records, SMALL)) {
+      cells.update(
+          writer ->
+              IntStream.range(0, 70)
+                  .forEach(i -> writer.put(new byte[] {(byte) i}, new byte[1 << 20])));
     }
-    spoilAPage(directory.state());
-    LmdbStores.openState(directory, SMALL).close();
-    new UncleanExitCounter(directory.state()).recordReadFailure();
-    assertThrows(StoreUnusable.class, () -> LmdbStores.openState(directory, SMALL));
+    try (var file = new RandomAccessFile(records.resolve("data.mdb").toFile(), "rw")) {
+      file.seek((new LmdbFile(records).check().mainRoot() + 1) * 4096); // The first large value.
+      file.write(new byte[16]);
+    }
+    LmdbCells.open(records, SMALL).close();
+
+    new UncleanExitCounter(records).recordReadFailure();
+
+    assertThrows(StoreUnusable.class, () -> LmdbCells.open(records, SMALL));
   }
 
   private record Closing(LmdbStores.Opened stores) implements AutoCloseable {
@@ -434,20 +424,12 @@ class LmdbFaultsTest {
     }
   }
 
-  /// Overwrites the header of the last overflow page, which begins a value of several pages.
+  /// Overwrites the header of the root page.
   private static void spoilAPage(Path store) throws IOException {
-    long page = new LmdbFile(store).check().lastPage();
+    long page = new LmdbFile(store).check().mainRoot();
     try (RandomAccessFile file = new RandomAccessFile(store.resolve("data.mdb").toFile(), "rw")) {
-      for (byte[] head = new byte[16]; page > 2; page--) {
-        file.seek(page * 4096);
-        file.readFully(head);
-        boolean isOverflow = head[10] == 4 && head[11] == 0 && head[0] == (byte) page;
-        if (isOverflow) {
-          file.seek(page * 4096);
-          file.write(new byte[16]);
-          return;
-        }
-      }
+      file.seek(page * 4096);
+      file.write(new byte[16]);
     }
   }
 
@@ -515,5 +497,9 @@ class LmdbFaultsTest {
   private void useLegacyLog() throws IOException {
     deleteLog();
     LmdbCells.create(directory.log(), 64 << 10);
+  }
+
+  private Path catalog() {
+    return directory.state().resolve("catalog");
   }
 }

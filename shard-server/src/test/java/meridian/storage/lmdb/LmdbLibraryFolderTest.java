@@ -10,6 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 class LmdbLibraryFolderTest {
   @Test
   void theStoreServesIfTheTemporaryFolderCannotBeWritten(@TempDir Path store) throws IOException {
-    assertEquals(store, LmdbLibrary.folder(store.resolve("missing"), store).getParent());
+    assertEquals(store, NativeLibraries.folder(store.resolve("missing"), store).getParent());
   }
 }

@@ -24,7 +24,7 @@ class SetAsideStoresTest {
   private DataDirectory withStoresAside() {
     var data = DataDirectory.open(folder, new DataDirectory.Identity("test", new NodeId(1)));
     promise(data);
-    new DamageMark(data.log()).write("a read failed");
+
     data.setAside("a read failed");
     return data;
   }

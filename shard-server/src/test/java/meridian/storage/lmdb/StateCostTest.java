@@ -2,62 +2,97 @@ package meridian.storage.lmdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+/// Counts what the state store writes and occupies, with the options that ship. Flushes have 1,000
+/// puts, old versions are retained for nine flushes, and values compress by half.
 
-import java.io.IOException;
 import java.nio.file.Path;
-import meridian.storage.lmdb.RunMeasure.Cost;
-import meridian.storage.lmdb.RunMeasure.Load;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import meridian.model.Key;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.storage.Samples;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StateFlush;
+import meridian.storage.Version;
+import meridian.storage.tables.Merge;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Bounds the disk traffic of a state store whose keys far outnumber the puts of a flush.
-@EnabledOnOs(OS.LINUX)
+@Tag("slow")
 class StateCostTest {
-  @TempDir Path folder;
+  private static final ShardId SHARD = Samples.shard(1);
+  private static final int PUTS_PER_FLUSH = 1_000;
 
-  @BeforeEach
-  void create() throws IOException {
-    LmdbCells.create(folder, 64 << 20);
+  @TempDir private Path folder;
+  private final SplittableRandom random = new SplittableRandom(1);
+  private long slot;
+
+  private record Cost(long bytesPerPut, double diskPerUserByte) {}
+
+  @Test
+  void aPutOfOneHundredBytesWritesAtMostOneThousand() {
+    Cost cost = measure(500_000, 100);
+    assertTrue(cost.bytesPerPut <= 1_000 && cost.diskPerUserByte <= 1.1, cost::toString);
   }
 
   @Test
-  @Tag("extended")
-  void scatteredPutsShareTheirPages() throws IOException {
-    try (var store = new RunMeasure(folder, true, 2_500_000, 100)) {
-      var _ = store.load();
-      var _ = store.put(Load.UNIFORM, 1_000, 800_000);
-      Cost put = store.put(Load.UNIFORM, 1_000, 800_000);
-      String measured = put + ", disk " + store.diskBytesPerLoadedByte();
-      System.out.println(measured);
-      assertTrue(put.writtenBytes() <= 1_600 && put.writeCalls() <= 0.1, measured);
-      assertTrue(store.diskBytesPerLoadedByte() <= 2.1, measured);
+  void compressibleValuesTakeLessThanTheirSize() {
+    Cost cost = measure(100_000, 1_000);
+    assertTrue(cost.bytesPerPut <= 6_000 && cost.diskPerUserByte <= 0.9, cost::toString);
+  }
+
+  /// Loads keys in order, and then overwrites as many at random. The space is the mean over that.
+  private Cost measure(int keys, int valueBytes) {
+    try (DataDirectory directory = DataDirectory.open(folder, LmdbStoresTest.NODE);
+        DiskTableStore store = StateFolder.open(directory, MapLimits.DEFAULT, 32 << 20)) {
+      for (int first = 0; first < keys; first += PUTS_PER_FLUSH) {
+        flush(store, IntStream.range(first, first + PUTS_PER_FLUSH), valueBytes);
+      }
+      long loaded = store.statistics().writtenBytes();
+      double space = 0;
+      for (int done = 0; done < keys; done += PUTS_PER_FLUSH) {
+        flush(store, random.ints(0, keys).distinct().limit(PUTS_PER_FLUSH), valueBytes);
+        space += (double) store.statistics().fileBytes() * PUTS_PER_FLUSH / keys;
+      }
+      var cost =
+          new Cost(
+              (store.statistics().writtenBytes() - loaded) / keys,
+              space / keys / (key(0).size() + valueBytes));
+      System.out.println(keys + " values of " + valueBytes + " bytes: " + cost);
+      return cost;
     }
   }
 
-  @Test
-  @Tag("slow")
-  void anUncachedGetReadsFewPagesAndAWarmedOneNone() throws IOException, InterruptedException {
-    try (var store = new RunMeasure(folder, true, 100_000, 100)) {
-      var _ = store.load();
-      var _ = store.put(Load.UNIFORM, 1_000, 8_000);
-    }
-    double cold = readPerGet(0);
-    assumeTrue(cold > 0, "the temporary directory is in memory");
-    assertTrue(cold <= 16 * 1024, cold + " bytes per get");
-    assertTrue(readPerGet(Long.MAX_VALUE) < cold / 10);
+  private static Key key(int number) {
+    return Key.utf8("key" + (1_000_000_000_000L + number));
   }
 
-  private double readPerGet(long warmedBytesMax) throws IOException, InterruptedException {
-    try (var store = new RunMeasure(folder, true, 100_000, 100)) {
-      String file = "if=" + folder.resolve("data.mdb");
-      assertEquals(0, new ProcessBuilder("dd", file, "iflag=nocache", "count=0").start().waitFor());
-      new PageCacheWarmer(folder, warmedBytesMax).await();
-      return store.get(100).readBytes();
+  private void flush(DiskTableStore store, IntStream keys, int valueBytes) {
+    List<SnapshotRow> rows = new ArrayList<>();
+    for (int number : keys.toArray()) {
+      byte[] half = new byte[valueBytes / 2];
+      random.nextBytes(half);
+      var value = Optional.of(Value.wrap(Arrays.copyOf(half, valueBytes)));
+      rows.add(
+          new SnapshotRow(key(number), List.of(new Version(new Timestamp(++slot), slot, value))));
+    }
+    store.flush(
+        new StateFlush(
+            SHARD,
+            rows,
+            List.of(),
+            List.of(),
+            Samples.tables(slot, Math.max(0, slot - 9 * PUTS_PER_FLUSH))));
+    for (Optional<Merge> step = store.beginMerge(); step.isPresent(); step = store.beginMerge()) {
+      step.get().write(() -> {});
+      assertEquals(Optional.empty(), store.endMerge());
     }
   }
 }

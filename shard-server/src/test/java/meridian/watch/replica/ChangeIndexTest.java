@@ -129,13 +129,11 @@ class ChangeIndexTest {
     startAfter(1_000, 20);
     IntStream.range(0, 100).forEach(i -> put(key(i * 379 % 1_000)));
     StateFlush flush = versions.flush(state.tables());
-    assertTrue(flush.options().listsAllKeys());
-    store.flush(
-        new StateFlush(flush.shard(), flush.rows(), List.of(), List.of(), flush.tables())
-            .inBlocks(Optional.empty()));
+    assertTrue(flush.listsAllKeys());
+    store.flush(new StateFlush(flush.shard(), flush.rows(), List.of(), List.of(), flush.tables()));
     versions.flushed();
     assertCatchesUpWithin(20_000);
-    assertFalse(versions.flush(state.tables()).options().listsAllKeys());
+    assertFalse(versions.flush(state.tables()).listsAllKeys());
   }
 
   private void startAfter(int keys, int positions) {
@@ -147,7 +145,7 @@ class ChangeIndexTest {
   }
 
   private void flush() {
-    store.flush(versions.flush(state.tables()).inBlocks(Optional.empty()));
+    store.flush(versions.flush(state.tables()));
     versions.flushed();
   }
 

@@ -186,7 +186,7 @@ class ChangeJournalTest {
         versions.flushed();
       } else {
         StateFlush flush = versions.flush(state.tables());
-        unstored = Optional.of(seed % 4 == 0 ? flush : flush.inBlocks(Optional.empty()));
+        unstored = Optional.of(flush);
       }
     }
 

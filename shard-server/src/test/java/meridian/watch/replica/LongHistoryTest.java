@@ -70,7 +70,7 @@ class LongHistoryTest {
       changes.add(new Change(KEY, ts, value, old, Lifetime.none()));
       old = value;
       if (i % 500 == 0) {
-        store.flush(versions.flush(state.tables()).inBlocks(Optional.empty()));
+        store.flush(versions.flush(state.tables()));
         versions.flushed();
       }
     }

@@ -20,7 +20,7 @@ import meridian.config.ShardDescriptions;
 import meridian.directory.Automation;
 import meridian.directory.MapText;
 import meridian.exit.ExitCode;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;

@@ -3,6 +3,7 @@ package meridian.cli.admin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,6 +16,7 @@ import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
+import meridian.storage.lmdb.StateFolder;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,7 +44,7 @@ public final class OfflineCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "missing subcommand: accept-copy, reset-password, restore-stores or unfence");
+        "missing subcommand: accept-copy, downgrade, reset-password, restore-stores or unfence");
   }
 
   @Command(
@@ -138,6 +140,48 @@ public final class OfflineCommand implements Runnable {
           nodeDirectories(data).forEach(NodeIdentitySetup::acceptCopy);
           return "the server can start, and its peers will refuse all other copies";
         });
+  }
+
+  @Command(
+      name = "downgrade",
+      description = {
+        "Converts the state back to the previous release's format, for a rollback.",
+        "It works until `admin upgrade finish`, and can be repeated after an interruption."
+      },
+      mixinStandardHelpOptions = true,
+      exitCodeOnInvalidInput = ExitCode.USAGE)
+  int downgrade(
+      @Option(names = "--data", required = true, paramLabel = "DIR", description = DATA)
+          Path data) {
+    List<DataDirectory> locked = new ArrayList<>();
+    try {
+      for (Path folder : storeDirectories(data)) {
+        locked.add(DataDirectory.openExisting(folder));
+        requireOwner(locked.getLast().state());
+        StateFolder.requireDowngradable(locked.getLast());
+      }
+      for (DataDirectory directory : locked) {
+        StateFolder.downgrade(directory, spec.commandLine().getErr()::println);
+      }
+      spec.commandLine().getOut().println("the previous release can start with this directory");
+      return ExitCode.OK;
+    } catch (IllegalArgumentException invalid) {
+      throw new ParameterException(
+          spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
+    } catch (IOException | StoreUnusable failure) {
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
+    } finally {
+      locked.forEach(DataDirectory::close);
+    }
+  }
+
+  /// Returns the directories of a server's nodes, or those of a federated server's stores.
+  private static List<Path> storeDirectories(Path data) throws IOException {
+    try (Stream<Path> folders = Files.isDirectory(data) ? Files.list(data) : Stream.empty()) {
+      List<Path> federated =
+          folders.map(folder -> folder.resolve("stores")).filter(Files::isDirectory).toList();
+      return federated.isEmpty() ? nodeDirectories(data) : federated;
+    }
   }
 
   private static List<Path> nodeDirectories(Path data) throws IOException {

@@ -24,7 +24,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.net.HostPort;
-import meridian.storage.cells.SplitKeyFinder;
+import meridian.storage.tables.SplitKeyFinder;
 import meridian.tls.Certificates;
 import picocli.CommandLine.Model.CommandSpec;
 

@@ -17,7 +17,7 @@ import meridian.admin.Routes;
 import meridian.config.ShardDescriptions;
 import meridian.directory.MapText;
 import meridian.exit.ExitCode;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 import meridian.terminal.FormatOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -14,7 +14,7 @@ import meridian.admin.ClusterStatus;
 import meridian.admin.NodeReport;
 import meridian.admin.Sample;
 import meridian.config.ShardDescriptions;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// The [ClusterStatus] as text. The first row of each table has the titles.
 final class StatusTables {

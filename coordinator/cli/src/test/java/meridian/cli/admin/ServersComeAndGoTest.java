@@ -437,7 +437,7 @@ class ServersComeAndGoTest {
   void aJoinDoesNotEraseUnreadableStores() throws Exception {
     found(1);
     stop("n1");
-    for (String file : List.of("log/HEAD", "state/data.mdb")) {
+    for (String file : List.of("log/HEAD", "state/catalog/data.mdb")) {
       Files.write(folder.resolve("n1/" + file), new byte[8192]);
     }
     assertThrows(StoreUnusable.class, () -> start("n1", joining(2)));

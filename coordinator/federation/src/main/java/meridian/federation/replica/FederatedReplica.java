@@ -23,8 +23,6 @@ import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
-import meridian.federation.transfer.RecordRepair;
-import meridian.federation.transfer.StateRecovery;
 import meridian.federation.transfer.StateTransfer;
 import meridian.federation.validate.ChainIndex;
 import meridian.federation.validate.ReconfigurationState;
@@ -48,6 +46,8 @@ import meridian.storage.records.BufferedRecords;
 /// restores the state from its peers, and starts again from its disk. [#state] and [#agreement]
 /// then return new objects.
 public final class FederatedReplica {
+  private static final long POLL_DAMAGE_MICROS = 10_000_000;
+
   /// Observes the applied state.
   public interface Listener {
     /// Called right after a command is applied, and again if a restart replays it.
@@ -69,7 +69,13 @@ public final class FederatedReplica {
   /// Whether the replica has a new key and no state, and so waits for [#transferState].
   private boolean isNew;
 
-  private Optional<StateRecovery> recovery = Optional.empty();
+  private Optional<StateTransfer> recovery = Optional.empty();
+
+  /// Whether damage calls for a transfer. If that stalls before it has erased the state, the
+  /// replica serves the intact rest again.
+  private boolean isDamaged;
+
+  private long pollDamageAtMicros;
 
   /// The configuration whose replicas supply the state during a transfer; empty otherwise.
   private Optional<Configuration> transferFrom = Optional.empty();
@@ -145,9 +151,8 @@ public final class FederatedReplica {
           new ReplicaMessage.StateReply(
               host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
     } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
-        && recovery.isPresent()
-        && recovery.get() instanceof StateTransfer transfer) {
-      transfer.onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
+        && recovery.isPresent()) {
+      recovery.get().onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
     }
     step(now, out, () -> running.receive(from, message, now));
   }
@@ -205,7 +210,7 @@ public final class FederatedReplica {
         }
       } catch (CorruptRecord damage) {
         host.discard();
-        damaged(damage);
+        damaged();
       }
     }
     sources.applied(validatorState().head().header());
@@ -216,25 +221,29 @@ public final class FederatedReplica {
   }
 
   private void recover(Now now) {
-    if (recovery.isEmpty() && transferFrom.isPresent()) {
+    if (recovery.isEmpty() && now.monotonicMicros() >= pollDamageAtMicros) {
+      pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
+      reader.damage(host.shard()).forEach(_ -> damaged());
+    }
+    if (recovery.isEmpty() && (transferFrom.isPresent() || isDamaged)) {
+      isDamaged = false;
       recovery = Optional.of(transfer(chooseSources(), now));
     }
     if (recovery.isEmpty()) {
       return;
     }
-    StateRecovery current = recovery.get();
-    StateRecovery.Progress progress =
-        sources.haveChanged() ? StateRecovery.Progress.STALLED : current.advance(now);
-    if (progress == StateRecovery.Progress.STALLED && current instanceof RecordRepair) {
-      recovery = Optional.of(transfer(chooseSources(), now));
-    } else if (progress != StateRecovery.Progress.RUNNING) {
-      if (progress == StateRecovery.Progress.FINISHED && current instanceof StateTransfer) {
+    StateTransfer current = recovery.get();
+    StateTransfer.Progress progress =
+        sources.haveChanged() ? StateTransfer.Progress.STALLED : current.advance(now);
+    if (progress != StateTransfer.Progress.RUNNING) {
+      if (progress == StateTransfer.Progress.FINISHED) {
         transferFrom = Optional.empty();
         isNew = false;
       }
-      sources.transferEnded(progress == StateRecovery.Progress.STALLED, host.self(), now);
+      sources.transferEnded(progress == StateTransfer.Progress.STALLED, host.self(), now);
       budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
+      pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
       running = load();
     }
   }
@@ -243,7 +252,7 @@ public final class FederatedReplica {
     return new Committee(domain, sources.choose(knownConfiguration()), host.shard());
   }
 
-  private StateRecovery transfer(Committee committee, Now now) {
+  private StateTransfer transfer(Committee committee, Now now) {
     int since = committee.configuration().number();
     while (since > 0 && !isVoterIn(since)) {
       since--;
@@ -343,10 +352,10 @@ public final class FederatedReplica {
     return running.validator().applied();
   }
 
-  /// Starts repairing a corrupt record that a read has found, unless a recovery is in progress.
-  public void damaged(CorruptRecord damage) {
+  /// Schedules a transfer that replaces a damaged state, unless one is in progress.
+  public void damaged() {
     if (!isRecovering()) {
-      recovery = Optional.of(new RecordRepair(damage, chooseSources(), host.self(), reader, host));
+      isDamaged = true;
     }
   }
 
@@ -378,7 +387,7 @@ public final class FederatedReplica {
   }
 
   private boolean isRecovering() {
-    return recovery.isPresent() || needsState();
+    return isDamaged || recovery.isPresent() || needsState();
   }
 
   public ShardState state() {

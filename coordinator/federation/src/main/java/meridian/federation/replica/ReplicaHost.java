@@ -26,7 +26,7 @@ import meridian.federation.membership.Committee;
 import meridian.federation.membership.ReplicaSignature;
 import meridian.federation.membership.Statement;
 import meridian.federation.transfer.Query;
-import meridian.federation.transfer.StateRecovery;
+import meridian.federation.transfer.StateTransfer;
 import meridian.federation.transfer.TransferMemoryBudget;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
@@ -44,7 +44,7 @@ import meridian.storage.records.RecordTable;
 
 /// A replica's identity, network and disk. It buffers a step's messages and agreement records until
 /// the step ends, so a step that fails on damaged state is equivalent to a crash before that step.
-final class ReplicaHost implements AgreementHost, FastPathHost, StateRecovery.Environment {
+final class ReplicaHost implements AgreementHost, FastPathHost, StateTransfer.Environment {
   private final ShardId shard;
   private final NodeId self;
   private final Signer signer;

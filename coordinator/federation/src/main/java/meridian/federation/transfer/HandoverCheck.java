@@ -17,13 +17,13 @@ public final class HandoverCheck {
   private static final long RETRY_MICROS = 500_000;
 
   private final Committee successors;
-  private final StateRecovery.Environment environment;
+  private final StateTransfer.Environment environment;
   private final Map<NodeId, Boolean> answers = new TreeMap<>();
   private Optional<Query> current = Optional.empty();
   private long retryAtMicros;
 
   /// @param successors the committee of the configuration that has changed the members
-  public HandoverCheck(Committee successors, StateRecovery.Environment environment) {
+  public HandoverCheck(Committee successors, StateTransfer.Environment environment) {
     this.successors = successors;
     this.environment = environment;
   }

@@ -8,7 +8,6 @@ import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.model.Key;
 import meridian.model.ShardId;
-import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateReader;
 import meridian.storage.records.BufferedRecords;
@@ -43,22 +42,17 @@ public final class ManifestStore {
     this.bySlot = records.table(shard, 'T');
   }
 
-  /// Loads the manifest of the last flush. Returns empty if the stored state is incomplete or its
-  /// metadata is damaged.
+  /// Loads the manifest of the last flush. Returns empty if the stored state is incomplete.
   public Optional<Manifest> load(Configuration first) {
-    try {
-      ShardMetadata tables = reader.tables(shard).orElse(ShardMetadata.empty());
-      Optional<Saved> saved =
-          tables.slot() == 0
-              ? Optional.of(new Saved(ValidatorState.genesis(first, shard), 0))
-                  .filter(_ -> !isErased())
-              : get(RecordTable.name(tables.slot()));
-      return saved
-          .filter(_ -> tables.isComplete())
-          .map(found -> new Manifest(withHorizonSlot(tables, found.horizonSlot), found.validator));
-    } catch (CorruptRecord damaged) {
-      return Optional.empty();
-    }
+    ShardMetadata tables = reader.tables(shard).orElse(ShardMetadata.empty());
+    Optional<Saved> saved =
+        tables.slot() == 0
+            ? Optional.of(new Saved(ValidatorState.genesis(first, shard), 0))
+                .filter(_ -> !isErased())
+            : get(RecordTable.name(tables.slot()));
+    return saved
+        .filter(_ -> tables.isComplete())
+        .map(found -> new Manifest(withHorizonSlot(tables, found.horizonSlot), found.validator));
   }
 
   public Optional<Configuration> latestConfiguration() {

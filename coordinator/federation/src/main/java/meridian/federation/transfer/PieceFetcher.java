@@ -30,7 +30,7 @@ final class PieceFetcher {
   private final List<NodeId> peers;
   private final int weakQuorum;
   private final Optional<HandoverCheck> handover;
-  private final StateRecovery.Environment environment;
+  private final StateTransfer.Environment environment;
   private final Map<NodeId, Hash> hashes = new TreeMap<>();
   private final Map<NodeId, Value> bodies = new TreeMap<>();
   private final Set<NodeId> refusers = new TreeSet<>();
@@ -44,7 +44,7 @@ final class PieceFetcher {
   /// did not fix the damage.
   private boolean isDelivered;
 
-  PieceFetcher(Committee committee, NodeId self, StateRecovery.Environment environment) {
+  PieceFetcher(Committee committee, NodeId self, StateTransfer.Environment environment) {
     this(committee, Optional.empty(), self, environment);
   }
 
@@ -53,7 +53,7 @@ final class PieceFetcher {
       Committee committee,
       Optional<HandoverCheck> handover,
       NodeId self,
-      StateRecovery.Environment environment) {
+      StateTransfer.Environment environment) {
     this.handover = handover;
     this.shard = committee.shard();
     this.peers = committee.replicas().stream().filter(replica -> !replica.equals(self)).toList();
@@ -136,7 +136,7 @@ final class PieceFetcher {
   /// Returns `STALLED` if the current query has timed out. If f + 1 peers have refused it, an
   /// honest one lacks the checkpoint. The timeout is then short, and only limits how often the
   /// transfer restarts (rule D9).
-  StateRecovery.Progress progress(Now now) {
+  StateTransfer.Progress progress(Now now) {
     boolean isRefused =
         refusers.size() >= weakQuorum || handover.filter(HandoverCheck::isRefused).isPresent();
     // The timeout grows with the transfer's age: for one piece, peers may have to skip all rows
@@ -144,8 +144,8 @@ final class PieceFetcher {
     long patienceMicros =
         STALL_MICROS + (sinceMicros - startMicros) + (isInTransit() ? TRANSIT_MICROS : 0);
     return now.monotonicMicros() - sinceMicros > (isRefused ? RETRY_MICROS : patienceMicros)
-        ? StateRecovery.Progress.STALLED
-        : StateRecovery.Progress.RUNNING;
+        ? StateTransfer.Progress.STALLED
+        : StateTransfer.Progress.RUNNING;
   }
 
   private boolean isInTransit() {

@@ -24,7 +24,26 @@ import meridian.storage.records.BufferedRecords;
 
 /// Asks the shard to log a checkpoint, and replaces the stored state with it. The old state is
 /// erased only after peers have confirmed the manifest.
-public final class StateTransfer implements StateRecovery {
+public final class StateTransfer {
+  /// The access to the network and the state store that a transfer needs.
+  public interface Environment {
+    void ask(NodeId peer, Query query, boolean wantsBody);
+
+    /// Signs a request and sends it to all replicas.
+    void submit(Committee committee, Request request);
+
+    void flush(StateFlush flush);
+
+    /// Returns the memory budget for pieces that are received but not yet confirmed.
+    TransferMemoryBudget receivedPieces();
+  }
+
+  public enum Progress {
+    RUNNING,
+    FINISHED,
+    STALLED
+  }
+
   private static final long RENEW_MICROS = 10_000_000;
   private static final long REPEAT_MICROS = 500_000;
   private static final long HALTED_MICROS = 3_000_000;
@@ -110,17 +129,16 @@ public final class StateTransfer implements StateRecovery {
     }
   }
 
-  @Override
   public void receive(NodeId from, PieceReply reply) {
     fetcher.receive(from, reply);
   }
 
-  @Override
+  /// Drops a peer's replies for the current piece.
   public void forget(NodeId peer) {
     fetcher.forget(peer);
   }
 
-  @Override
+  /// Takes the next step. Call it only while no flush is in progress.
   public Progress advance(Now now) {
     if (now.monotonicMicros() >= renewAtMicros) {
       retain(now);

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -117,7 +116,7 @@ final class FederationOperator {
 
   void damageState(int server) {
     var disk = (FederatedDisk) federation.machine(server).disk().stores();
-    first.shards().forEach(shard -> disk.state().corruptTables(shard, new SplittableRandom(1)));
+    first.shards().forEach(shard -> disk.state().loseState(shard));
   }
 
   void replaceDisk(int server) {

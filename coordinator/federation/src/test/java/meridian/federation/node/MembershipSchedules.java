@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 import meridian.federation.entry.Approval;
@@ -120,7 +119,7 @@ abstract class MembershipSchedules {
   void bootWithAllTablesDamaged(int server) {
     var disk = (FederatedDisk) federation.machine(server).disk().stores();
     for (ShardId shard : federation.node(1).identity().shards()) {
-      assertTrue(disk.state().corruptTables(shard, new SplittableRandom(1)));
+      assertTrue(disk.state().loseState(shard));
     }
     federation.machine(server).boot();
   }
@@ -130,7 +129,7 @@ abstract class MembershipSchedules {
       federation.machine(server).crash();
     }
     var disk = (FederatedDisk) federation.machine(server).disk().stores();
-    assertTrue(disk.state().corruptTables(S1, new SplittableRandom(1)));
+    assertTrue(disk.state().loseState(S1));
     federation.machine(server).boot();
   }
 

@@ -39,7 +39,6 @@ import meridian.node.ClockStamp;
 import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Now;
-import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Test;
 
 class ReconfigurationTest {
@@ -133,7 +132,7 @@ class ReconfigurationTest {
     federation.machine(4).crash();
     federation.lie(2, ByzantineFault.SILENT);
     FederatedReplica replica = federation.node(3).replica(shard).orElseThrow();
-    replica.damaged(new CorruptRecord(shard, "tables"));
+    replica.damaged();
     federation.drop((_, _) -> false);
     federation.run(10_000);
     assertTrue(replica.isAvailable());

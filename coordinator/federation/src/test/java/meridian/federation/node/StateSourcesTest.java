@@ -2,7 +2,6 @@ package meridian.federation.node;
 
 import static meridian.federation.membership.TestFederation.member;
 import static meridian.federation.membership.TestFederation.signer;
-import static meridian.federation.validate.TestParts.S1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +18,6 @@ import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
 import meridian.model.Key;
 import meridian.model.NodeId;
-import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -33,7 +31,7 @@ class StateSourcesTest extends MembershipSchedules {
   void anInterruptedTransferResumesWhenASecondMemberAnswers() {
     federation.put(1, "old", "a");
     federation.drop((to, message) -> isIgnored(to, message) || carriesRows(message));
-    replica(3).damaged(new CorruptRecord(S1, "tables"));
+    replica(3).damaged();
     federation.run(6_000);
     replaceSecondMember();
     federation.machine(3).crash();

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.federation.entry.MemberTxnIds;
@@ -86,7 +85,7 @@ class WithheldPartsTest {
     federation.machine(3).boot();
     federation.run(500); // The restart flushes the state.
     federation.machine(3).crash();
-    disk.state().corruptTables(S1, new SplittableRandom(1));
+    disk.state().loseState(S1);
     federation.machine(3).boot();
     assertFalse(replica(new Target(3, S1)).isAvailable());
     federation.run(3_000);

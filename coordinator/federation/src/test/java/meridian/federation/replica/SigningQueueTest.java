@@ -6,14 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import meridian.federation.membership.TestFederation;
 import meridian.federation.testbed.FederatedDisk;
-import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.simulate.kernel.SimClock;
-import meridian.storage.CorruptRecord;
 import meridian.storage.records.BufferedRecords;
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +36,7 @@ class SigningQueueTest {
     leader.endTurn(now, new Effects());
     assertFalse(leader.signing().isEmpty());
 
-    leader.damaged(new CorruptRecord(shard, Key.utf8("a"), Timestamp.ZERO, "a bit has flipped"));
+    leader.damaged();
     leader.endTurn(now, new Effects());
     assertTrue(leader.isAvailable());
     assertEquals(1, leader.signing().takeDue(RoundPlan.EVERYTHING).size());

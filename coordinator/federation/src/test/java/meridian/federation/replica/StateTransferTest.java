@@ -6,7 +6,6 @@ import static meridian.federation.validate.TestParts.increment;
 import static meridian.federation.validate.TestParts.local;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
@@ -20,16 +19,13 @@ import meridian.federation.agreement.BlockStore;
 import meridian.federation.replica.TestReplicas.Packet;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
-import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.Limits;
-import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 import meridian.storage.records.BufferedRecords;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,47 +184,21 @@ class StateTransferTest {
 
   @Test
   void damagedTablesCauseATransfer() {
-    assertTrue(site.disk.corruptTables(S1, new Random(1)));
+    assertTrue(site.disk.loseState(S1));
     site.restart();
     countFor(2_000);
     assertRestored();
   }
 
   @Test
-  void damagedRecordsAreRepairedInPlace() {
+  void aDamagedStateIsReplacedByATransfer() {
     assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
     assertTrue(site.disk.corruptOutcome(new Random(1)));
     site.restart();
-    site.replica.damaged(
-        assertThrows(CorruptRecord.class, () -> site.replica.state().versions().outcome(first)));
     countFor(2_000);
     assertRestored();
-    assertFalse(hasTransferred());
-  }
-
-  @Test
-  void aRepairThatDoesNotHelpBecomesATransferAfter20Seconds() {
-    byte[] empty = new Encoder().i32(0).flag(false).toBytes(); // No items, and no next query.
-    net.forges =
-        packet ->
-            packet.message() instanceof ReplicaMessage.StateReply(ShardId shard, PieceReply reply)
-                    && reply.query() instanceof Query.OneVersion
-                ? new Packet(
-                    packet.from(),
-                    packet.to(),
-                    new ReplicaMessage.StateReply(
-                        shard,
-                        new PieceReply(
-                            reply.query(), Hash.of(empty), Optional.of(Value.wrap(empty)))))
-                : packet;
-    assertTrue(site.disk.corruptVersion(S1, A, new Random(1)));
-    site.restart();
-    countFor(2_000);
-    assertFalse(hasTransferred());
-    net.skip(20_000);
-    net.run(3_000);
     assertTrue(hasTransferred());
-    assertRestored();
+    assertEquals(List.of(), site.disk.findDamage());
   }
 
   private static boolean asksForVersions(Packet packet) {

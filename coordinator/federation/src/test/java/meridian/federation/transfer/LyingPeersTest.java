@@ -31,7 +31,7 @@ class LyingPeersTest {
       List.of(GENUINE, Encoder.encode(new StatePiece()::write), new byte[] {-1});
 
   private record HonestPeers(TransferMemoryBudget receivedPieces, Map<NodeId, PieceReply> replies)
-      implements StateRecovery.Environment {
+      implements StateTransfer.Environment {
     @Override
     public void ask(NodeId peer, Query query, boolean wantsBody) {
       if (peer.number() > 3) {
@@ -64,7 +64,7 @@ class LyingPeersTest {
       if (piece.isPresent()) {
         return piece.get();
       }
-      assertEquals(StateRecovery.Progress.RUNNING, fetcher.progress(now));
+      assertEquals(StateTransfer.Progress.RUNNING, fetcher.progress(now));
       fetcher.receive(new NodeId(random.nextInt(2, 4)), lie(random));
       var peer = new NodeId(random.nextInt(4, 8));
       Optional.ofNullable(honest.replies.remove(peer))

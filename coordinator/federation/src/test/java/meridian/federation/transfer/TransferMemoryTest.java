@@ -28,7 +28,7 @@ class TransferMemoryTest {
   private final TransferMemoryBudget budget = new TransferMemoryBudget();
   private final BufferedRecords records = new BufferedRecords(new MemoryRecordDisk().open());
 
-  private record Silence(TransferMemoryBudget receivedPieces) implements StateRecovery.Environment {
+  private record Silence(TransferMemoryBudget receivedPieces) implements StateTransfer.Environment {
     @Override
     public void ask(NodeId peer, Query query, boolean wantsBody) {}
 

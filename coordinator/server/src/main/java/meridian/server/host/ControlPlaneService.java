@@ -39,7 +39,7 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.monitor.TaskHealth;
 import meridian.sql.catalog.CatalogFence;
 import meridian.storage.Feature;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// Runs the control plane in a real process, and is its facade for the rest of the process. The
 /// methods are documented in [LocalClusterMap] and [ClusterAdmin]. Blocking ones must not be called

@@ -45,7 +45,7 @@ import meridian.server.monitor.SampleHistory;
 import meridian.server.monitor.SqlSchemaCache;
 import meridian.server.telemetry.Telemetry;
 import meridian.shard.ShardLayout;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// A running node and its resources: either a server with its data directory, or a stand-alone
 /// coordinator, which has none. Thread-safe.
@@ -261,11 +261,9 @@ public final class HostedNode {
             view()
                 .replica(shard)
                 .map(
-                    replica -> {
-                      ShardSizeScanner.Amount flushed = disk.of(shard, hasTime);
-                      return new ShardSizeScanner.Amount(
-                          flushed.bytes() + replica.unflushedBytes(), flushed.isAll());
-                    }));
+                    replica ->
+                        new ShardSizeScanner.Amount(
+                            disk.of(shard) + replica.unflushedBytes(), true)));
   }
 
   /// Measures the live keys of a range in the shards that this node leads, without the writes that

@@ -35,7 +35,6 @@ import meridian.runtime.Disk;
 import meridian.runtime.GatekeeperView;
 import meridian.runtime.NodeClock;
 import meridian.runtime.NodeDriver;
-import meridian.runtime.PageFaults;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Prefetcher;
 import meridian.runtime.Wan;
@@ -54,7 +53,7 @@ import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.MapLimits;
-import meridian.storage.lmdb.PageCacheWarmer;
+import meridian.storage.tables.ShardSizeScanner;
 
 /// Starts one [HostedNode]: opens its stores, assembles the node, and binds its address.
 final class HostedNodeFactory {
@@ -113,7 +112,6 @@ final class HostedNodeFactory {
     stores.add(log);
     CachedStateStore state = new CachedStateStore(opened.state(), colocation.heapBytes() / 8);
     stores.add(state);
-    stores.add(PageCacheWarmer.start(data, colocation.heapBytes()));
     Timestamp bound = log.recoveredClockBound();
 
     boolean hasTakenPart =
@@ -140,7 +138,7 @@ final class HostedNodeFactory {
                 new SplittableRandom(RANDOM.nextLong()),
                 // Monotonic time is 0 until the node starts running.
                 new Now(0, ClockFault.newClock(config.clockFault()).now().wallMicros()));
-    Prefetcher prefetcher = new Prefetcher(node, opened.state(), PageFaults::count);
+    Prefetcher prefetcher = new Prefetcher(node, opened.state(), opened.state()::cacheMisses);
     stores.add(prefetcher);
     PeerConnectivity connections = new PeerConnectivity(config.otherFounderCount());
     DelayedStartNode delayed =
@@ -171,7 +169,7 @@ final class HostedNodeFactory {
         controlPlane,
         stores,
         log.damage(),
-        Optional.of(opened.state().storedBytes()),
+        Optional.of(new ShardSizeScanner(opened.state())),
         new Telemetry.Sources(node.shards()::replicas, Optional.of(state)));
   }
 

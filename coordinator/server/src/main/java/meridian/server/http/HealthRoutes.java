@@ -29,7 +29,7 @@ import meridian.server.host.DirectoryServices;
 import meridian.server.host.HostedNode;
 import meridian.server.host.NodeGroup;
 import meridian.server.host.NodeView;
-import meridian.storage.cells.ShardSizeScanner;
+import meridian.storage.tables.ShardSizeScanner;
 import meridian.tls.Certificates;
 import meridian.tls.Credentials;
 

@@ -214,6 +214,22 @@ public final class MetricCatalog {
           "Row cache lookups: `hit` or `miss`");
   public static final Metric CACHE_SIZE =
       add("meridian_cache_size_bytes", Metric.Type.GAUGE, "", "Size of the row cache");
+  public static final Metric TABLE_BYTES =
+      add("meridian_table_size_bytes", Metric.Type.GAUGE, "", "Size of the state's files");
+  public static final Metric TABLE_WRITES =
+      add(
+          "meridian_table_written_bytes_total",
+          Metric.Type.COUNTER,
+          "",
+          "Written by flushes and merges");
+  public static final Metric TABLE_RUNS =
+      add("meridian_table_runs", Metric.Type.GAUGE, "", "Most runs in a shard; flushes wait at 30");
+  public static final Metric DAMAGED_RANGES =
+      add("meridian_damaged_ranges", Metric.Type.GAUGE, "", "Ranges that await repair");
+  public static final Metric SCRUBBED_BYTES =
+      add("meridian_scrubbed_bytes_total", Metric.Type.COUNTER, "", "Rows verified by the scrub");
+  public static final Metric SCRUB_PASSES =
+      add("meridian_scrub_passes_total", Metric.Type.COUNTER, "", "Completed scrubs");
   public static final Metric GC_PAUSES =
       add("meridian_gc_pauses_total", Metric.Type.COUNTER, "gc", "Garbage collection pauses");
   public static final Metric GC_PAUSE_TIME =
@@ -229,9 +245,9 @@ public final class MetricCatalog {
           "",
           "Damaged log records found at startup");
   public static final Metric DAMAGED_VERSIONS =
-      add("meridian_damaged_versions_met_total", Metric.Type.COUNTER, "", "Damaged versions found");
+      add("meridian_damaged_versions_met_total", Metric.Type.COUNTER, "", "Reads that met damage");
   public static final Metric REPAIRS =
-      add("meridian_repairs_stored_total", Metric.Type.COUNTER, "", "Versions repaired from peers");
+      add("meridian_repairs_stored_total", Metric.Type.COUNTER, "", "Chunks repaired from peers");
   public static final Metric DISK_FREE =
       add("meridian_disk_free_bytes", Metric.Type.GAUGE, "", "Free disk space (servers only)");
   public static final Metric DISK_FULL =

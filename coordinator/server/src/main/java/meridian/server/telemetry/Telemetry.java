@@ -24,6 +24,7 @@ import meridian.runtime.Meters;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.grpc.NodeServer;
 import meridian.shard.ShardReplica;
+import meridian.storage.lmdb.DiskTableStore;
 
 /// Observes one node, and reports its statistics and metrics. Reports may block briefly.
 public final class Telemetry implements AutoCloseable {
@@ -173,6 +174,9 @@ public final class Telemetry implements AutoCloseable {
     scrape.add(MetricCatalog.QUEUE, driver.queuedWrites(), "log");
     scrape.add(MetricCatalog.QUEUE, driver.queuedFlushes(), "flush");
     cache.ifPresent(store -> add(scrape, store.usage()));
+    if (cache.isPresent() && cache.get().store() instanceof DiskTableStore tables) {
+      add(scrape, tables.statistics());
+    }
     peers().forEach(peer -> add(scrape, peer));
     shards().forEach(shard -> add(scrape, shard));
     replicas.addTo(scrape);
@@ -182,6 +186,15 @@ public final class Telemetry implements AutoCloseable {
     scrape.add(MetricCatalog.CACHE_LOOKUPS, usage.hits(), "hit");
     scrape.add(MetricCatalog.CACHE_LOOKUPS, usage.misses(), "miss");
     scrape.add(MetricCatalog.CACHE_SIZE, usage.bytes());
+  }
+
+  private static void add(Scrape scrape, DiskTableStore.Statistics tables) {
+    scrape.add(MetricCatalog.TABLE_BYTES, tables.fileBytes());
+    scrape.add(MetricCatalog.TABLE_WRITES, tables.writtenBytes());
+    scrape.add(MetricCatalog.TABLE_RUNS, tables.usage().runsMax());
+    scrape.add(MetricCatalog.DAMAGED_RANGES, tables.usage().damagedRanges());
+    scrape.add(MetricCatalog.SCRUBBED_BYTES, tables.scrubbedBytes());
+    scrape.add(MetricCatalog.SCRUB_PASSES, tables.scrubPasses());
   }
 
   private void add(Scrape scrape, NodeStats.Peer peer) {

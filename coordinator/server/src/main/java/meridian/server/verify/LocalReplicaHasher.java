@@ -94,9 +94,7 @@ public final class LocalReplicaHasher {
       throw new AdminException(ErrorReason.UNAVAILABLE, "it is stalled", stalled);
     } catch (CorruptRecord damaged) {
       throw new AdminException(
-          ErrorReason.UNAVAILABLE,
-          "a stored record fails its checksum" + damaged.key().map(key -> ": " + key).orElse(""),
-          damaged);
+          ErrorReason.UNAVAILABLE, damaged.extent() + " fail their checksum", damaged);
     }
   }
 

@@ -12,22 +12,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import meridian.Main;
 import meridian.exit.ExitCode;
 import meridian.launch.ChildProcess;
 
 /// Runs a server that keeps evicting its own state files from the page cache, as if they were far
-/// larger than memory. Without privileges, only the process that maps a page can evict it. Linux
-/// 5.4 or later.
+/// larger than memory. Linux only.
 public final class EvictingServer {
   private static final String INTERVAL_MILLIS = "meridian.bench.evictMillis";
-  private static final String STATE_FILE = "/data.mdb";
-  private static final int MADV_PAGEOUT = 21;
+  private static final String STATE_FILE = ".table";
   private static final int POSIX_FADV_DONTNEED = 4;
 
-  private final MethodHandle madvise = function("madvise", JAVA_LONG, JAVA_LONG, JAVA_INT);
   private final MethodHandle fadvise =
       function("posix_fadvise", JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
 
@@ -58,8 +54,8 @@ public final class EvictingServer {
   private void run(long millis) {
     try {
       while (true) {
-        evictMappedPages();
-        evictOtherPages();
+
+        evict();
         Thread.sleep(millis);
       }
     } catch (Throwable failure) {
@@ -69,21 +65,7 @@ public final class EvictingServer {
     }
   }
 
-  /// The advice never discards data, so it is harmless if LMDB has just moved its map.
-  private void evictMappedPages() throws Throwable {
-    for (String mapping : Files.readAllLines(Path.of("/proc/self/maps"))) {
-      if (mapping.endsWith(STATE_FILE)) {
-        String[] addresses = mapping.split("[- ]", 3);
-        long start = HexFormat.fromHexDigitsToLong(addresses[0]);
-        var _ =
-            (int)
-                madvise.invokeExact(
-                    start, HexFormat.fromHexDigitsToLong(addresses[1]) - start, MADV_PAGEOUT);
-      }
-    }
-  }
-
-  private void evictOtherPages() throws Throwable {
+  private void evict() throws Throwable {
     try (var descriptors =
         Files.newDirectoryStream(Path.of("/proc/self/fd"), EvictingServer::isState)) {
       for (Path descriptor : descriptors) {

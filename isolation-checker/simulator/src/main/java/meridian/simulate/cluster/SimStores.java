@@ -3,52 +3,57 @@ package meridian.simulate.cluster;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import meridian.model.Invariant;
+import java.util.SequencedSet;
 import meridian.model.NodeId;
 import meridian.runtime.CachedStateStore;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.World;
+import meridian.storage.CorruptRecord;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import meridian.storage.StateStore;
-import meridian.storage.cells.CellStateStore;
 import meridian.storage.cells.RecordFormat;
-import meridian.storage.cells.RunPolicy;
-import meridian.storage.cells.ShardSizeScanner;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
+import meridian.storage.tables.ShardSizeScanner;
+import meridian.storage.tables.TableOptions;
+import meridian.storage.tables.TableStore;
 
 /// One machine's log and state stores, in memory, with production's layout and codec.
 public final class SimStores implements SimDisk.Stores {
-  public static final String JOURNAL_READS = "pages of change journals read";
 
-  public static final String WITH_RUNS = "disks that end with sorted runs";
-  public static final String DAMAGED_RUNS = "fault: rot in sorted runs";
+  public static final String REPAIRS = "repairs of damaged ranges";
+  public static final String JOURNAL_READS = "pages of change journals read";
 
   private static final RecordFormat FORMAT = new WireRecordFormat();
 
   /// The cache size. It fits all data of a run, because cache eviction is not deterministic.
   private static final long CACHE_BYTES = 1L << 30;
 
+  /// Each run splits tables, merges them in several steps, and builds indexes of several levels.
+  private static final TableOptions TINY_TABLES =
+      new TableOptions(256, 4_096, TableOptions.DEFAULT.garbageShare());
+
+  private static final int DAMAGE_ATTEMPTS = 6;
   private static final long SMALL_ARCHIVE_MICROS = 12_000_000;
 
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
   private SegmentedLog log;
   private final boolean isCached;
-  private Optional<CellStateStore> opened = Optional.empty();
+  private Optional<TableStore> opened = Optional.empty();
   private long journalReads;
-  private long damagedRuns;
 
   /// @param isCached whether the state is read through the production cache
   public SimStores(boolean isCached) {
 
-    disk.setRunPolicy(RunPolicy.TINY);
+    // A fixed seed suffices: every merge draws from it, so disks and runs still differ.
+    disk.configure(TINY_TABLES, new SeededRandom(0)::flip);
     this.isCached = isCached;
     this.log = new SegmentedLog(disk, FORMAT);
   }
@@ -69,24 +74,36 @@ public final class SimStores implements SimDisk.Stores {
     return disk;
   }
 
-  /// Flips one bit of the stored state: in the storage key of any record, in a transaction outcome,
-  /// in a sorted run or its filter, or in a version.
+  /// Damages a table, unless that would destroy a second copy of some rows.
   ///
-  /// @param hit the storage keys of records that are already corrupted, which are skipped; the new
-  ///   one is added
-  public void rot(SeededRandom chance, Set<ByteBuffer> hit) {
-    disk.spare(hit);
-    if (chance.percent(35)) {
-      disk.corruptName(chance);
-    } else if (chance.percent(40) && disk.corruptRun(chance)) {
-      damagedRuns++;
-    } else if (!(chance.percent(25) && disk.corruptOutcome(chance))) {
-      disk.corruptVersion(chance);
+  /// @param damaged the disks that were damaged before; this one is added
+  /// @return the fault, if one was injected
+  public Optional<MemoryDisk.Fault> rot(SeededRandom chance, SequencedSet<SimStores> damaged) {
+    damaged.add(this);
+    List<CorruptRecord> elsewhere =
+        damaged.stream()
+            .filter(other -> !other.equals(this))
+            .flatMap(other -> other.disk.findDamage().stream())
+            .toList();
+    for (int attempt = 0; attempt < DAMAGE_ATTEMPTS; attempt++) {
+      MemoryDisk.Fault fault = chance.pick(List.of(MemoryDisk.Fault.values()));
+      long seed = chance.nextLong();
+      MemoryDisk trial = disk.copy();
+      if (trial.damage(fault, new SeededRandom(seed))
+          && trial.findDamage().stream()
+              .noneMatch(own -> elsewhere.stream().anyMatch(other -> overlap(own, other)))) {
+        disk.damage(fault, new SeededRandom(seed));
+        return Optional.of(fault);
+      }
     }
+    return Optional.empty();
   }
 
-  public long damagedRuns() {
-    return damagedRuns;
+  private static boolean overlap(CorruptRecord a, CorruptRecord b) {
+    return a.shard().equals(b.shard())
+        && (a.extent() instanceof StateExtent.Versions(RowSpan span)
+            ? b.extent() instanceof StateExtent.Versions(RowSpan other) && span.overlaps(other)
+            : b.extent() instanceof StateExtent.Outcomes);
   }
 
   @Override
@@ -101,14 +118,14 @@ public final class SimStores implements SimDisk.Stores {
 
   @Override
   public StateStore openState() {
-    var state = (CellStateStore) disk.openState();
+    TableStore state = disk.openState();
     opened = Optional.of(state);
-    return isCached ? new CachedStateStore(bounded(state), CACHE_BYTES) : state;
+    return isCached ? new CachedStateStore(counting(state), CACHE_BYTES) : state;
   }
 
   /// Returns a scanner that measures shard sizes in the open state store.
   ShardSizeScanner storedBytes() {
-    return opened.orElseThrow().storedBytes();
+    return new ShardSizeScanner(opened.orElseThrow());
   }
 
   /// Returns the number of pages read from the change journal. The journal lists the keys of each
@@ -118,11 +135,9 @@ public final class SimStores implements SimDisk.Stores {
     return journalReads;
   }
 
-  /// Fails the run if a server reads all versions of a key, which could stall it (rule S11).
-  private StateStore bounded(StateStore store) {
-    InvocationHandler check =
+  private StateStore counting(StateStore store) {
+    InvocationHandler count =
         (proxy, method, arguments) -> {
-          Invariant.check(!method.getName().equals("rows"), "a server reads all versions of a key");
           journalReads += method.getName().equals("listedKeys") ? 1 : 0;
           try {
             return method.invoke(store, arguments);
@@ -131,7 +146,7 @@ public final class SimStores implements SimDisk.Stores {
           }
         };
     Class<?>[] types = {StateStore.class};
-    return (StateStore) Proxy.newProxyInstance(StateStore.class.getClassLoader(), types, check);
+    return (StateStore) Proxy.newProxyInstance(StateStore.class.getClassLoader(), types, count);
   }
 
   @Override

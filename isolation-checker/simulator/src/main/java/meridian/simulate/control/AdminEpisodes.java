@@ -2,12 +2,11 @@ package meridian.simulate.control;
 
 import static meridian.simulate.control.SimOperator.SECONDS;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.control.LocalReplica;
@@ -24,6 +23,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.simulate.cluster.ConvergenceChecks;
 import meridian.simulate.cluster.SimProcess;
+import meridian.simulate.cluster.SimStores;
 import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.kernel.SeededRandom;
 
@@ -66,7 +66,7 @@ public final class AdminEpisodes {
   /// The storage keys of the records corrupted so far. No record is corrupted twice. With two
   /// flipped bits in a pointer or index entry, the store would deliberately stop to avoid returning
   /// wrong data (rule M3), whereas the run expects the damage to be repaired.
-  private final Set<ByteBuffer> rotten = new HashSet<>();
+  private final SequencedSet<SimStores> rotten = new LinkedHashSet<>();
 
   private final IdentityEpisodes disks;
 
@@ -201,14 +201,18 @@ public final class AdminEpisodes {
     operator.awaitIntactReplicas();
   }
 
-  /// Flips bits in one server's state, and may damage its log. Repairs overlap the next episodes.
+  /// Damages one server's tables, and may damage its log. Repairs overlap the next episodes.
   private void damageDisk() {
     ensureRedundancy();
     operator.awaitRepairs();
     NodeId server = chance.pick(cluster.servers());
     for (long left = chance.between(1, 6); left > 0; left--) {
-      cluster.machine(server).volume().stores().rot(chance, rotten);
-      cluster.count("rot");
+      cluster
+          .machine(server)
+          .volume()
+          .stores()
+          .rot(chance, rotten)
+          .ifPresent(_ -> cluster.count("rot"));
     }
     if (chance.flip()) {
       cluster.world().machine(server).damageLog();

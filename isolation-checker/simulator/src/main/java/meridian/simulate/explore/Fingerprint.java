@@ -46,9 +46,9 @@ record Fingerprint(long high, long low) {
   static final Set<String> IRRELEVANT =
       Set.of(
           // Derived on demand from the log, the members or the map.
-          "meridian.shard.transfer.StateRepairer.others",
+          "meridian.shard.transfer.StateRepairer.peers",
           "meridian.shard.transfer.SnapshotReceiver.nearest",
-          "meridian.state.OutcomePruner.isDissolved",
+          "meridian.participant.Participant.inputPruning",
           "meridian.coordinate.routing.Router.servers",
           "meridian.shard.ClusterLayoutView.replicaCounts",
           "meridian.shard.ClusterLayoutView.recordedWithKeys",
@@ -65,15 +65,14 @@ record Fingerprint(long high, long low) {
           "meridian.coordinate.Coordinator.hints",
           "meridian.shard.placement.LeaderPlacement",
           // Read only to verify stored state, and explorations store none.
-          "meridian.shard.transfer.StateRepairer.scrubAtMicros",
+          "meridian.shard.transfer.StateRepairer.pollAtMicros",
           // These only skip ticks on nodes with many replicas, which no exploration has.
           "meridian.shard.TickScheduler",
           "meridian.shard.IdleShards",
           "meridian.shard.IdleTracker",
           // The write buffer limit matters only with megabytes of writes.
           "meridian.shard.WriteBuffer",
-          // Selects only the layout of a flush.
-          "meridian.state.VersionStore.scansSinceFlush",
+
           // No exploration keeps a ledger.
           "meridian.ledger.Ledger",
           "meridian.ledger.ChainArchives",

@@ -154,8 +154,11 @@ public final class CoveragePointDetector implements Observer {
           Optional.of(CoveragePoint.VOTES_REPORTED);
       case StateMessage.SnapshotOffer _ -> Optional.of(CoveragePoint.SNAPSHOT_OFFERED);
       case StateMessage.SnapshotChunk _ -> Optional.of(CoveragePoint.SNAPSHOT_PIECE_SENT);
-      case StateMessage.RepairRow _ -> Optional.of(CoveragePoint.VERSION_REPAIRED);
-      case StateMessage.OutcomeRepair _ -> Optional.of(CoveragePoint.OUTCOME_REPAIRED);
+      case StateMessage.SnapshotFetch m when m.isRepair() ->
+          Optional.of(
+              m.after() instanceof StateMessage.Cursor.Keys
+                  ? CoveragePoint.VERSION_REPAIRED
+                  : CoveragePoint.OUTCOME_REPAIRED);
       default -> Optional.empty();
     };
   }

@@ -164,14 +164,14 @@ final class FederatedFaults {
     MemoryDisk disk = victim.disk().state();
     disk.corruptOutcome(chance);
     for (long left = chance.between(1, 5); left > 0; left--) {
-      disk.corruptVersion(chance);
+      disk.damage(chance.pick(List.of(MemoryDisk.Fault.values())), chance);
     }
   }
 
   private void transferState() {
-    world.tally().count("fault: damaged shard tables");
+    world.tally().count("fault: incomplete state");
     victim.machine().crash();
-    victim.disk().state().corruptTables(chance.pick(victim.identity().shards()), chance);
+    victim.disk().state().loseState(chance.pick(victim.identity().shards()));
     victim.machine().boot();
   }
 

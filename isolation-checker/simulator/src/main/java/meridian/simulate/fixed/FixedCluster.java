@@ -1,13 +1,13 @@
 package meridian.simulate.fixed;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.control.PeriodicTask;
@@ -61,7 +61,7 @@ final class FixedCluster extends SimulatedCluster {
 
   /// The records corrupted so far. None is corrupted on two disks, which might hold its only
   /// copies.
-  private final Set<ByteBuffer> rotten = new HashSet<>();
+  private final SequencedSet<SimStores> rotten = new LinkedHashSet<>();
 
   private int watchersPerClient;
 
@@ -198,10 +198,19 @@ final class FixedCluster extends SimulatedCluster {
         : OptionalLong.empty();
   }
 
-  /// Corrupts a record on a machine's disk.
+  /// Damages a table on a machine's disk.
   void rot(Fault.Rot rot) {
     SimStores disks = machine(rot.node()).volume().stores();
-    disks.rot(world().chance("rot " + world().nowMicros()), rotten);
+    disks
+        .rot(world().chance("rot " + world().nowMicros()), rotten)
+        .ifPresent(
+            fault ->
+                world()
+                    .tally()
+                    .count(
+                        "fault: "
+                            + fault.name().toLowerCase(Locale.ROOT).replace('_', ' ')
+                            + " in a table"));
   }
 
   boolean clientsIdle() {

@@ -644,7 +644,7 @@ public final class Simulation {
       boolean isLate = settledAt - world.nowMicros() < SETTLE / 2;
       runFor(isLate ? looks.between(MILLIS, 10 * MILLIS) : 20 * MILLIS);
       level = replicas.compareCurrent();
-      if ((world.nowMicros() < scrubbedAtMost && !replicas.areScrubbed())
+      if ((world.nowMicros() < scrubbedAtMost && !level && replicas.areDamaged())
           || (world.nowMicros() < transferredAtMost && !replicas.areWhole())) {
         settledAt = world.nowMicros() + SETTLE;
       }
@@ -746,9 +746,12 @@ public final class Simulation {
     for (NodeId server : cluster.servers()) {
       SimStores stores = cluster.machine(server).volume().stores();
       world.tally().count(SimStores.JOURNAL_READS, stores.journalReads());
-      world.tally().count(SimStores.WITH_RUNS, stores.disk().hasRuns() ? 1 : 0);
-      world.tally().count(SimStores.DAMAGED_RUNS, stores.damagedRuns());
     }
+    world
+        .tally()
+        .count(
+            SimStores.REPAIRS,
+            cluster.replicas().mapToLong(one -> one.damage().repairsStored()).sum());
     world.tally().count("leaders handed over", handovers.asked());
     world.tally().count("fault: change of members", changes.memberChanges());
     if (!plan.isSwarm()) {

@@ -46,9 +46,6 @@ public final class ReplicaStateOracle implements Observer {
   /// The machines observed at each slot of each shard since the first call of [#compareCurrent].
   private final SortedMap<ShardId, SortedMap<Long, SortedSet<NodeId>>> seen = new TreeMap<>();
 
-  /// Each replica's completed scrub passes at the first call of [#areScrubbed].
-  private final SortedMap<NodeId, SortedMap<ShardId, Long>> passes = new TreeMap<>();
-
   private final VersionOracle versions;
 
   /// A replica's progress when it was last checked against the logs. A restart or a transfer
@@ -198,25 +195,6 @@ public final class ReplicaStateOracle implements Observer {
   private boolean hasConverged(ShardReplica replica) {
     return seen.getOrDefault(replica.shard().id(), new TreeMap<>()).values().stream()
         .anyMatch(there -> there.containsAll(replica.replica().membership().newest().members()));
-  }
-
-  /// Whether every replica has completed a full scrub since the first call. That takes long in a
-  /// large store, and damage to unread keys may remain until then.
-  public boolean areScrubbed() {
-    boolean all = true;
-    for (Machine machine : world.machines()) {
-      for (ShardReplica replica :
-          machine.node().map(ReplicaStateOracle::shards).orElse(List.of())) {
-        long now = replica.damage().passes();
-        long before =
-            passes
-                .computeIfAbsent(machine.id(), m -> new TreeMap<>())
-                .computeIfAbsent(replica.shard().id(), s -> now);
-        // Require two passes, since the first may have begun before the first call.
-        all &= now >= before + 2;
-      }
-    }
-    return all;
   }
 
   /// Returns a check that reports a non-empty shard whose horizon has not advanced since this call.

@@ -42,7 +42,6 @@ class MixedLoadTest {
             RepeatedRequests.ANSWERED,
             GatewayLocks.FENCED_WRITES,
             LeaseHolder.RENEWED,
-            SimStores.WITH_RUNS,
             SimStores.JOURNAL_READS));
   }
 

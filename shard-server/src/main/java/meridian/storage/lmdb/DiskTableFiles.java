@@ -1,0 +1,265 @@
+package meridian.storage.lmdb;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.model.Invariant;
+import meridian.storage.LogStore;
+import meridian.storage.tables.TableFiles;
+
+/// The files of tables in one folder. They are read with positional reads, so that an I/O error is
+/// an exception and not a signal.
+final class DiskTableFiles implements TableFiles {
+  private static final System.Logger LOG = System.getLogger("meridian.storage");
+  private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.table");
+  private static final FileAttribute<?> OWNER_ONLY =
+      PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+  private static final int OPEN_FILES_MAX = 512;
+  private static final int BUFFER_BYTES = 64 << 10;
+
+  /// A file is synced in slices, so that the log's syncs never queue behind a whole table.
+  private static final int SYNC_BYTES = 4 << 20;
+
+  /// A slower read of a small block has waited for the disk, or its thread has lost its processor.
+  private static final long SLOW_READ_NANOS = 60_000;
+
+  /// Slow reads count as cache misses only while more than one in this many reads is slow.
+  private static final int SLOW_READ_WEIGHT = 8;
+
+  private final Path folder;
+  private final LoadingCache<Long, FileChannel> channels =
+      Caffeine.newBuilder()
+          .maximumSize(OPEN_FILES_MAX)
+          .executor(Runnable::run)
+          .<Long, FileChannel>removalListener(
+              (_, channel, _) -> closeQuietly(Objects.requireNonNull(channel)))
+          .build(this::openForReading);
+
+  private final AtomicLong sizeBytes = new AtomicLong();
+  private final AtomicLong writtenBytes = new AtomicLong();
+  private final AtomicLong misses = new AtomicLong();
+  private final AtomicInteger slowness = new AtomicInteger();
+  private volatile boolean isClosed;
+
+  DiskTableFiles(Path folder) {
+    this.folder = folder;
+    list().forEach(file -> sizeBytes.addAndGet(path(file).toFile().length()));
+  }
+
+  long sizeBytes() {
+    return sizeBytes.get();
+  }
+
+  long writtenBytes() {
+    return writtenBytes.get();
+  }
+
+  /// Counts the reads that have probably missed the page cache.
+  long misses() {
+    return misses.get();
+  }
+
+  @Override
+  public List<Long> list() {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> NAME.matcher(file.getFileName().toString()))
+          .filter(Matcher::matches)
+          .map(name -> Long.parseLong(name.group(1)))
+          .toList();
+    } catch (IOException failure) {
+      throw new UncheckedIOException("Listing " + folder + " failed: " + failure, failure);
+    }
+  }
+
+  @Override
+  public Output create(long file) {
+    try {
+      return new FileOutput(
+          file, new FileOutputStream(Files.createFile(path(file), OWNER_ONLY).toFile()));
+    } catch (IOException failure) {
+      throw writeFailure(file, failure);
+    }
+  }
+
+  private final class FileOutput implements Output {
+    private final long file;
+    private final FileOutputStream raw;
+    private final OutputStream buffered;
+    private long unsyncedBytes;
+    private boolean isFinished;
+    private long bytes;
+
+    FileOutput(long file, FileOutputStream raw) {
+      this.file = file;
+      this.raw = raw;
+      this.buffered = new BufferedOutputStream(raw, BUFFER_BYTES);
+    }
+
+    @Override
+    public void append(byte[] block, int length) {
+      try {
+        buffered.write(block, 0, length);
+        bytes += length;
+        unsyncedBytes += length;
+        if (unsyncedBytes >= SYNC_BYTES) {
+          sync();
+        }
+      } catch (IOException failure) {
+        throw writeFailure(file, failure);
+      }
+    }
+
+    private void sync() throws IOException {
+      buffered.flush();
+      raw.getChannel().force(false); // On macOS, only a channel flushes the drive's cache.
+      unsyncedBytes = 0;
+    }
+
+    @Override
+    public void finish() {
+      try {
+        sync();
+        DataDirectory.sync(folder);
+        isFinished = true;
+      } catch (IOException failure) {
+        throw writeFailure(file, failure);
+      }
+    }
+
+    @Override
+    public void close() {
+      closeQuietly(raw);
+      sizeBytes.addAndGet(isFinished ? bytes : path(file).toFile().length());
+      writtenBytes.addAndGet(bytes);
+    }
+  }
+
+  private RuntimeException writeFailure(long file, IOException failure) {
+    return DiskLogFiles.isOutOfSpace(folder, failure)
+        ? new LogStore.NoSpace("No free space for " + folder + ": free some space on its disk.")
+        : new UncheckedIOException(
+            "Writing " + path(file) + " failed: " + failure.getMessage(), failure);
+  }
+
+  @Override
+  public byte[] read(long file, long position, int length) {
+    boolean wasInterrupted = false;
+    try {
+      while (true) {
+        wasInterrupted |= Thread.interrupted();
+        FileChannel channel = channels.get(file);
+        try {
+          return read(channel, position, length);
+        } catch (ClosedChannelException evictedOrInterrupted) {
+          channels.asMap().remove(file, channel);
+        }
+      }
+    } catch (IOException failure) {
+      channels.invalidate(file);
+      throw new UncheckedIOException(String.valueOf(failure.getMessage()), failure);
+    } finally {
+      if (wasInterrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  private byte[] read(FileChannel channel, long position, int length) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate(length);
+    long startNanos = System.nanoTime();
+    while (buffer.hasRemaining()) {
+      // The JDK retains a direct buffer of the largest read for each thread.
+      ByteBuffer part = buffer.slice(buffer.position(), Math.min(BUFFER_BYTES, buffer.remaining()));
+      if (channel.read(part, position + buffer.position()) < 0) {
+        throw new EOFException("the file is truncated");
+      }
+      buffer.position(buffer.position() + part.position());
+    }
+    timed(System.nanoTime() - startNanos - length);
+    return buffer.array();
+  }
+
+  private void timed(long nanos) {
+    if (nanos < SLOW_READ_NANOS) {
+      slowness.updateAndGet(level -> Math.max(0, level - 1));
+    } else if (slowness.get() < SLOW_READ_WEIGHT * SLOW_READ_WEIGHT) {
+      slowness.addAndGet(SLOW_READ_WEIGHT);
+    } else {
+      misses.incrementAndGet();
+    }
+  }
+
+  private FileChannel openForReading(long file) {
+    Invariant.check(!isClosed, "%s is closed", folder);
+    try {
+      return FileChannel.open(path(file));
+    } catch (NoSuchFileException missing) {
+      throw new UncheckedIOException("the file is missing", missing);
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure.toString(), failure);
+    }
+  }
+
+  @Override
+  public void delete(long file) {
+    try {
+      long bytes = path(file).toFile().length();
+      if (Files.deleteIfExists(path(file))) {
+        sizeBytes.addAndGet(-bytes);
+      }
+    } catch (IOException failure) {
+      LOG.log(
+          Level.WARNING,
+          "Cannot delete {0} ({1}). The next start tries again.",
+          path(file),
+          failure);
+    }
+    channels.invalidate(file);
+  }
+
+  @Override
+  public String describe(long file) {
+    return path(file).toString();
+  }
+
+  private Path path(long file) {
+    return folder.resolve("%08d.table".formatted(file));
+  }
+
+  private static void closeQuietly(Closeable file) {
+    try {
+      file.close();
+    } catch (IOException harmless) {
+      // The file was only read, is already synced, or is about to be deleted.
+    }
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    channels.invalidateAll();
+  }
+}

@@ -1,0 +1,122 @@
+package meridian.storage.memory;
+
+import java.io.ByteArrayOutputStream;
+/// The table files of a simulated disk, with a cache of their blocks. Deterministic; one thread.
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import meridian.model.Invariant;
+import meridian.storage.LogStore;
+import meridian.storage.tables.Block;
+import meridian.storage.tables.BlockCache;
+import meridian.storage.tables.TableFiles;
+
+final class MemoryTableFiles implements TableFiles, BlockCache {
+  /// The contents are never modified, so copies of the disk share them.
+  private final SortedMap<Long, byte[]> files = new TreeMap<>();
+
+  /// The files whose reads fail.
+  private final SortedSet<Long> unreadable = new TreeSet<>();
+
+  private final SortedMap<Long, SortedMap<Long, Block>> cached = new TreeMap<>();
+  private boolean isFull;
+  private Read lastRead = new Read(0, 0, 0);
+
+  record Read(long file, int position, int length) {}
+
+  MemoryTableFiles copy() {
+    var copy = new MemoryTableFiles();
+    copy.files.putAll(files);
+    copy.unreadable.addAll(unreadable);
+    copy.isFull = isFull;
+    return copy;
+  }
+
+  void setFull(boolean full) {
+    isFull = full;
+  }
+
+  byte[] content(long file) {
+    return files.getOrDefault(file, new byte[0]);
+  }
+
+  void overwrite(long file, byte[] content) {
+    files.put(file, content);
+    cached.remove(file);
+  }
+
+  void failReads(long file) {
+    unreadable.add(file);
+    cached.remove(file);
+  }
+
+  Read lastRead() {
+    return lastRead;
+  }
+
+  @Override
+  public Block get(long file, long position, Supplier<Block> load) {
+    return cached
+        .computeIfAbsent(file, _ -> new TreeMap<>())
+        .computeIfAbsent(position, _ -> load.get());
+  }
+
+  @Override
+  public List<Long> list() {
+    return List.copyOf(files.keySet());
+  }
+
+  @Override
+  public Output create(long file) {
+    Invariant.check(!files.containsKey(file), "table file %s is written twice", file);
+    var content = new ByteArrayOutputStream();
+    overwrite(file, new byte[0]);
+    return new Output() {
+      @Override
+      public void append(byte[] bytes, int length) {
+        if (isFull) {
+          throw new LogStore.NoSpace("the simulated disk is full");
+        }
+        content.write(bytes, 0, length);
+      }
+
+      @Override
+      public void finish() {
+        overwrite(file, content.toByteArray());
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @Override
+  public byte[] read(long file, long position, int length) {
+    if (unreadable.contains(file) || position + length > content(file).length) {
+      throw new UncheckedIOException(new IOException("the simulated disk cannot read it"));
+    }
+    lastRead = new Read(file, (int) position, length);
+    return Arrays.copyOfRange(content(file), (int) position, (int) position + length);
+  }
+
+  @Override
+  public void delete(long file) {
+    files.remove(file);
+    unreadable.remove(file);
+    cached.remove(file);
+  }
+
+  @Override
+  public String describe(long file) {
+    return "table file " + file;
+  }
+
+  @Override
+  public void close() {}
+}

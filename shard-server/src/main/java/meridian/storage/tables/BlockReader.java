@@ -1,0 +1,47 @@
+package meridian.storage.tables;
+
+import java.io.UncheckedIOException;
+/// Reads and verifies the blocks of tables (rule M28). Thread-safe.
+import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+import meridian.storage.RowSpan;
+
+record BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
+  /// Returns a reader for background work, which must neither evict nor trust cached blocks.
+  BlockReader uncached() {
+    return new BlockReader(files, codec, BlockCache.NONE);
+  }
+
+  /// Returns a block of a slice's table.
+  ///
+  /// @param bounds supplies the span to which the block's parent confines it
+  /// @throws DamagedBlock if it cannot be read, or differs from what was written
+  Block read(Slice slice, BlockRef ref, Supplier<RowSpan> bounds) {
+    long file = slice.table().file();
+    try {
+      return cache.get(file, ref.position(), () -> load(file, ref, bounds.get()));
+    } catch (UncheckedIOException | IllegalArgumentException failure) {
+      throw new DamagedBlock(
+          slice.table(),
+          RowSpan.of(bounds.get().keys()).intersect(slice.span()),
+          "%s, offset %d: %s"
+              .formatted(files.describe(file), ref.position(), failure.getMessage()));
+    }
+  }
+
+  private Block load(long file, BlockRef ref, RowSpan bounds) {
+    if (ref.position() < 0 || ref.length() <= 0 || ref.length() > BlockRef.LENGTH_MAX) {
+      throw new IllegalArgumentException("a reference is malformed");
+    }
+    byte[] stored = files.read(file, ref.position(), ref.length());
+    if (!BlockRef.of(ref.position(), ByteBuffer.wrap(stored)).equals(ref)) {
+      throw new IllegalArgumentException("a block fails its checksum");
+    }
+    var block = new Block(codec.decode(stored));
+    if (block.countBefore(bounds.from(), false) > 0
+        || block.countBefore(bounds.to(), false) < block.size()) {
+      throw new IllegalArgumentException("a block is out of order");
+    }
+    return block;
+  }
+}

@@ -1,0 +1,207 @@
+package meridian.storage.tables;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import meridian.ledger.format.Encoder;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Loops;
+import meridian.storage.ChainFlush;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StateExtent;
+import meridian.storage.StateFlush;
+import meridian.storage.StateFlush.Effect;
+import meridian.storage.VersionBlock;
+import meridian.storage.cells.RecordFormat;
+
+/// Writes the rows of one flush into one file, and derives the shard's next view.
+final class FlushWriter {
+  private static final int KEYS_PER_PAGE = 256;
+
+  private final StateFlush flush;
+  private final TableWriter out;
+  private final RunReader runs;
+  private final RecordFormat format;
+  private final TableOptions options;
+
+  /// A number that exceeds those of all earlier flushes. It is the id of the new runs, and the
+  /// timestamp of rows that have none.
+  private final long number;
+
+  FlushWriter(
+      StateFlush flush,
+      TableWriter out,
+      RunReader runs,
+      RecordFormat format,
+      TableOptions options,
+      long number) {
+    this.flush = flush;
+    this.out = out;
+    this.runs = runs;
+    this.format = format;
+    this.options = options;
+    this.number = number;
+  }
+
+  /// Returns the span of a space whose stored rows a flush discards.
+  static Optional<RowSpan> discarded(StateFlush flush, Space space) {
+    if (space == Space.ARCHIVE) {
+      return flush
+          .chain()
+          .map(ChainFlush::deleted)
+          .filter(heights -> !heights.isEmpty())
+          .map(
+              heights ->
+                  RowSpan.of(
+                      KeyRange.of(
+                          RowKeys.ofHeight(heights.from()), RowKeys.ofHeight(heights.to()))));
+    }
+    if (space == Space.JOURNAL && !flush.erases()) {
+      return Optional.of(
+          RowSpan.of(KeyRange.of(Key.EMPTY, RowKeys.ofPage(flush.tables().horizonSlot() + 1, 0))));
+    }
+    return switch (flush.effect()) {
+      case Effect.Keeps _, Effect.Settles _ -> Optional.empty();
+      case Effect.Erases _ -> Optional.of(RowSpan.ALL);
+      case Effect.Replaces(StateExtent.Versions(RowSpan span)) ->
+          Optional.of(span).filter(_ -> space == Space.VERSIONS);
+      case Effect.Replaces(StateExtent.Outcomes outcomes) ->
+          Optional.of(RowKeys.spanOf(outcomes)).filter(_ -> space == Space.OUTCOMES);
+    };
+  }
+
+  ShardView write(ShardView before) {
+    ShardView view = before.withMetadata(Optional.of(flush.tables()).filter(_ -> !flush.erases()));
+    if (flush.chain().isPresent()) {
+      view = view.withChain(flush.chain().get().index());
+    }
+    for (Space space : Space.values()) {
+      view = view.with(space, write(space, view.rows(space)));
+    }
+    return view;
+  }
+
+  private RowSet write(Space space, RowSet before) {
+    List<Row> rows =
+        switch (space) {
+          case VERSIONS -> versions(before);
+          case OUTCOMES -> outcomes();
+          case JOURNAL -> journal();
+          case ARCHIVE -> archive();
+        };
+    rows.sort(Row.ORDER);
+    Optional<RowSpan> discarded = discarded(flush, space);
+    RowSet kept = discarded.map(span -> before.without(span, runs::clip)).orElse(before);
+    if (rows.isEmpty()) {
+      return kept;
+    }
+    // Every run has room for the replacement of a span, so a transfer adds no runs.
+    boolean fits =
+        discarded
+            .filter(
+                span ->
+                    span.contains(rows.getFirst().position())
+                        && span.contains(rows.getLast().position()))
+            .isPresent();
+    long run =
+        fits
+            ? kept.runs().stream()
+                .max(Comparator.comparingLong(Run::bytes))
+                .map(Run::id)
+                .orElse(number)
+            : number;
+    TableWriter.Builder table =
+        out.begin(fits && Loops.sum(rows, Row::sizeBytes) >= options.smallBytes());
+    for (int i = 0; i < rows.size(); i++) {
+      if (i + 1 == rows.size() || Row.ORDER.compare(rows.get(i), rows.get(i + 1)) != 0) {
+        table.add(rows.get(i));
+      }
+    }
+    return kept.with(run, table.end(-1));
+  }
+
+  private List<Row> versions(RowSet stored) {
+    List<Row> rows =
+        new ArrayList<>(
+            flush.rows().size() + (int) Loops.sum(flush.bulkRows(), block -> block.puts().size()));
+    for (SnapshotRow row : flush.rows()) {
+      row.versions().forEach(version -> rows.add(Row.of(row.key(), version)));
+    }
+    for (VersionBlock block : flush.bulkRows()) {
+      for (int row = 0; row < block.puts().size(); row++) {
+        rows.add(Row.of(block, row));
+      }
+    }
+    discarded(flush, Space.VERSIONS)
+        .map(RowSpan::from)
+        .filter(from -> from.isWithinKey() && isCollectedAbove(from, stored))
+        .ifPresent(from -> rows.removeIf(row -> row.key().equals(from.key())));
+    return rows;
+  }
+
+  /// Whether a merge has collected the version with which the previous chunk ended. If that was a
+  /// deletion, the older versions must not return without it (rule M5).
+  private boolean isCollectedAbove(RowPosition from, RowSet stored) {
+    var above = new RowSpan(new RowPosition(from.key(), from.ts().next()), from);
+    try {
+      return runs.allRows(stored.allRuns(), above).next().isEmpty();
+    } catch (DamagedBlock unknown) {
+      return false; // The repair of that block replaces all versions of the key.
+    }
+  }
+
+  private List<Row> outcomes() {
+    List<Row> rows = new ArrayList<>();
+    flush
+        .outcomes()
+        .forEach(outcome -> rows.add(record(RowKeys.of(outcome.txn()), format.encode(outcome))));
+    flush
+        .forgotten()
+        .forEach(txn -> rows.add(Row.of(RowKeys.of(txn), number, 0, Row.DELETION, new byte[0])));
+    return rows;
+  }
+
+  /// Lists the flush's keys in pages, of which the last is empty.
+  private List<Row> journal() {
+    List<Row> pages = new ArrayList<>();
+    if (flush.listsAllKeys()) {
+      Stream<Key> keys =
+          Stream.concat(
+              flush.rows().stream().map(SnapshotRow::key),
+              flush.bulkRows().stream().flatMap(VersionBlock::keys));
+      Stream.concat(
+              keys.sorted().gather(Gatherers.windowFixed(KEYS_PER_PAGE)), Stream.of(List.<Key>of()))
+          .map(page -> Encoder.encode(to -> to.list(page, (key, _) -> to.key(key))))
+          .forEachOrdered(
+              page -> pages.add(record(RowKeys.ofPage(flush.tables().slot(), pages.size()), page)));
+    }
+    return pages;
+  }
+
+  private List<Row> archive() {
+    List<Row> rows = new ArrayList<>();
+    flush
+        .chain()
+        .ifPresent(
+            chain ->
+                chain.blocks().stream()
+                    .filter(block -> !chain.deleted().contains(block.header().height()))
+                    .forEach(
+                        block ->
+                            rows.add(
+                                record(
+                                    RowKeys.ofHeight(block.header().height()),
+                                    Encoder.encode(block::write)))));
+    return rows;
+  }
+
+  private Row record(Key key, byte[] content) {
+    return Row.of(key, number, 0, Row.VALUE, content);
+  }
+}

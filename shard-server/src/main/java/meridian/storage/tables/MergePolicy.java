@@ -1,0 +1,86 @@
+package meridian.storage.tables;
+
+import java.util.ArrayList;
+/// Decides which runs to merge.
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import meridian.model.Loops;
+import meridian.storage.RowSpan;
+
+record MergePolicy(TableOptions options) {
+  /// This many runs of similar size merge into one.
+  private static final int FAN_IN = 4;
+
+  /// How many size classes lie below a small table.
+  private static final int CLASSES_BELOW_SMALL = 3;
+
+  private static final int SMALL_NEIGHBORS_MAX = 8;
+
+  /// Returns the merge of runs of similar size, or of the many small slices that a transfer leaves.
+  Optional<MergeJob> combination(List<Run> runs) {
+    SortedMap<Integer, List<Run>> bySize = new TreeMap<>();
+    runs.forEach(run -> bySize.computeIfAbsent(sizeClass(run), _ -> new ArrayList<>()).add(run));
+    return bySize.values().stream()
+        .filter(similar -> similar.size() >= FAN_IN)
+        .findFirst()
+        .or(() -> runs.stream().filter(this::isFragmented).findFirst().map(List::of))
+        .map(chosen -> MergeJob.of(MergeJob.Purpose.COMBINE, chosen, RowSpan.ALL));
+  }
+
+  private int sizeClass(Run run) {
+    int doublings =
+        Long.numberOfLeadingZeros(options.smallBytes()) - Long.numberOfLeadingZeros(run.bytes());
+    return Math.max(-CLASSES_BELOW_SMALL, Math.floorDiv(doublings, 2));
+  }
+
+  private boolean isFragmented(Run run) {
+    List<Slice> slices = run.slices();
+    return IntStream.range(1, slices.size())
+            .filter(i -> isSmall(slices.get(i - 1)) && isSmall(slices.get(i)))
+            .count()
+        >= SMALL_NEIGHBORS_MAX;
+  }
+
+  boolean isSmall(Slice slice) {
+    return slice.bytes() < options.smallBytes();
+  }
+
+  /// Returns the merge that collects the garbage of the runs behind the horizon. If they have too
+  /// little, it tries them without the largest, since the deletions of a queue hide only recent
+  /// rows.
+  Optional<MergeJob> collection(List<Run> runs, long horizonSlot) {
+    List<Run> old =
+        runs.stream()
+            .filter(run -> run.max(Table::slotMax) <= horizonSlot)
+            .sorted(Comparator.comparingLong(Run::bytes))
+            .toList();
+    for (int count = old.size(); count > 0; count--) {
+      List<Run> chosen = old.subList(0, count);
+      if (garbageShare(chosen, count == old.size()) >= options.garbageShare()) {
+        return Optional.of(MergeJob.of(MergeJob.Purpose.COLLECT, chosen, RowSpan.ALL));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Estimates the share of garbage in runs, of which the last is the largest. A deletion counts
+  /// twice, since it also frees the row that it hides.
+  private static double garbageShare(List<Run> runs, boolean includesBase) {
+    double overwritten = includesBase ? Loops.sum(runs, Run::bytes) - runs.getLast().bytes() : 0;
+    double deletions = 0;
+    double rows = 0;
+    for (Run run : runs) {
+      for (Slice slice : run.slices()) {
+        Table table = slice.table();
+        overwritten += slice.shareOf(table.historyBytes());
+        deletions += includesBase || !table.isCollected() ? slice.shareOf(table.deletions()) : 0;
+        rows += slice.shareOf(table.rows());
+      }
+    }
+    return overwritten / Loops.sum(runs, Run::bytes) + 2 * deletions / rows;
+  }
+}

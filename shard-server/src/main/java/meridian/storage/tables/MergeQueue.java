@@ -1,0 +1,115 @@
+package meridian.storage.tables;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+import meridian.storage.ShardMetadata;
+/// The merges in progress in one space of one shard. Volatile: after a restart, the policy chooses
+/// again among the partly merged runs.
+import meridian.storage.TxnRecord;
+
+final class MergeQueue {
+  /// Each flush repays this fraction of a table's size of the debt.
+  private static final int FLUSHES_PER_TABLE = 32;
+
+  private final MergePolicy policy;
+  private final List<MergeJob> jobs = new ArrayList<>();
+
+  /// The size of what collections expected to drop, but had to keep. No further one starts until
+  /// flushes have repaid it, so that such rows are not rewritten in a loop.
+  private long debtBytes;
+
+  /// Identifies the outcomes that the last flush has settled.
+  private Optional<Settlement> settlement = Optional.empty();
+
+  /// The outcomes that no participant needs any more (rule G3). Dropping one earlier would let a
+  /// late message revive an aborted transaction.
+  ///
+  /// @param metadata stored metadata, so that the watermark is durable when an outcome disappears
+  /// @param map identifies dissolved shards, which no longer ask for outcomes. Without one, the
+  ///   store drops only the outcomes that flushes have deleted
+  record Settlement(ShardId shard, ShardMetadata metadata, Optional<ShardMap> map) {
+    boolean covers(TxnRecord outcome) {
+      Timestamp begin = outcome.txn().begin();
+      for (ShardId other : outcome.participants()) {
+        boolean mayAsk =
+            !other.equals(shard) && map.filter(known -> known.isDissolved(other)).isEmpty();
+        if (mayAsk && metadata.resolved().getOrDefault(other, Timestamp.ZERO).isBefore(begin)) {
+          return false;
+        }
+      }
+      return map.isPresent() && !begin.isAfter(metadata.watermark());
+    }
+  }
+
+  MergeQueue(MergePolicy policy) {
+    this.policy = policy;
+  }
+
+  void flushed(Optional<Settlement> settled) {
+    settlement = settled;
+    debtBytes = Math.max(0, debtBytes - policy.options().tableBytes() / FLUSHES_PER_TABLE);
+  }
+
+  Optional<Settlement> settlement() {
+    return settlement;
+  }
+
+  /// Starts the merges that are due, and returns the one to advance: the smallest, so that a large
+  /// one does not let runs accumulate.
+  Optional<MergeJob> next(RowSet rows, long horizonSlot) {
+    List<Run> idle =
+        rows.runs().stream()
+            .filter(run -> jobs.stream().noneMatch(job -> job.includes(run)))
+            .toList();
+    // A settlement only removes the start of each run, so it can pass between other jobs' steps.
+    Optional<MergeJob> settling =
+        settlement.filter(_ -> debtBytes == 0).flatMap(settled -> settling(rows, settled));
+    if (settling.isPresent()) {
+      return settling;
+    }
+    boolean mayCollect =
+        debtBytes == 0
+            && settlement.isEmpty()
+            && jobs.stream().noneMatch(job -> job.purpose() == MergeJob.Purpose.COLLECT);
+    (mayCollect ? policy.collection(idle, horizonSlot) : Optional.<MergeJob>empty())
+        .or(() -> policy.combination(idle))
+        .ifPresent(jobs::add);
+    return jobs.stream().min(Comparator.comparingLong(MergeJob::bytes));
+  }
+
+  private Optional<MergeJob> settling(RowSet rows, Settlement settled) {
+    Optional<MergeJob> begun =
+        jobs.stream().filter(job -> job.purpose() == MergeJob.Purpose.SETTLE).findAny();
+    RowSpan span = RowKeys.begunThrough(settled.metadata().watermark());
+    boolean hasWork =
+        rows.runs().stream()
+            .flatMap(run -> run.overlapping(span).stream())
+            .anyMatch(slice -> settled.map().isPresent() || slice.table().deletions() > 0);
+    if (begun.isEmpty() && hasWork) {
+      jobs.add(MergeJob.of(MergeJob.Purpose.SETTLE, rows.runs(), span));
+      return Optional.of(jobs.getLast());
+    }
+    return begun;
+  }
+
+  /// Records a committed step of a job.
+  ///
+  /// @param keptBytes the size of the garbage that the step has kept
+  void advanced(MergeJob job, RowPosition next, long keptBytes) {
+    jobs.remove(job);
+    MergeJob rest = job.from(next);
+    if (!rest.rest().isEmpty()) {
+      jobs.add(rest);
+    }
+    if (job.purpose() != MergeJob.Purpose.COMBINE) {
+      debtBytes += keptBytes + (rest.rest().isEmpty() ? 1 : 0);
+    }
+  }
+}

@@ -1,0 +1,89 @@
+package meridian.storage.tables;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
+/// The union of the rows of some runs. A key and a timestamp identify a row, so the order of the
+/// runs has no meaning. Lookups end soonest if the newest come first.
+///
+/// @param damaged the slices that could not be read. Reads still try them, but merges do not
+import meridian.storage.RowSpan;
+
+record RowSet(List<Run> runs, List<Slice> damaged) {
+  static final RowSet EMPTY = new RowSet(List.of(), List.of());
+
+  RowSet {
+    runs =
+        runs.stream()
+            .filter(run -> !run.slices().isEmpty())
+            .sorted(Comparator.comparingLong(run -> -run.max(Table::tsMax)))
+            .toList();
+    damaged = List.copyOf(damaged);
+  }
+
+  /// Returns the runs, followed by one for each damaged slice.
+  List<Run> allRuns() {
+    return damaged.isEmpty()
+        ? runs
+        : Stream.concat(runs.stream(), damaged.stream().map(slice -> new Run(0, List.of(slice))))
+            .toList();
+  }
+
+  Stream<Slice> slices() {
+    return allRuns().stream().flatMap(run -> run.slices().stream());
+  }
+
+  /// Adds slices to a run, and creates that run if necessary.
+  RowSet with(long runId, List<Slice> slices) {
+    List<Run> next = new ArrayList<>(runs);
+    Run run =
+        runs.stream().filter(one -> one.id() == runId).findAny().orElse(new Run(runId, List.of()));
+    next.remove(run);
+    next.add(run.with(slices));
+    return new RowSet(next, damaged);
+  }
+
+  /// Removes the rows of a span from some runs.
+  RowSet without(RowSpan span, Predicate<Run> which, BiFunction<Slice, RowSpan, Slice> clip) {
+    return new RowSet(
+        runs.stream().map(run -> which.test(run) ? run.without(span, clip) : run).toList(),
+        damaged);
+  }
+
+  /// Removes all rows of a span, including damaged ones.
+  RowSet without(RowSpan span, BiFunction<Slice, RowSpan, Slice> clip) {
+    return new RowSet(
+        without(span, _ -> true, clip).runs, new Run(0, damaged).without(span, clip).slices());
+  }
+
+  /// Takes the damaged part of a table out of its run. Changes nothing if no run has that part.
+  RowSet isolating(DamagedBlock damage, BiFunction<Slice, RowSpan, Slice> clip) {
+    for (Run run : runs) {
+      for (Slice slice : run.overlapping(damage.span())) {
+        if (slice.table().equals(damage.table())) {
+          RowSpan span = slice.span().intersect(damage.span());
+          return without(span, run::equals, clip).withDamaged(clip.apply(slice, span));
+        }
+      }
+    }
+    return this;
+  }
+
+  RowSet withDamaged(Slice slice) {
+    return new RowSet(runs, Stream.concat(damaged.stream(), Stream.of(slice)).toList());
+  }
+
+  static RowSet read(Decoder in) {
+    return new RowSet(
+        in.list(Integer.MAX_VALUE, Run::read), in.list(Integer.MAX_VALUE, Slice::read));
+  }
+
+  void write(Encoder out) {
+    out.list(runs, Run::write).list(damaged, Slice::write);
+  }
+}

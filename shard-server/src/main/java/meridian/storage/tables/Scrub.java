@@ -1,0 +1,107 @@
+package meridian.storage.tables;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import meridian.model.ShardId;
+/// Reads all tables in steps, to find damage while peers still have a copy (rule M27).
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+
+public final class Scrub {
+  /// The damage that a step has found, or the damaged slices that it could read again.
+  public record Finding(
+      ShardId shard, Space space, Optional<DamagedBlock> damage, List<Slice> readable) {
+    public String describe() {
+      return damage
+          .map(
+              found ->
+                  TableReader.corrupt(
+                          shard, space, found.span(), String.valueOf(found.getMessage()))
+                      .getMessage())
+          .orElse("damaged data of " + shard + " is readable again");
+    }
+  }
+
+  private final Catalog catalog;
+  private final RunReader reader;
+  private final Deque<Map.Entry<ShardId, Space>> unread = new ArrayDeque<>();
+  private RowPosition position = RowPosition.START;
+
+  Scrub(Catalog catalog, RunReader reader) {
+    this.catalog = catalog;
+    this.reader = reader.uncached();
+  }
+
+  /// Whether a pass has ended. The next step begins another.
+  public boolean isBetweenPasses() {
+    return unread.isEmpty();
+  }
+
+  /// Reads about `bytesMax` of rows, or up to the first finding. Flushes can run meanwhile.
+  ///
+  /// @param progress receives the size of the rows that were read
+  public Optional<Finding> step(long bytesMax, LongConsumer progress) {
+    if (unread.isEmpty()) {
+      for (ShardId shard : catalog.views().keySet()) {
+        Stream.of(Space.values()).forEach(space -> unread.add(Map.entry(shard, space)));
+      }
+    }
+    long bytes = 0;
+    Optional<Finding> finding = Optional.empty();
+    while (bytes < bytesMax && finding.isEmpty() && !unread.isEmpty()) {
+      ShardId shard = unread.getFirst().getKey();
+      Space space = unread.getFirst().getValue();
+      RowSet rows = catalog.view(shard).rows(space);
+      try {
+        bytes += read(rows.runs(), bytesMax - bytes);
+        if (position.equals(RowPosition.END)) {
+          unread.removeFirst();
+          position = RowPosition.START;
+          finding =
+              Optional.of(
+                      new Finding(
+                          shard,
+                          space,
+                          Optional.empty(),
+                          rows.damaged().stream().filter(this::isReadable).toList()))
+                  .filter(found -> !found.readable().isEmpty());
+        }
+      } catch (DamagedBlock damage) {
+        finding = Optional.of(new Finding(shard, space, Optional.of(damage), List.of()));
+      }
+    }
+    progress.accept(bytes);
+    return finding;
+  }
+
+  private long read(List<Run> runs, long bytesMax) {
+    RowCursor cursor = reader.allRows(runs, new RowSpan(position, RowPosition.END));
+    long bytes = 0;
+    while (bytes < bytesMax) {
+      Optional<Row> row = cursor.next();
+      position = row.map(last -> last.position().next()).orElse(RowPosition.END);
+      if (row.isEmpty()) {
+        break;
+      }
+      bytes += row.get().sizeBytes();
+    }
+    return bytes;
+  }
+
+  private boolean isReadable(Slice slice) {
+    try {
+      RowCursor cursor = reader.allRows(List.of(new Run(0, List.of(slice))), slice.span());
+      while (cursor.next().isPresent()) {
+        // Reading a row verifies its block.
+      }
+      return true;
+    } catch (DamagedBlock still) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,34 @@
+package meridian.storage.tables;
+
+import java.util.List;
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
+/// The rows of a table within a span.
+///
+/// @param bytes an estimate of their size
+import meridian.model.Key;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+
+record Slice(Table table, RowSpan span, long bytes) {
+  /// Returns this slice's share of one of the table's totals.
+  double shareOf(long total) {
+    return (double) total * bytes / table.bytes();
+  }
+
+  static Slice read(Decoder in) {
+    return new Slice(Table.read(in), new RowSpan(readPosition(in), readPosition(in)), in.u63());
+  }
+
+  private static RowPosition readPosition(Decoder in) {
+    return new RowPosition(Key.wrap(in.bytes(RowPosition.END.key().size())), in.timestamp());
+  }
+
+  void write(Encoder out) {
+    table.write(out);
+    for (RowPosition bound : List.of(span.from(), span.to())) {
+      out.bytes(bound.key().unsafeBytes()).timestamp(bound.ts());
+    }
+    out.i64(bytes);
+  }
+}

@@ -1,0 +1,16 @@
+package meridian.storage.tables;
+
+/// A kind of rows that a shard stores. Outside [#VERSIONS], a row's timestamp is the generation of
+/// the catalog at its flush, and its slot is zero: only the newest row of a key is retained.
+enum Space {
+  VERSIONS,
+
+  /// Transaction outcomes, by id.
+  OUTCOMES,
+
+  /// The keys of recent flushes, by slot and page, for lagging watches (rule W19).
+  JOURNAL,
+
+  /// Ledger blocks, by height.
+  ARCHIVE
+}

@@ -1,0 +1,73 @@
+package meridian.storage.tables;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import meridian.ledger.format.Decoder;
+import meridian.ledger.format.Encoder;
+import meridian.model.Timestamp;
+
+/// Immutable sorted rows in a file, as two trees of blocks. One has the newest version of each key,
+/// and the other has all older versions, so that reads of the present skip them.
+///
+/// @param bytes the size of the rows before compression
+/// @param historyBytes the part of `bytes` in the tree of older versions
+/// @param isCollected whether a merge has dropped every deletion that hides nothing
+
+record Table(
+    long file,
+    Tree newest,
+    Optional<Tree> history,
+    long bytes,
+    long historyBytes,
+    long rows,
+    long deletions,
+    long tsMin,
+    long tsMax,
+    long slotMax,
+    boolean isCollected) {
+  /// Returns a stand-in for rows that were already damaged in an earlier format. No file has its
+  /// number.
+  static Table lost(Timestamp newest) {
+    var unreadable = new Tree(new BlockRef(0, 1, 0), 0);
+    return new Table(
+        0, unreadable, Optional.of(unreadable), 1, 0, 1, 0, 0, newest.packed(), 0, false);
+  }
+
+  /// A tree of blocks. A row of an index block has the lowest position of a child, the size of the
+  /// table's earlier rows in place of a slot, and the child's [BlockRef] as its payload.
+  ///
+  /// @param height the number of index levels above the data blocks
+  record Tree(BlockRef root, int height) {
+    private static final int HEIGHT_MAX = 32;
+
+    static Tree read(Decoder in) {
+      return new Tree(
+          BlockRef.decode(ByteBuffer.wrap(in.raw(BlockRef.BYTES))), in.count(HEIGHT_MAX));
+    }
+
+    void write(Encoder out) {
+      out.raw(root.encode(0).array()).i32(height);
+    }
+  }
+
+  static Table read(Decoder in) {
+    return new Table(
+        in.u63(),
+        Tree.read(in),
+        in.optional(Tree::read),
+        in.u63(),
+        in.u63(),
+        in.u63(),
+        in.u63(),
+        in.u63(),
+        in.u63(),
+        in.u63(),
+        in.flag());
+  }
+
+  void write(Encoder out) {
+    newest.write(out.i64(file));
+    out.optional(history, Tree::write).i64(bytes).i64(historyBytes).i64(rows).i64(deletions);
+    out.i64(tsMin).i64(tsMax).i64(slotMax).flag(isCollected);
+  }
+}

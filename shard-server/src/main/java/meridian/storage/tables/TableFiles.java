@@ -1,0 +1,39 @@
+package meridian.storage.tables;
+
+import java.util.List;
+
+/// The directory of a store's tables. A file is written once, and its number is never reused.
+///
+/// Writes throw `LogStore.NoSpace` if the disk is full, and `UncheckedIOException` for any other
+/// failure.
+
+public interface TableFiles extends AutoCloseable {
+  /// A file that is being written.
+  interface Output extends AutoCloseable {
+    /// Appends the start of an array.
+    void append(byte[] bytes, int length);
+
+    /// Makes the file and its name durable.
+    void finish();
+
+    @Override
+    void close();
+  }
+
+  List<Long> list();
+
+  Output create(long file);
+
+  /// Reads part of a file. Thread-safe.
+  ///
+  /// @throws UncheckedIOException if the file is missing, too short or unreadable
+  byte[] read(long file, long position, int length);
+
+  void delete(long file);
+
+  /// Names a file in error messages.
+  String describe(long file);
+
+  @Override
+  void close();
+}

@@ -1,0 +1,284 @@
+package meridian.storage.tables;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.model.Invariant;
+import meridian.model.KeyRange;
+import meridian.model.Loops;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.storage.LogStore;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
+import meridian.storage.StateFlush;
+import meridian.storage.StateStore;
+import meridian.storage.cells.Cells;
+/// The state store of a node. Any thread may read. The caller serializes all other calls, and
+/// drives the merges and the scrub, whose slow parts need no lock.
+import meridian.storage.cells.RecordFormat;
+
+public class TableStore extends TableReader implements StateStore {
+  /// With this many runs in a space, flushes should wait for merges (rule M7).
+  private static final int RUNS_MAX = 30;
+
+  private record QueueId(ShardId shard, Space space) {}
+
+  private final TableFiles files;
+  private final MergePolicy policy;
+  private final SortedMap<QueueId, MergeQueue> queues =
+      new TreeMap<>(Comparator.comparing(QueueId::shard).thenComparing(QueueId::space));
+
+  /// The spaces in which a merge may be due, in the order of their turns.
+  private final SequencedSet<QueueId> changed = new LinkedHashSet<>();
+
+  private Optional<Merge> merging = Optional.empty();
+
+  /// The last number that was given to a file.
+  private long lastFile;
+
+  /// Opens a store.
+  ///
+  /// @throws StoreUnusable if the catalog is damaged
+  public TableStore(
+      Cells catalog,
+      TableFiles files,
+      BlockCodec codec,
+      BlockCache cache,
+      RecordFormat format,
+      TableOptions options) {
+    super(
+        new Catalog(catalog, format, codec),
+        new RunReader(new BlockReader(files, codec, cache)),
+        format);
+    this.files = files;
+    this.policy = new MergePolicy(options);
+    this.lastFile =
+        Stream.concat(files.list().stream(), listedFiles().stream()).reduce(0L, Math::max);
+    for (ShardId shard : this.catalog.views().keySet()) {
+      Stream.of(Space.values()).forEach(space -> changed.add(new QueueId(shard, space)));
+    }
+  }
+
+  private SortedSet<Long> listedFiles() {
+    SortedSet<Long> listed = new TreeSet<>();
+    catalog.views().values().forEach(view -> listed.addAll(view.files()));
+    return listed;
+  }
+
+  /// Deletes what crashes have left. Call it before any write, once the catalog is known to be
+  /// current.
+  public void deleteUnlistedFiles() {
+    SortedSet<Long> listed = listedFiles();
+    files.list().stream().filter(file -> !listed.contains(file)).forEach(files::delete);
+  }
+
+  @Override
+  public void flush(StateFlush flush) {
+    ShardId shard = flush.shard();
+    long file = ++lastFile;
+    try (var out = new TableWriter(files, runs.blocks().codec(), policy.options(), file)) {
+      ShardView next =
+          new FlushWriter(flush, out, runs, format, policy.options(), nextNumber())
+              .write(catalog.view(shard));
+      out.finish();
+      commit(shard, next);
+    } catch (LogStore.NoSpace full) {
+      files.delete(file);
+      throw full;
+    }
+    for (Space space : Space.values()) {
+      FlushWriter.discarded(flush, space).ifPresent(span -> discarded(shard, space, span));
+      var id = new QueueId(shard, space);
+      changed.add(id);
+      queue(id)
+          .flushed(space == Space.OUTCOMES ? Optional.of(settlement(flush)) : Optional.empty());
+    }
+  }
+
+  private long nextNumber() {
+    return catalog.generation() + 1;
+  }
+
+  private static MergeQueue.Settlement settlement(StateFlush flush) {
+    return new MergeQueue.Settlement(
+        flush.shard(),
+        flush.tables(),
+        flush.effect() instanceof StateFlush.Effect.Settles(ShardMap map)
+            ? Optional.of(map)
+            : Optional.empty());
+  }
+
+  private MergeQueue queue(QueueId id) {
+    return queues.computeIfAbsent(id, _ -> new MergeQueue(policy));
+  }
+
+  private void discarded(ShardId shard, Space space, RowSpan span) {
+    merging
+        .filter(merge -> merge.shard.equals(shard) && merge.space == space)
+        .ifPresent(merge -> merge.discarded.add(span));
+  }
+
+  private void commit(ShardId shard, ShardView next) {
+    SortedSet<Long> unused = catalog.view(shard).files();
+    catalog.commit(shard, next);
+    unused.removeAll(next.files());
+    unused.forEach(files::delete);
+  }
+
+  private void commit(ShardId shard, Space space, RowSet rows) {
+    ShardView view = catalog.view(shard);
+    if (!rows.equals(view.rows(space))) {
+      commit(shard, view.with(space, rows));
+    }
+    changed.add(new QueueId(shard, space));
+  }
+
+  /// Records that an extent is damaged, although no table of this store has it.
+  public void markDamaged(ShardId shard, StateExtent extent) {
+    Space space = extent instanceof StateExtent.Versions ? Space.VERSIONS : Space.OUTCOMES;
+    RowSpan span =
+        switch (extent) {
+          case StateExtent.Versions versions -> versions.span();
+          case StateExtent.Outcomes outcomes -> RowKeys.spanOf(outcomes);
+        };
+    commit(
+        shard,
+        space,
+        catalog
+            .view(shard)
+            .rows(space)
+            .withDamaged(new Slice(Table.lost(span.from().ts()), span, 1)));
+  }
+
+  /// Returns the next step of a merge, if one is due. The caller runs [Merge#write], and then
+  /// [#endMerge] even if that fails.
+  public Optional<Merge> beginMerge() {
+    Invariant.check(merging.isEmpty(), "two merges at once");
+    while (merging.isEmpty() && !changed.isEmpty()) {
+      QueueId id = changed.removeFirst();
+      ShardView view = catalog.view(id.shard);
+      MergeQueue queue = queue(id);
+      Predicate<Row> isSettled =
+          queue
+              .settlement()
+              .<Predicate<Row>>map(settled -> row -> isSettled(row, settled))
+              .orElse(_ -> false);
+      merging =
+          queue
+              .next(view.rows(id.space), view.horizonSlot())
+              .map(
+                  job ->
+                      new Merge(
+                          id.shard, id.space, job, ++lastFile, view, isSettled, policy, runs));
+      if (merging.isEmpty() && view.equals(ShardView.EMPTY)) {
+        queues.remove(id);
+      }
+    }
+    return merging;
+  }
+
+  private boolean isSettled(Row outcome, MergeQueue.Settlement settlement) {
+    return RowKeys.begunThrough(settlement.metadata().watermark()).contains(outcome.position())
+        && settlement.covers(format.outcome(outcome.payload()));
+  }
+
+  /// Commits the current step, unless it has failed or its input was discarded meanwhile.
+  ///
+  /// @return the damage that the step has found
+  public Optional<Scrub.Finding> endMerge() {
+    Merge merge = merging.orElseThrow();
+    merging = Optional.empty();
+    var id = new QueueId(merge.shard, merge.space);
+    changed.add(id);
+    Optional<Merge.Written> written = merge.written.filter(step -> !isOvertaken(merge, step));
+    if (written.isEmpty()) {
+      files.delete(merge.file);
+      return merge
+          .damage
+          .map(found -> new Scrub.Finding(merge.shard, merge.space, merge.damage, List.of()))
+          .filter(this::record);
+    }
+    RowSet rows =
+        catalog
+            .view(merge.shard)
+            .rows(merge.space)
+            .without(
+                new RowSpan(merge.job.rest().from(), written.get().end()),
+                merge.job::includes,
+                runs::clip)
+            .with(merge.job.runs().getFirst(), written.get().slices());
+    try {
+      commit(merge.shard, merge.space, rows);
+    } catch (LogStore.NoSpace full) {
+      files.delete(merge.file);
+      throw full;
+    }
+    queue(id).advanced(merge.job, written.get().end(), written.get().keptGarbageBytes());
+    return Optional.empty();
+  }
+
+  /// Whether a replacement has touched the keys of a step, whose output would undo it (rule M29).
+  private static boolean isOvertaken(Merge merge, Merge.Written step) {
+    KeyRange keys = new RowSpan(merge.job.rest().from(), step.end()).keys();
+    return merge.discarded.stream().anyMatch(span -> span.keys().overlaps(keys));
+  }
+
+  /// Returns a scrub whose findings the caller passes to [#record].
+  public Scrub newScrub() {
+    return new Scrub(catalog, runs);
+  }
+
+  /// Takes damaged rows out of their run, so that merges pass over them, or puts back those that
+  /// are readable again.
+  ///
+  /// @return whether the finding still applied
+  public boolean record(Scrub.Finding finding) {
+    RowSet before = catalog.view(finding.shard()).rows(finding.space());
+    RowSet rows = finding.damage().map(found -> before.isolating(found, runs::clip)).orElse(before);
+    Optional<Slice> readable =
+        finding.readable().stream().filter(before.damaged()::contains).findFirst();
+    if (readable.isPresent()) {
+      List<Slice> others =
+          rows.damaged().stream().filter(slice -> !slice.equals(readable.get())).toList();
+      rows = new RowSet(rows.runs(), others).with(nextNumber(), List.of(readable.get()));
+    }
+    finding.damage().ifPresent(found -> discarded(finding.shard(), finding.space(), found.span()));
+    commit(finding.shard(), finding.space(), rows);
+    return !rows.equals(before);
+  }
+
+  /// Whether a shard has so many runs that its flushes should wait for merges. Thread-safe.
+  public boolean isBehind(ShardId shard) {
+    return catalog.view(shard).spaces().stream().anyMatch(rows -> rows.runs().size() >= RUNS_MAX);
+  }
+
+  /// Totals over all shards.
+  ///
+  /// @param runsMax the most runs that one read must search, which grows with the merge backlog
+  /// @param damagedRanges the ranges that the store cannot read
+  public record Usage(int runsMax, long damagedRanges) {}
+
+  /// Thread-safe.
+  public Usage usage() {
+    List<RowSet> all =
+        catalog.views().values().stream().flatMap(view -> view.spaces().stream()).toList();
+    return new Usage(
+        all.stream().mapToInt(rows -> rows.runs().size()).max().orElse(0),
+        Loops.sum(all, rows -> rows.damaged().size()));
+  }
+
+  @Override
+  public void close() {
+    catalog.close();
+    files.close();
+  }
+}

@@ -1,0 +1,106 @@
+package meridian.storage.tables;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import meridian.storage.RowPosition;
+/// Reads the rows of one tree of a slice within a span. It reads no block outside that span, so
+/// damage elsewhere does not affect it.
+import meridian.storage.RowSpan;
+
+final class TreeCursor implements RowCursor {
+  private final BlockReader reader;
+  private final Slice slice;
+  private final Table.Tree tree;
+  private final RowSpan span;
+  private final int step;
+
+  /// The path from the root to a data block, with the current and the last wanted row of each.
+  private final Block[] blocks;
+
+  private final int[] rows;
+  private final int[] lastRows;
+  private int depth = -1;
+  private boolean isStarted;
+
+  TreeCursor(BlockReader reader, Slice slice, Table.Tree tree, RowSpan span, boolean reverse) {
+    this.reader = reader;
+    this.slice = slice;
+    this.tree = tree;
+    this.span = span.intersect(slice.span());
+    this.step = reverse ? -1 : 1;
+    this.blocks = new Block[tree.height() + 1];
+    this.rows = new int[blocks.length];
+    this.lastRows = new int[blocks.length];
+  }
+
+  @Override
+  public Optional<Row> next() {
+    return next(_ -> true);
+  }
+
+  /// Returns the first row, but skips data blocks whose filter excludes a key.
+  Optional<Row> find(long keyHash) {
+    return next(filter -> KeyFilter.admits(filter, keyHash));
+  }
+
+  /// Estimates the size of the table's rows before the span, from the index alone.
+  OptionalLong bytesBefore() {
+    return advance(tree.height() - 1, _ -> true)
+        ? OptionalLong.of(blocks[depth].slot(rows[depth]))
+        : OptionalLong.empty();
+  }
+
+  private Optional<Row> next(Predicate<ByteBuffer> admits) {
+    return advance(tree.height(), admits)
+        ? Optional.of(blocks[depth].row(rows[depth]))
+        : Optional.empty();
+  }
+
+  /// Moves to the next row at a depth, and returns whether there is one.
+  private boolean advance(int wantedDepth, Predicate<ByteBuffer> admits) {
+    if (!isStarted && !span.isEmpty()) {
+      isStarted = true;
+      enter(tree.root());
+    }
+    while (depth >= 0) {
+      rows[depth] += step;
+      if ((lastRows[depth] - rows[depth]) * step < 0) {
+        depth--;
+      } else if (depth == wantedDepth) {
+        return true;
+      } else {
+        ByteBuffer child = blocks[depth].payload(rows[depth]);
+        BlockRef ref = BlockRef.decode(child);
+        if (admits.test(child)) {
+          enter(ref);
+        }
+      }
+    }
+    return false;
+  }
+
+  private void enter(BlockRef ref) {
+    Block block = reader.read(slice, ref, this::childBounds);
+    blocks[++depth] = block;
+    // A child of an index covers the positions from its own up to the next child's.
+    int first =
+        depth == tree.height()
+            ? block.countBefore(span.from(), false)
+            : Math.max(0, block.countBefore(span.from(), true) - 1);
+    int last = block.countBefore(span.to(), false) - 1;
+    rows[depth] = (step > 0 ? first : last) - step;
+    lastRows[depth] = step > 0 ? last : first;
+  }
+
+  private RowSpan childBounds() {
+    RowPosition from = depth < 0 ? RowPosition.START : blocks[depth].position(rows[depth]);
+    for (int level = depth; level >= 0; level--) {
+      if (rows[level] + 1 < blocks[level].size()) {
+        return new RowSpan(from, blocks[level].position(rows[level] + 1));
+      }
+    }
+    return new RowSpan(from, RowPosition.END);
+  }
+}

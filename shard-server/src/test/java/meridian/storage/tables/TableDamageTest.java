@@ -1,0 +1,203 @@
+package meridian.storage.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+/// Rules M27 and M28: a damaged table gives the right answer or none.
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
+import meridian.storage.Samples;
+import meridian.storage.SnapshotRow;
+import meridian.storage.StateExtent;
+import meridian.storage.StateFlush;
+import meridian.storage.StateReader;
+import meridian.storage.StateStoreContract;
+import meridian.storage.StoredRows;
+import meridian.storage.TxnRecord;
+import meridian.storage.Version;
+import meridian.storage.lmdb.WireRecordFormat;
+import meridian.storage.memory.MemoryDisk;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class TableDamageTest {
+  private static final ShardId SHARD = Samples.shard(1);
+  private static final int KEYS = 120;
+
+  private final MemoryDisk intact = new MemoryDisk(new WireRecordFormat());
+  private final TableStore reference;
+  private long slot;
+
+  TableDamageTest() {
+    intact.configure(new TableOptions(200, 4_000, 1.0 / 3), () -> false);
+    reference = intact.openState();
+    var random = new Random(1);
+    for (int flush = 0; flush < 14; flush++) {
+      reference.flush(writes(random, flush == 0 ? KEYS : 20));
+    }
+  }
+
+  private static Key key(int number) {
+    return Key.utf8("key%03d".formatted(number));
+  }
+
+  private StateFlush writes(Random random, int count) {
+    slot++;
+    List<SnapshotRow> rows = new ArrayList<>();
+    for (int number : random.ints(0, KEYS).distinct().limit(count).toArray()) {
+      Optional<Value> value =
+          Optional.of(Value.number(random.nextLong())).filter(_ -> random.nextInt(5) > 0);
+      rows.add(
+          new SnapshotRow(key(number), List.of(new Version(new Timestamp(slot), slot, value))));
+    }
+    var outcome = Samples.outcome(new TxnId(new Timestamp(slot), 1, slot, 0), random);
+    return new StateFlush(SHARD, rows, List.of(outcome), List.of(), Samples.tables(slot, 0));
+  }
+
+  @Test
+  void noFaultGivesAWrongAnswer() {
+    trials(30);
+  }
+
+  @Test
+  @Tag("extended")
+  void noneOfAThousandFaultsGivesAWrongAnswer() {
+    trials(1_000);
+  }
+
+  private void trials(int count) {
+    int refused = 0;
+    for (int seed = 0; seed < count; seed++) {
+      MemoryDisk disk = intact.copy();
+      assertTrue(
+          disk.damage(
+              MemoryDisk.Fault.values()[seed % MemoryDisk.Fault.values().length],
+              new SplittableRandom(seed)));
+      TableStore store = disk.openState();
+      List<CorruptRecord> met = compare(store);
+      refused += met.isEmpty() ? 0 : 1;
+      List<CorruptRecord> scrubbed = store.damage(SHARD);
+      assertTrue(met.isEmpty() || !scrubbed.isEmpty(), "the scrub misses damage with seed " + seed);
+      var _ = compare(store);
+      scrubbed.forEach(damage -> store.flush(copyOf(damage.extent())));
+      assertEquals(List.of(), compare(store), "seed " + seed);
+      assertEquals(List.of(), disk.findDamage(), "seed " + seed);
+    }
+    assertTrue(refused > count / 2, refused + " faults were met");
+  }
+
+  /// Returns the flush that repairs an extent from the intact store.
+  private StateFlush copyOf(StateExtent extent) {
+    List<SnapshotRow> rows =
+        extent instanceof StateExtent.Versions(RowSpan span)
+            ? StoredRows.of(reference, SHARD, span.keys(), false, KEYS)
+            : List.of();
+    List<TxnRecord> outcomes =
+        extent instanceof StateExtent.Outcomes(var after, var through)
+            ? reference.outcomesAfter(SHARD, after, 99, Long.MAX_VALUE).stream()
+                .filter(
+                    outcome -> through.filter(last -> last.compareTo(outcome.txn()) < 0).isEmpty())
+                .toList()
+            : List.of();
+    return new StateFlush(SHARD, rows, outcomes, List.of(), Samples.tables(slot, 0))
+        .replacing(extent);
+  }
+
+  /// Checks every answer that the store gives, and returns its refusals.
+  private List<CorruptRecord> compare(StateReader store) {
+    List<Function<StateReader, Object>> reads = new ArrayList<>();
+    for (int number = 0; number < KEYS; number++) {
+      Key key = key(number);
+      reads.add(any -> any.version(SHARD, key, new Timestamp(key.hashCode() & 15)));
+      reads.add(any -> any.page(SHARD, KeyRange.from(key), false, Timestamp.MAX, 1, 1).rows());
+      reads.add(
+          any -> any.page(SHARD, KeyRange.of(Key.EMPTY, key), true, Timestamp.MAX, 1, 1).rows());
+    }
+    reads.add(any -> StoredRows.of(any, SHARD, KeyRange.ALL, false, KEYS));
+    for (long txn = 1; txn <= slot; txn++) {
+      var id = new TxnId(new Timestamp(txn), 1, txn, 0);
+      reads.add(any -> any.outcome(SHARD, id));
+      reads.add(any -> any.outcomesAfter(SHARD, Optional.of(id), 1, 1));
+    }
+    List<CorruptRecord> refusals = new ArrayList<>();
+    for (var read : reads) {
+      try {
+        Object answer = read.apply(store);
+        assertEquals(read.apply(reference), answer);
+      } catch (CorruptRecord refused) {
+        refusals.add(refused);
+      }
+    }
+    return refusals;
+  }
+
+  /// A sole replica is never repaired.
+  @Test
+  void mergesPassOverDamageAndKeepTheDeletionsThatItMayHide() {
+    MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    TableStore store = disk.openState();
+    StateStoreContract.flush(store, 1, 0, key(1), Optional.of(Value.number(1)));
+    assertTrue(disk.corruptVersion(SHARD, key(1), new Random(1)));
+    StateStoreContract.flush(store, 2, 0, key(1), Optional.empty());
+    for (int next = 3; next < 60; next++) {
+      StateStoreContract.flush(store, next, next, key(2), Optional.of(Value.number(next)));
+    }
+
+    assertTrue(store.usage().runsMax() < 4, store.usage()::toString);
+    assertEquals(1, store.usage().damagedRanges());
+    assertEquals(2, store.version(SHARD, key(1), Timestamp.MAX).orElseThrow().slot());
+    assertEquals(59, store.version(SHARD, key(2), Timestamp.MAX).orElseThrow().slot());
+    CorruptRecord refusal =
+        assertThrows(CorruptRecord.class, () -> store.version(SHARD, key(1), new Timestamp(1)));
+    assertTrue(refusal.getMessage().contains("key001"), refusal.getMessage());
+  }
+
+  /// Checksums do not protect against a forged file, so the parser must check everything itself.
+  @Test
+  void aMalformedBlockIsRefusedOrReadWithinItsBounds() {
+    var builder = new BlockBuilder();
+    for (int number = 0; number < 5; number++) {
+      builder.add(Row.of(key(number), number, number, Row.VALUE, new byte[number]));
+    }
+    ByteBuffer encoded = builder.finish();
+    byte[] valid = Arrays.copyOfRange(encoded.array(), 1, encoded.limit());
+    var random = new Random(1);
+    int accepted = 0;
+    for (int trial = 0; trial < 20_000; trial++) {
+      byte[] bytes =
+          Arrays.copyOf(
+              valid, random.nextInt(9) > 0 ? valid.length : random.nextInt(valid.length + 9));
+      for (int changes = random.nextInt(1, 4); changes > 0 && bytes.length > 0; changes--) {
+        bytes[random.nextInt(bytes.length)] =
+            (byte) (random.nextBoolean() ? random.nextInt() : random.nextInt(-1, 2) * 127);
+      }
+      Block block;
+      try {
+        block = new Block(bytes);
+      } catch (IllegalArgumentException malformed) {
+        continue;
+      }
+      accepted++;
+      for (int row = 0; row < block.size(); row++) {
+        assertEquals(row, block.countBefore(block.row(row).position(), false), "trial " + trial);
+        assertEquals(block.payload(row).remaining(), block.row(row).payload().length);
+      }
+    }
+    assertTrue(accepted > 1_000 && accepted < 19_000, accepted + " were accepted");
+  }
+}
