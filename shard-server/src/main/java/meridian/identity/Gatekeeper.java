@@ -362,7 +362,7 @@ public final class Gatekeeper {
   public Optional<String> resumeRecovery(boolean hasConsent) {
     if (splitBrain.progress(epoch()).isSuspended() && !hasConsent) {
       return Optional.of(
-          "the survivors have restarted since this recovery was interrupted. If the fenced servers have served since, they have newer commits: stop %s instead. If they are still lost, add --resume"
+          "the survivors have restarted since this recovery was interrupted. If the fenced servers have served since, they have newer commits: stop %s instead. If they are still lost, use `meridian admin recover` and add --resume"
               .formatted(self));
     }
     splitBrain.resume(epoch());
@@ -556,7 +556,8 @@ public final class Gatekeeper {
 
   // ---- the cluster's map
 
-  /// Records a rebuild serial, which peers then hear before any later message (rule N33).
+  /// Records the serial of a rebuild by release 0.4.0, which peers then hear before any later
+  /// message (rule N33).
   public void noteRebuilds(int serial) {
     rebuilds = Math.max(rebuilds, serial);
   }

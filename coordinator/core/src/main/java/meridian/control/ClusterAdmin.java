@@ -31,7 +31,6 @@ import meridian.directory.SplitPlanner;
 import meridian.directory.SurvivingReplicas;
 import meridian.entry.Configuration;
 import meridian.model.AbortReason;
-import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.PaxosMessage;
@@ -370,12 +369,10 @@ public final class ClusterAdmin {
     return planRebuild(id, local.map(), census(id, false));
   }
 
-  /// Plans a rebuild that the caller will then execute. Polling the replicas may reveal an earlier
-  /// rebuild of the directory whose announcement the surviving replicas have missed. This node then
-  /// announces the earlier rebuild again, even if the new plan is refused, so that the earlier one
-  /// still takes effect (rule N17).
-  public Rebuild planForcedRebuild(ShardId id) throws ChangeRefusedException {
-    return planRebuild(id, local.map(), census(id, id.equals(ShardId.DIRECTORY)));
+  /// Announces again any rebuild of the directory that a census reveals, since the surviving
+  /// replicas may have missed it (rule N17).
+  public void repeatDirectoryRebuild() throws ChangeRefusedException {
+    var _ = census(ShardId.DIRECTORY, true);
   }
 
   private Map<NodeId, Holding> census(ShardId id, boolean isClaim) throws ChangeRefusedException {
@@ -493,7 +490,7 @@ public final class ClusterAdmin {
   /// If this server is a member of the planned configuration `next` but its replica could not lead
   /// the shard, returns the reason. Rebuilding from such a replica would stop the shard permanently
   /// (rule N9).
-  public Optional<String> obstacleToRebuild(ClusterMap.Shard next) {
+  private Optional<String> obstacleToRebuild(ClusterMap.Shard next) {
     ShardId id = next.shard().id();
     return host.self()
         .filter(next.members()::contains)
@@ -512,25 +509,6 @@ public final class ClusterAdmin {
     return next.members().size() > 1
         ? "stop %s, repeat this command, and start %1$s again".formatted(unusable)
         : "start a lost member with its disk, or restore a backup into a new cluster";
-  }
-
-  /// Whether this server's surviving replica has not completed a migration into the shard. It may
-  /// then lack any of the migrated keys, which the source shard has deleted.
-  public boolean lacksMigratedKeys(ClusterMap.Shard next) {
-    KeyRange keys = next.shard().range();
-    return !keys.isEmpty()
-        && replica(next.shard().id())
-            .filter(own -> !own.range().covers(keys) && !hasLogged(own, keys))
-            .isPresent();
-  }
-
-  /// Whether a replica's log gives it keys, which its state may not show after a restart.
-  private static boolean hasLogged(LocalReplica replica, KeyRange keys) {
-    return replica
-        .logged()
-        .flatMap(map -> map.find(replica.shard()))
-        .filter(shard -> shard.range().covers(keys))
-        .isPresent();
   }
 
   private Optional<LocalReplica> replica(ShardId id) {
@@ -559,7 +537,7 @@ public final class ClusterAdmin {
 
   /// Makes a shard's surviving replicas continue without a majority (rule N9). The directory
   /// records the rebuild first, so that two rebuilds cannot give one configuration number to
-  /// different members.
+  /// different members. This is one step of a [ClusterRecovery].
   public Rebuild rebuild(ShardId id) throws ChangeRefusedException {
     return rebuild(id, UnaryOperator.identity());
   }

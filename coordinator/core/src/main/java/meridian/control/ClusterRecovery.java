@@ -1,12 +1,10 @@
 package meridian.control;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import meridian.client.MeridianException;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
@@ -18,14 +16,15 @@ import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryPlan.Fate;
 import meridian.directory.RecoveryState;
 import meridian.identity.Epoch;
+import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.LostReceipts;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 
-/// Carries out `admin recover` (rules N26 to N28). Each step follows from a new [RecoveryPlan], so
-/// any survivor can continue an interrupted recovery:
+/// Carries out `admin recover` and `admin rebuild` (rules N26 to N28). Each step follows from a new
+/// [RecoveryPlan], so any survivor can continue an interrupted recovery:
 ///
 /// 1. Begin an epoch, which fences the absent servers and turns clients away.
 /// 2. Rebuild the directory, and record the retirements and replica counts there.
@@ -34,6 +33,24 @@ import meridian.model.Timestamp;
 public final class ClusterRecovery {
   /// How long one step keeps starting rebuilds, so that its request does not time out.
   private static final Duration STEP_TIME = Duration.ofSeconds(5);
+
+  /// How long [#rebuild] keeps taking steps, for the same reason.
+  private static final Duration REBUILD_TIME = Duration.ofSeconds(15);
+
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /// Invalidates what clients have cached.
+  public interface Invalidation {
+    /// Returns the damage that this reveals.
+    List<RecoveryFinding> apply(List<KeyRange> lostKeys);
+  }
+
+  /// The effect of a recovery of one shard.
+  ///
+  /// @param shard the shard with its surviving members
+  /// @param lost the servers that are fenced
+  /// @param awaited the shards that must be rebuilt too before clients are admitted
+  public record Rebuild(ClusterMap.Shard shard, List<NodeId> lost, List<ShardId> awaited) {}
 
   /// What a recovery would do now.
   ///
@@ -77,17 +94,10 @@ public final class ClusterRecovery {
 
   /// Describes the remaining effects of rebuilds, which the report does not record.
   public List<RecoveryFinding> notices() {
-    ClusterMap map = local.map();
-    List<RecoveryFinding> notices = new ArrayList<>();
-    if (RebuildHistory.of(map).serial() > 0) {
-      notices.add(
-          new RecoveryFinding(
-              "rebuild", "shards", "`admin rebuild` has run, and has recorded no losses"));
-    }
-    if (RebuildHistory.of(map).doubtsRequests(Timestamp.ofMillis(host.wallTime().toEpochMilli()))) {
-      notices.add(new RecoveryFinding("refused", "request ids", LostReceipts.MESSAGE));
-    }
-    return notices;
+    Timestamp now = Timestamp.ofMillis(host.wallTime().toEpochMilli());
+    return RebuildHistory.of(local.map()).doubtsRequests(now)
+        ? List.of(new RecoveryFinding("refused", "request ids", LostReceipts.MESSAGE))
+        : List.of();
   }
 
   /// Admits the requests that may repeat one whose receipt is lost (rule N35).
@@ -96,17 +106,73 @@ public final class ClusterRecovery {
     local.recordEvent("an operator has accepted that requests may be applied twice");
   }
 
-  /// Takes the next step. The caller repeats this, also after a temporary refusal.
+  /// Plans a recovery of one shard. The operator names no server, so it gives up only those that
+  /// have cost a shard its majority, or are leaving anyway. It never gives up keys of any age.
+  public Rebuild planRebuild(ShardId id) throws ChangeRefusedException {
+    admin.requireShard(id);
+    List<NodeId> absent = survey.absent();
+    RecoveryPlan plan = survey.plan();
+    ClusterMap.Shard shard = plan.map().shard(id).orElseThrow();
+    boolean isRepeated =
+        plan.with(Fate.INTACT::equals).stream().anyMatch(one -> one.id().equals(id))
+            && (isRecovering()
+                || (absent.isEmpty()
+                    && RecoveryState.wantedReplicas(plan.map(), id) > shard.members().size()));
+    if (!isRepeated) {
+      shard = admin.planRebuild(id).shard();
+    }
+    List<NodeId> bystanders = absent.stream().filter(node -> !plan.hasLost(node)).toList();
+    if (!bystanders.isEmpty()) {
+      throw ChangeRefusedException.temporary(
+          "a rebuild would also fence %s: start those servers. If their disks are lost, use `meridian admin recover`"
+              .formatted(MapText.names(bystanders)));
+    }
+    checkLosses(absent.isEmpty() ? plan.restrictedTo(id) : plan, false);
+    return new Rebuild(shard, absent, List.of());
+  }
+
+  /// Carries out a recovery of one shard. The caller repeats this after a temporary refusal.
   ///
-  /// @param invalidation receives the lost key ranges, invalidates what clients have cached, and
-  ///   reports any damage that it finds
+  /// @param lost the servers that [#planRebuild] has listed
+  public Rebuild rebuild(ShardId id, List<NodeId> lost, Invalidation invalidation)
+      throws ChangeRefusedException {
+    var consent = new Consent(lost, false, false);
+    long began = host.monotonicNanos();
+    while (true) {
+      boolean isLate = host.monotonicNanos() - began > REBUILD_TIME.toNanos();
+      try {
+        if (step(consent, plan -> plan.restrictedTo(id), invalidation).isEmpty()) {
+          return new Rebuild(
+              local.map().shard(id).orElseThrow(),
+              lost,
+              isRecovering() ? survey.plan().restrictedTo(id).deferredSqlShards() : List.of());
+        } else if (isLate) {
+          throw ChangeRefusedException.temporary(RecoveryGate.MESSAGE);
+        }
+      } catch (ChangeRefusedException refusal) {
+        if (isLate || refusal.reason() != ErrorReason.UNAVAILABLE) {
+          throw refusal;
+        }
+        host.sleep(PAUSE);
+      }
+    }
+  }
+
+  /// Takes the next step of a recovery of all shards. The caller repeats this, also after a
+  /// temporary refusal.
+  ///
   /// @return what was done, or empty if the recovery is finished
-  public Optional<String> step(
-      Consent consent, Function<List<KeyRange>, List<RecoveryFinding>> invalidation)
+  public Optional<String> step(Consent consent, Invalidation invalidation)
+      throws ChangeRefusedException {
+    return step(consent, UnaryOperator.identity(), invalidation);
+  }
+
+  private Optional<String> step(
+      Consent consent, UnaryOperator<RecoveryPlan> restriction, Invalidation invalidation)
       throws ChangeRefusedException {
     List<NodeId> absent = survey.absent();
     List<NodeId> present = survey.present();
-    RecoveryPlan plan = survey.plan();
+    RecoveryPlan plan = restriction.apply(survey.plan());
     if (!isDue(plan)) {
       return Optional.empty();
     }
@@ -118,7 +184,7 @@ public final class ClusterRecovery {
           "the absent servers are now %s: start them, or run this command again for a new plan"
               .formatted(survey.absent()));
     }
-    checkLosses(plan, consent);
+    checkLosses(plan, consent.losesKeys());
     Optional<String> refusal =
         host.askGatekeeper(gatekeeper -> gatekeeper.resumeRecovery(consent.resumes()));
     if (refusal.isPresent()) {
@@ -130,6 +196,9 @@ public final class ClusterRecovery {
     if (plan.directory().fate().isRebuilt()) {
       return Optional.of(rebuild(List.of(plan.directory())));
     }
+    if (plan.directory().leader().isEmpty()) {
+      admin.repeatDirectoryRebuild();
+    }
     ClusterMap prepared =
         local.change(map -> RecoveryState.prepared(map, host.epoch(), plan, host::isUp));
     if (!prepared.shards().equals(plan.map().shards())
@@ -138,10 +207,19 @@ public final class ClusterRecovery {
       throw ChangeRefusedException.temporary("the directory is collecting the survivors' maps");
     }
     Timestamp now = host.directory().now();
-    local.change(map -> RecoveryState.begun(map, host.epoch(), now, host.randomLong()));
+    int reported = host.reportedRebuilds();
+    RebuildHistory history =
+        RebuildHistory.of(
+            local.change(
+                map ->
+                    RecoveryState.begun(
+                        RebuildHistory.presumed(map, reported, now),
+                        host.epoch(),
+                        now,
+                        host.randomLong())));
     record(survey.losses(plan));
     List<RecoveryPlan.Shard> broken = plan.with(Fate::isRebuilt);
-    return Optional.of(broken.isEmpty() ? finish(plan, invalidation) : rebuild(broken));
+    return broken.isEmpty() ? finish(plan, history, invalidation) : Optional.of(rebuild(broken));
   }
 
   private boolean isRecovering() {
@@ -149,10 +227,13 @@ public final class ClusterRecovery {
   }
 
   private boolean isDue(RecoveryPlan plan) {
-    return isRecovering() || !plan.with(Fate::isRebuilt).isEmpty();
+    ClusterMap map = local.map();
+    return RecoveryState.isRecovering(map, host.epoch())
+        || RebuildHistory.of(map).isUnfinished(host.reportedRebuilds())
+        || !plan.with(Fate::isRebuilt).isEmpty();
   }
 
-  private static void checkLosses(RecoveryPlan plan, Consent consent)
+  private static void checkLosses(RecoveryPlan plan, boolean hasConsent)
       throws ChangeRefusedException {
     String remedy = "start a server that has a replica, or restore a backup into a new cluster";
     if (plan.directory().fate() == Fate.LOST) {
@@ -160,16 +241,16 @@ public final class ClusterRecovery {
     }
     List<ShardId> lacking =
         plan.with(Fate::losesKeys).stream().map(RecoveryPlan.Shard::id).toList();
-    if (!lacking.isEmpty() && !consent.losesKeys()) {
+    if (!lacking.isEmpty() && !hasConsent) {
       throw new ChangeRefusedException(
-          "%s would lose keys of any age: %s. To continue without those keys, add --accept-lost-keys"
+          "%s would lose keys of any age: %s. To continue without those keys, use `meridian admin recover` and add --accept-lost-keys"
               .formatted(lacking, remedy));
     }
   }
 
   private String beginEpoch(RecoveryPlan plan, List<NodeId> present, List<NodeId> absent)
       throws ChangeRefusedException {
-    for (RecoveryPlan.Shard shard : plan.with(Fate::isRebuilt)) {
+    for (RecoveryPlan.Shard shard : plan.with(fate -> fate != Fate.INTACT)) {
       if (shard.leader().isPresent()) {
         throw ChangeRefusedException.temporary(
             "%s still leads %s, and so may reach the absent servers"
@@ -216,22 +297,32 @@ public final class ClusterRecovery {
     return done.toString();
   }
 
-  private String finish(
-      RecoveryPlan plan, Function<List<KeyRange>, List<RecoveryFinding>> invalidation)
+  /// Returns what was done, or empty if clients must wait for the rebuild of another shard.
+  private Optional<String> finish(
+      RecoveryPlan plan, RebuildHistory history, Invalidation invalidation)
       throws ChangeRefusedException {
     if (plan.mustCancelSplit() && MapRecovery.awaitedServers(plan.map()).isEmpty()) {
       var _ = admin.cancelSplit(false);
-      return "cancelled a split whose target has no replica";
+      return Optional.of("cancelled a split whose target has no replica");
     }
     if (!plan.unsettled().isEmpty()) {
       throw ChangeRefusedException.temporary(plan.unsettled() + " must start to serve");
     }
-    List<KeyRange> lost =
-        plan.with(Fate.LOST::equals).stream()
-            .map(
-                shard ->
-                    Objects.requireNonNull(plan.map().shards().get(shard.id())).shard().range())
-            .toList();
+    if (plan.deferredSqlShards().isEmpty()) {
+      invalidate(plan.keys(Fate.LOST), invalidation);
+    } else if (history.mayHaveLostSqlKeys()) {
+      return Optional.empty();
+    }
+    local.change(
+        map ->
+            RebuildHistory.invalidated(
+                RecoveryState.finished(map, host.epoch()), history.serial()));
+    local.recordEvent(
+        "an operator has recovered the cluster from " + MapText.names(host.epoch().survivors()));
+    return Optional.of("clients are admitted again");
+  }
+
+  private void invalidate(List<KeyRange> lost, Invalidation invalidation) {
     try {
       record(invalidation.apply(lost));
     } catch (MeridianException unavailable) {
@@ -245,13 +336,6 @@ public final class ClusterRecovery {
                   "SQL",
                   "its definitions are unavailable: if you use SQL, restore a backup into a new cluster")));
     }
-    local.change(
-        map ->
-            RebuildHistory.invalidated(
-                RecoveryState.finished(map, host.epoch()), RebuildHistory.of(plan.map()).serial()));
-    local.recordEvent(
-        "an operator has recovered the cluster from " + MapText.names(host.epoch().survivors()));
-    return "clients are admitted again";
   }
 
   private void record(List<RecoveryFinding> findings) {

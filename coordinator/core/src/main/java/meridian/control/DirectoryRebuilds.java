@@ -64,7 +64,7 @@ final class DirectoryRebuilds {
       throws ChangeRefusedException {
     if (!heard(self).equals(before)) {
       throw ChangeRefusedException.temporary(
-          "another `admin rebuild s0` is in progress, so this one has changed nothing: let it finish,"
+          "another rebuild of s0 is in progress, so this one has changed nothing: let it finish,"
               + " and repeat this command if s0 still has no leader");
     }
     announced(next);

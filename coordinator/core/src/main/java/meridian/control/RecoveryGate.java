@@ -6,16 +6,15 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import meridian.directory.ClusterMap;
+import meridian.directory.MapRecovery;
 import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryState;
 import meridian.identity.Epoch;
 import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
-import meridian.model.KeyRange;
 import meridian.model.LostReceipts;
 import meridian.model.NodeId;
-import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
@@ -29,15 +28,6 @@ public final class RecoveryGate implements RequestAuthorizer {
   public static final String MESSAGE =
       "the cluster is being recovered: try again. If `meridian admin recover --apply` was interrupted, repeat it";
 
-  private static final KeyRange SQL_KEYS = KeyRange.prefix(SqlSpace.ROOT);
-  private static final Complaint OUTDATED_MAP =
-      new Complaint(
-          ErrorReason.UNAVAILABLE,
-          "a shard was rebuilt, and this node has yet to read that from the directory: try again");
-  private static final Complaint AWAITS_SQL_FENCE =
-      new Complaint(
-          ErrorReason.UNAVAILABLE,
-          "SQL writes resume once the rebuilt shards and the SQL definitions are available: try again, or rebuild the remaining shards");
   private static final Complaint UNFENCED_CATALOG =
       new Complaint(
           ErrorReason.INVALID_ARGUMENT,
@@ -82,21 +72,18 @@ public final class RecoveryGate implements RequestAuthorizer {
 
   @Override
   public Optional<Complaint> refusal(NodeId client, ClientMessage.Request request) {
-    Epoch present = epoch.get();
-    boolean isClosed = !present.isFirst() && RecoveryState.isRecovering(map.get(), present);
-    Optional<String> reason = isClosed ? Optional.of(MESSAGE) : conflict.get();
-    if (reason.isPresent() && !isExempt(client, request)) {
-      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()));
-    }
-    Optional<Complaint> ofRebuild =
-        isExempt(client, request) ? Optional.empty() : refusalAfterRebuild(request);
-    if (ofRebuild.isPresent()) {
-      return ofRebuild;
+    if (!isExempt(client, request)) {
+      Optional<String> reason = isRecovering() ? Optional.of(MESSAGE) : conflict.get();
+      if (reason.isPresent()) {
+        return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()));
+      } else if (mayRepeatRequest(request, map.get())) {
+        return Optional.of(Complaint.invalid(LostReceipts.MESSAGE));
+      }
     }
     // A commit from before the recovery may have been applied, so it must not be reported as
     // refused.
     if (request instanceof ClientMessage.Commit commit
-        && (!present.isFirst() || history(map.get()).mayHaveLostSqlKeys())
+        && mayHaveLostSqlKeys(map.get())
         && !mayHaveLostVotes(client, commit.txn())
         && bypassesSqlFence.test(commit)) {
       return Optional.of(UNFENCED_CATALOG);
@@ -104,30 +91,16 @@ public final class RecoveryGate implements RequestAuthorizer {
     return rights.refusal(client, request);
   }
 
-  private Optional<Complaint> refusalAfterRebuild(ClientMessage.Request request) {
+  /// A rebuilt directory may have forgotten such a loss.
+  private boolean mayHaveLostSqlKeys(ClusterMap known) {
+    return history(known).mayHaveLostSqlKeys()
+        || (!epoch.get().isFirst() && MapRecovery.generation(known) > 0);
+  }
+
+  private boolean isRecovering() {
     ClusterMap known = map.get();
-    if (lacksRebuild(known)) {
-      return Optional.of(OUTDATED_MAP);
-    }
-    if (history(known).awaitsInvalidation() && writesSql(request)) {
-      return Optional.of(AWAITS_SQL_FENCE);
-    }
-    return mayRepeatRequest(request, known)
-        ? Optional.of(Complaint.invalid(LostReceipts.MESSAGE))
-        : Optional.empty();
-  }
-
-  private boolean lacksRebuild(ClusterMap known) {
-    return reportedRebuilds.getAsInt() > history(known).serial();
-  }
-
-  private static boolean writesSql(ClientMessage.Request request) {
-    return switch (request) {
-      case ClientMessage.Commit m -> Write.anyIn(m.writes(), SQL_KEYS);
-      case ClientMessage.Execute m ->
-          m.call().footprint().writes().stream().anyMatch(SQL_KEYS::contains);
-      default -> false;
-    };
+    return RecoveryState.isRecovering(known, epoch.get())
+        || history(known).isUnfinished(reportedRebuilds.getAsInt());
   }
 
   /// Whether a gateway stores a receipt that may replace a lost one (rule N35). A gateway reads the
@@ -166,8 +139,8 @@ public final class RecoveryGate implements RequestAuthorizer {
                   + at
                   + " is gone: a shard was rebuilt since, so read a later state"));
     }
-    return lacksRebuild(known) || RecoveryState.isRecovering(known, epoch.get())
-        ? Optional.of(OUTDATED_MAP)
+    return isRecovering()
+        ? Optional.of(new Complaint(ErrorReason.UNAVAILABLE, MESSAGE))
         : Optional.empty();
   }
 
@@ -186,7 +159,7 @@ public final class RecoveryGate implements RequestAuthorizer {
     ClusterMap known = map.get();
     return !isInternal(client)
         && (RecoveryState.precedes(txn.begin(), known, epoch.get())
-            || lacksRebuild(known)
+            || isRecovering()
             || history(known).isAfter(txn.begin()));
   }
 

@@ -122,6 +122,7 @@ record RecoverySurvey(ControlPlaneHost host, LocalClusterMap local) {
           case INCOMPLETE ->
               "%s had not finished copying a split or merge, so keys of any age may be lost"
                   .formatted(best);
+          case DEFERRED -> "stays unavailable until it is rebuilt";
           case LOST -> "has no usable replica, and stays unavailable";
         };
     return new RecoveryFinding(

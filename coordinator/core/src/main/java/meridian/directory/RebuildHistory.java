@@ -16,9 +16,8 @@ import meridian.model.Timestamp;
 /// What the cluster map records of the rebuilds of data shards, so that coordinators can protect
 /// their clients (rules N33 to N36).
 ///
-/// @param serial orders the runs of `admin rebuild` by the directory's generation, then by count. A
-///   rebuilt directory may have lost the count
-/// @param random drawn by the last recovery or `admin rebuild`. All other values only rise
+/// @param serial counts the rebuilds by release 0.4.0, which begin no epoch
+/// @param random drawn by the last recovery. All other values only rise
 /// @param invalidated the last serial for which the caches of SQL connections were invalidated
 /// @param doubtsUntilMillis see [#doubtsRequests]
 public record RebuildHistory(
@@ -63,14 +62,6 @@ public record RebuildHistory(
     return random + Math.max(serial, reported);
   }
 
-  /// Returns the map with one more run of `admin rebuild`.
-  public static ClusterMap counted(ClusterMap map, long random) {
-    int last = of(map).serial();
-    int generation = Math.max(MapRecovery.generation(map), last / SERIALS_PER_GENERATION);
-    int next = generation * SERIALS_PER_GENERATION + last % SERIALS_PER_GENERATION + 1;
-    return withRandom(raised(map, SERIAL, next), random);
-  }
-
   static ClusterMap withRandom(ClusterMap map, long random) {
     return map.with(map.wishes().with(Map.of(RANDOM, String.valueOf(random))));
   }
@@ -102,7 +93,7 @@ public record RebuildHistory(
     return !wasAlwaysAlone && mayHold(map, id, RequestResults.ALL);
   }
 
-  private static boolean mayHold(ClusterMap map, ShardId id, KeyRange keys) {
+  static boolean mayHold(ClusterMap map, ShardId id, KeyRange keys) {
     boolean mayHaveReceived =
         map.cuts()
             .migrations()
@@ -127,9 +118,11 @@ public record RebuildHistory(
     return raised(map, REPEATS_ACCEPTED, number(map, RECEIPTS_LOST));
   }
 
-  /// Whether SQL connections may still use what they cached before a rebuild.
-  public boolean awaitsInvalidation() {
-    return invalidated < serial;
+  /// Whether a rebuild by release 0.4.0 is unfinished, as far as this map shows (rule N33).
+  ///
+  /// @param reported the highest serial that this node has heard of
+  public boolean isUnfinished(int reported) {
+    return invalidated < Math.max(serial, reported);
   }
 
   public static ClusterMap invalidated(ClusterMap map, int serial) {

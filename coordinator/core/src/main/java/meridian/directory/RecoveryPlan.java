@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.state.StateMessage.Inspection;
 
@@ -29,7 +31,10 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
     /// It has keys, but no usable replica.
     LOST,
     /// It has neither keys nor a usable replica.
-    EMPTY;
+    EMPTY,
+
+    /// It has lost its majority, but this recovery is restricted to another shard.
+    DEFERRED;
 
     public boolean isRebuilt() {
       return this == REBUILD || this == INCOMPLETE;
@@ -42,12 +47,14 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
 
   /// The plan for one shard.
   ///
+  /// @param lost its voters that are down
   /// @param size how many members it has
   /// @param best the replica with the best log
   /// @param completeThrough that replica has all commits up to this timestamp
   public record Shard(
       ShardId id,
       Fate fate,
+      List<NodeId> lost,
       int size,
       Optional<NodeId> best,
       Optional<NodeId> leader,
@@ -65,6 +72,7 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
                 new Shard(
                     id,
                     left.canElect() ? Fate.INTACT : fate(map, id, inspections),
+                    left.lost(),
                     left.newest().members().size(),
                     left.best(),
                     left.leader(),
@@ -109,6 +117,49 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
         .map(Migrations.Plan::keys);
   }
 
+  /// Returns the plan of a recovery that rebuilds no shard but `id` and the directory.
+  public RecoveryPlan restrictedTo(ShardId id) {
+    UnaryOperator<Shard> restricted =
+        one ->
+            one.id().equals(id)
+                    || one.equals(directory())
+                    || one.fate() == Fate.INTACT
+                    || one.fate() == Fate.EMPTY
+                ? one
+                : new Shard(
+                    one.id(),
+                    Fate.DEFERRED,
+                    one.lost(),
+                    one.size(),
+                    one.best(),
+                    one.leader(),
+                    one.completeThrough());
+    return new RecoveryPlan(map, shards.stream().map(restricted).toList());
+  }
+
+  /// Whether a node that is down is leaving anyway, or its server has cost a shard its majority.
+  public boolean hasLost(NodeId node) {
+    return map.node(node).filter(known -> known.state() == ClusterMap.State.IN).isEmpty()
+        || with(fate -> fate != Fate.INTACT).stream()
+            .flatMap(shard -> shard.lost().stream())
+            .anyMatch(voter -> map.serverOf(voter).equals(map.serverOf(node)));
+  }
+
+  /// The key ranges of the shards with a fate.
+  public List<KeyRange> keys(Fate fate) {
+    return with(fate::equals).stream()
+        .map(shard -> map.shard(shard.id()).orElseThrow().shard().range())
+        .toList();
+  }
+
+  /// The deferred shards without which the caches of SQL connections cannot be invalidated.
+  public List<ShardId> deferredSqlShards() {
+    return with(Fate.DEFERRED::equals).stream()
+        .map(Shard::id)
+        .filter(id -> RebuildHistory.mayHold(map, id, KeyRange.prefix(SqlSpace.ROOT)))
+        .toList();
+  }
+
   public Shard directory() {
     return shards.getFirst();
   }
@@ -135,10 +186,13 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
   }
 
   /// The shards that have yet to elect a leader, or to report their keys to a rebuilt directory. A
-  /// report may reveal another shard to rebuild. It is not awaited if it may depend on a lost
-  /// shard.
+  /// report may reveal another shard to rebuild. It is not awaited if it may depend on a lost or
+  /// deferred shard.
   public List<ShardId> unsettled() {
-    List<String> awaited = with(Fate.LOST::equals).isEmpty() ? MapRecovery.awaited(map) : List.of();
+    List<String> awaited =
+        with(fate -> fate == Fate.LOST || fate == Fate.DEFERRED).isEmpty()
+            ? MapRecovery.awaited(map)
+            : List.of();
     return with(Fate.INTACT::equals).stream()
         .filter(shard -> shard.leader().isEmpty() || awaited.contains(shard.id().toString()))
         .map(Shard::id)

@@ -38,10 +38,9 @@ public final class RecoveryState {
         : RebuildHistory.withRandom(raised(map, name, now.millis()), random);
   }
 
-  /// Whether a timestamp may precede the recovery that began an epoch.
+  /// Whether a timestamp precedes the finished recovery that began an epoch.
   public static boolean precedes(Timestamp time, ClusterMap map, Epoch epoch) {
-    return !epoch.isFirst()
-        && (isRecovering(map, epoch) || time.millis() <= number(map, BEGAN + epoch.number()));
+    return !epoch.isFirst() && time.millis() <= number(map, BEGAN + epoch.number());
   }
 
   /// The number of the last epoch whose recovery has finished.

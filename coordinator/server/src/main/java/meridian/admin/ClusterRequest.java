@@ -73,9 +73,9 @@ public sealed interface ClusterRequest extends Request {
   record NodeState(String node, String state, @QueryParameters.Flag boolean forced)
       implements ClusterRequest {}
 
-  /// Rebuilds a shard from its surviving replicas.
+  /// Recovers one shard.
   ///
-  /// @param forced whether a dry run is the first step of a real rebuild
+  /// @param forced has no effect since release 0.5.0
   record Rebuild(
       String shard, @QueryParameters.Flag boolean dry, @QueryParameters.Flag boolean forced)
       implements ClusterRequest {}

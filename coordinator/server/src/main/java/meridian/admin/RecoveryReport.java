@@ -20,4 +20,10 @@ public record RecoveryReport(
     long newestMillis,
     Optional<String> progress,
     String address,
-    List<RecoveryFinding> findings) {}
+    List<RecoveryFinding> findings) {
+  /// Explains why servers that answer are not given up.
+  public static String refusalToFence(List<String> running) {
+    return "nothing was changed: these servers are cut off, but run with their data, and may be serving clients: %s. Repair the network; see `meridian admin status`. To give up their data instead, stop them first"
+        .formatted(String.join(", ", running));
+  }
+}

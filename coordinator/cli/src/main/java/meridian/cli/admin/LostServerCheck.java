@@ -9,6 +9,7 @@ import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
 import meridian.admin.HistoryRequest;
 import meridian.admin.NodeReport;
+import meridian.admin.RecoveryReport;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.admin.client.ServerProbe;
@@ -78,9 +79,7 @@ final class LostServerCheck {
   private static void refuseRunning(List<String> running) throws AdminException {
     if (!running.isEmpty()) {
       throw new AdminException(
-          ErrorReason.INVALID_ARGUMENT,
-          "nothing was changed: these servers are cut off, but run with their data, and may be serving clients: %s. Repair the network; see `meridian admin status`. To give up their data instead, stop them first"
-              .formatted(String.join(", ", running)));
+          ErrorReason.INVALID_ARGUMENT, RecoveryReport.refusalToFence(running));
     }
   }
 }

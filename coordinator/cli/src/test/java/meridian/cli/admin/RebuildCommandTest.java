@@ -13,58 +13,18 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /// Tests the requests and output of `admin rebuild`. The server is a stub.
 class RebuildCommandTest {
-  /// Only a forced command may resend the lost announcement of an earlier rebuild, since a dry run
-  /// must change nothing (rule N17).
-  @ParameterizedTest
-  @CsvSource({
-    "rebuild s0, shard=s0&dry",
-    "rebuild s0 --force-data-loss --dry-run, shard=s0&dry",
-    "rebuild s0 --force-data-loss, shard=s0&dry&forced",
-  })
-  void theFirstRequestSaysWhetherTheCommandIsForced(String command, String query)
-      throws IOException {
-    List<String> queries = new CopyOnWriteArrayList<>();
-    var _ =
-        errorOutput(
-            command,
-            exchange -> {
-              queries.add(exchange.getRequestURI().getQuery());
-              exchange.sendResponseHeaders(409, -1);
-              exchange.close();
-            });
-    assertEquals(List.of(query), queries);
-  }
 
-  /// After a rebuild, a new table can reuse the number and stamp of a lost one, so an open
-  /// connection cannot distinguish them. The directory holds no SQL keys and needs no warning.
+  /// A server of release 0.4.0 reports these cases instead of refusing them.
   @Test
-  void aRebuildOfUserKeysWarnsOfOpenSqlConnections() throws IOException {
-    String planAndMap =
-        """
-        {"keys": "all", "left": "n3", "lost": "n1 n2", "upgradeFinished": true, "nodes": []}""";
-    HttpHandler stub = exchange -> respond(exchange, planAndMap);
-    assertTrue(errorOutput("rebuild s1", stub).contains("close every SQL connection"));
-    assertFalse(errorOutput("rebuild s0", stub).contains("SQL"));
-  }
-
-  /// Rule N43. A server of 0.3.0 sends neither field.
-  @Test
-  void aRebuildIsRefusedWhileClientsAreUnprotected() throws IOException {
-    String coordinator = "\"outdatedCoordinators\": [\"c70000\"]";
-    assertRefused("\"lost\": \"n1 n2\"", "has not finished its upgrade");
-    assertRefused("\"upgradeFinished\": false", "has not finished its upgrade");
-    assertRefused("\"upgradeFinished\": true, " + coordinator, "are connected (c70000)");
-    assertRefused(coordinator, "Upgrade or stop them");
+  void anUnusableSurvivorIsRefused() throws IOException {
+    assertRefused("\"obstacle\": \"it is damaged\"", "it is damaged");
+    assertRefused("\"lacksInheritance\": true", "keys of any age");
   }
 
   private static void assertRefused(String fields, String cause) throws IOException {
@@ -78,15 +38,9 @@ class RebuildCommandTest {
               exchange,
               "{\"keys\": \"all\", \"left\": \"n3\", \"nodes\": [], %s}".formatted(fields));
         };
-    String forced = "rebuild s1 --force-data-loss --no-wait";
-    String refusal = errorOutput(forced, stub);
-    assertTrue(refusal.contains(cause) && refusal.contains("add --clients-stopped"), refusal);
-    String preview = errorOutput("rebuild s1 --dry-run", stub);
-    assertTrue(preview.contains(cause) && preview.contains("loses the commits"), preview);
+    String refusal = errorOutput("rebuild s1 --force-data-loss --clients-stopped", stub);
+    assertTrue(refusal.contains(cause), refusal);
     assertEquals(0, rebuilds.get());
-
-    assertFalse(errorOutput(forced + " --clients-stopped", stub).contains(cause));
-    assertEquals(1, rebuilds.get());
   }
 
   /// The list of lost servers must be complete, since the operator must prevent each from

@@ -389,6 +389,16 @@ class ServersComeAndGoTest {
       String refusal = run(new AdminCommand(), command);
       assertTrue(refusal.contains("may be serving clients: n2, n3"), refusal);
     }
+    try (var api = AdminClient.of(address(1), "")) {
+      var rebuild = new ClusterRequest.Rebuild("s0", false, false);
+      var recover = new ClusterRequest.Recover(List.of("n2", "n3"), false, false, false, false);
+      for (var refusal :
+          List.of(
+              assertThrows(AdminException.class, () -> api.send(Routes.REBUILD, rebuild)),
+              assertThrows(AdminException.class, () -> api.send(Routes.RECOVER, recover)))) {
+        assertTrue(refusal.getMessage().contains("serving clients: n2, n3"), refusal::getMessage);
+      }
+    }
     assertTrue(node("n1").server().features().epoch().isFirst());
 
     String plan =
@@ -623,7 +633,8 @@ class ServersComeAndGoTest {
         assertTrue(row.next());
         assertTrue(row.getLong(1) > 1_000_000);
       }
-      assertEquals(shards.size() - 1, db.epoch().number());
+      assertEquals(shards.size(), db.epoch().number());
+      assertEquals(List.of(new NodeId(1)), node("n1").server().features().epoch().survivors());
       assertTrue(run(new AdminCommand(), "recover --accept-repeats").contains("no longer need"));
     }
   }

@@ -19,7 +19,6 @@ import meridian.control.PolicyAdmin;
 import meridian.control.ReplicaCensus;
 import meridian.control.ServerEnrollment;
 import meridian.control.ShardLoadSampler;
-import meridian.control.SingleShardRebuild;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterEventLog;
 import meridian.directory.ClusterMap;
@@ -59,10 +58,7 @@ public final class ControlPlaneService implements AutoCloseable {
     this.admin = new ClusterAdmin(host, local);
     this.sync =
         new PeriodicTaskRunner(
-            List.of(
-                new ClusterMapSync(host, local).periodicTask(),
-                local.feeds().periodicTask(),
-                rebuild().periodicTask(this::fenceSql)),
+            List.of(new ClusterMapSync(host, local).periodicTask(), local.feeds().periodicTask()),
             tasks);
   }
 
@@ -98,10 +94,6 @@ public final class ControlPlaneService implements AutoCloseable {
 
   public ClusterRecovery recovery() {
     return new ClusterRecovery(host, local);
-  }
-
-  public SingleShardRebuild rebuild() {
-    return new SingleShardRebuild(host, local);
   }
 
   /// Invalidates what SQL connections have cached, and returns the damage that this reveals.

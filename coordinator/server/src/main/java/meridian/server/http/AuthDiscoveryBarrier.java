@@ -5,7 +5,6 @@ import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.Optional;
 import meridian.admin.AdminException;
-import meridian.admin.ClusterRequest;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.identity.Gatekeeper;
@@ -63,21 +62,15 @@ record AuthDiscoveryBarrier(HostedNode node) {
   /// Whether a rebuild request may run without contacting other servers. It may if this node
   /// already requires a login or health token, which [HttpAuthenticator] checks afterward; if the
   /// operator has created a [RebuildPermit] file; or if the request changes nothing.
-  ///
-  /// A forced dry run counts as a change, because it may repeat the announcement of an earlier
-  /// rebuild. Servers continue an announced rebuild so that one configuration number never gets two
-  /// sets of members (rule N17).
   private boolean mayRebuildInIsolation(Route<?, ?> route, HttpServerRequest http) {
     if (node.directory().store().areThereUsers()
         || node.config().rights().healthToken().isPresent()
         || node.group().first().config().data().filter(RebuildPermit::isIn).isPresent()) {
       return true;
     }
-    if (route.equals(Routes.RECOVER)) {
-      return Routes.RECOVER.parse(http.path(), http.params(), "").dry();
-    }
-    ClusterRequest.Rebuild request = Routes.REBUILD.parse(http.path(), http.params(), "");
-    return request.dry() && !request.forced();
+    return route.equals(Routes.RECOVER)
+        ? Routes.RECOVER.parse(http.path(), http.params(), "").dry()
+        : Routes.REBUILD.parse(http.path(), http.params(), "").dry();
   }
 
   private Future<Void> awaitDirectory(Route<?, ?> route) {

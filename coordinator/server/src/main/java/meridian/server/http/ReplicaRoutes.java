@@ -4,12 +4,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.admin.ClusterRequest;
 import meridian.admin.MemberOrder;
-import meridian.admin.RebuildPlan;
 import meridian.admin.Request;
 import meridian.admin.Routes;
 import meridian.config.MapFile;
-import meridian.config.ShardDescriptions;
-import meridian.control.ClusterAdmin;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.ReplicaPlanner;
@@ -29,7 +26,6 @@ final class ReplicaRoutes {
     handlers.blocking(Routes.PLAN, (_, request) -> plan(request));
     handlers.blocking(Routes.MEMBERS, (_, request) -> members(request));
     handlers.blocking(Routes.STATE, (_, request) -> state(request));
-    handlers.blocking(Routes.REBUILD, (_, request) -> rebuild(request));
   }
 
   private List<MemberOrder> plan(ClusterRequest.Plan request) throws ChangeRefusedException {
@@ -94,30 +90,6 @@ final class ReplicaRoutes {
     return state == ClusterMap.State.RETIRED && !request.forced()
         ? keeper.admin().retireKeepingLedger(node)
         : keeper.admin().set(node, state);
-  }
-
-  private RebuildPlan rebuild(ClusterRequest.Rebuild request) throws ChangeRefusedException {
-    ShardId id = MapFile.shard(request.shard());
-    ClusterAdmin admin = keeper.admin();
-    ClusterAdmin.Rebuild rebuild;
-    if (request.dry()) {
-      rebuild = request.forced() ? admin.planForcedRebuild(id) : admin.planRebuild(id);
-    } else {
-      rebuild = keeper.rebuild().run(id);
-    }
-    ClusterMap.Shard next = rebuild.shard();
-    return new RebuildPlan(
-        admin.obstacleToRebuild(next),
-        admin.lacksMigratedKeys(next),
-        next.configuration(),
-        ControlPlaneService.names(next.members()),
-        ControlPlaneService.names(rebuild.lost()),
-        id.equals(ShardId.DIRECTORY)
-            ? "users, procedures and the map"
-            : "keys: " + ShardDescriptions.keys(next.shard().range()),
-        // This release admits no node that leaves its clients unprotected (rule N43).
-        true,
-        List.of());
   }
 
   private static ShardId shard(ClusterRequest.Plan request) {

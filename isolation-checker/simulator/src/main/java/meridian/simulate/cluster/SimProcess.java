@@ -31,7 +31,6 @@ import meridian.control.RecoveryGate;
 import meridian.control.ReplicaCensus;
 import meridian.control.ServerEnrollment;
 import meridian.control.ShardLoadSampler;
-import meridian.control.SingleShardRebuild;
 import meridian.coordinate.CoordinatorHost;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.coordinate.routing.Router;
@@ -114,7 +113,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   private List<NodeView.Replica> view = List.of();
   private long viewedMicros;
   private boolean syncsFeeds;
-  private boolean completesRebuilds;
+
   private boolean reapsLeases;
   private Optional<List<ShardId>> leaderless = Optional.empty();
   private Now now;
@@ -332,7 +331,6 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     if (input instanceof Input.Tick) {
       clients.forEach(client -> client.session().tick(at.monotonicMicros()));
       startFeedSync();
-      startRebuildCompletion();
       if (at.monotonicMicros() - viewedMicros >= VIEW_MICROS) {
         viewedMicros = at.monotonicMicros();
         view = ReplicaStateOracle.shards(node).stream().map(NodeView.Replica::of).toList();
@@ -369,17 +367,6 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     if (!syncsFeeds && isInUse(Feature.FEEDS)) {
       syncsFeeds = true;
       spawn(() -> repeat(local.feeds().periodicTask(), () -> false));
-    }
-  }
-
-  /// Starts lazily, like the feed task. No simulated client caches SQL definitions.
-  private void startRebuildCompletion() {
-    if (!completesRebuilds && reportedRebuilds() > 0) {
-      completesRebuilds = true;
-      PeriodicTask task = new SingleShardRebuild(this, local).periodicTask(_ -> List.of());
-      spawn(
-          () ->
-              repeat(task, () -> cluster.messageFaults().stallsRebuildCompletionAt(machine.id())));
     }
   }
 

@@ -217,7 +217,7 @@ public final class AdminEpisodes {
     }
   }
 
-  void growToThree(ShardId shard) {
+  private void growToThree(ShardId shard) {
     operator.repeat(
         "three replicas of " + shard,
         SimOperator.ordering(planner -> planner.replicas(shard, 3)),

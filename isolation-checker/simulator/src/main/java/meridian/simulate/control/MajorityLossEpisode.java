@@ -6,11 +6,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import meridian.control.SingleShardRebuild;
 import meridian.directory.Automation;
-import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
-import meridian.directory.MapRecovery;
 import meridian.entry.Configuration;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -48,7 +45,8 @@ final class MajorityLossEpisode {
     play(chance.split("procedure").flip());
   }
 
-  /// @param isPlanned whether the operator uses `admin recover`, rather than `admin rebuild`
+  /// @param isPlanned whether the operator uses only `admin recover`, rather than `admin rebuild`
+  ///   first
   void play(boolean isPlanned) {
     faults.stop();
     operator.change("no automation", map -> map.with(Automation.NONE));
@@ -74,11 +72,7 @@ final class MajorityLossEpisode {
     // A split may have placed a new shard on the servers that are to be destroyed.
     if (leavesReplicas(lost)) {
       lose(lost);
-      if (isPlanned) {
-        recoverByPlan(lost);
-      } else {
-        recover(lost);
-      }
+      recover(lost, isPlanned);
     }
     cluster.servers().forEach(id -> cluster.machine(id).setWithheld(Optional.empty()));
     faults.stop(); // Makes MAP files writable again, even if the recovery was skipped.
@@ -184,86 +178,16 @@ final class MajorityLossEpisode {
     operator.pause(2 * SECONDS);
   }
 
-  private void recoverByPlan(List<NodeId> lost) {
+  private void recover(List<NodeId> lost, boolean isPlanned) {
     var recovery = new RecoveryEpisode(cluster, operator, lost);
+    if (!isPlanned) {
+      recovery.rebuildEach(this::maybeRestart);
+    }
     recovery.recover(this::maybeRestart);
     operator.awaitService();
     recovery.replaceLostServers(this::maybeRestart);
     recovery.returnOldCopy();
     cluster.count("lost majority");
-  }
-
-  private void recover(List<NodeId> lost) {
-    rebuild(ShardId.DIRECTORY, lost);
-    // Loop, because a rebuilt shard may report that it had migrated keys to a shard that the map
-    // did not list. That shard may need a rebuild too.
-    operator.await(
-        "all servers and shards to report",
-        () -> {
-          operator.map().shards().keySet().forEach(shard -> rebuild(shard, lost));
-          return MapRecovery.awaited(operator.map()).stream().allMatch(name -> isLost(name, lost));
-        });
-    maybeRestart();
-    operator.awaitService();
-    if (chance.percent(85)) {
-      // Retire lost servers early, or each command waits 5 s for them and prolongs the run.
-      lost.stream().filter(gone -> operator.map().replicasOf(gone) == 0).forEach(episodes::retire);
-    }
-    for (NodeId gone : lost) {
-      operator.join(cluster.machine(gone).region());
-      maybeRestart();
-    }
-    for (ShardId shard : operator.map().shards().keySet()) {
-      episodes.growToThree(shard);
-      maybeRestart();
-    }
-    lost.forEach(operator::replace);
-    lost.forEach(episodes::retire);
-    cluster.world().tally().count("fault: lost majority");
-  }
-
-  private static boolean isLost(String name, List<NodeId> lost) {
-    return lost.stream().anyMatch(server -> server.toString().equals(name));
-  }
-
-  /// Rebuilds a shard that lacks a majority. The command may be repeated, on different servers.
-  private void rebuild(ShardId id, List<NodeId> lost) {
-    if (hasMajority(operator.map(), id, lost)) {
-      return;
-    }
-    maybeRestart();
-    if (chance.percent(30)) {
-      cluster.messageFaults().begin();
-      cluster
-          .messageFaults()
-          .withholdMaps(chance.pick(cluster.nodes()), chance.skewed(6 * SECONDS));
-    }
-    List<NodeId> acceptedBy = new ArrayList<>();
-    operator.repeat(
-        "the rebuild of " + id,
-        server -> {
-          // Two forced rebuilds of the directory on opposite sides of a partition cannot detect
-          // each other. The recovery procedure therefore forbids repeating the command on a server
-          // that cannot reach the servers which have already accepted it.
-          if (id.equals(ShardId.DIRECTORY) && !acceptedBy.stream().allMatch(server::isUp)) {
-            throw ChangeRefusedException.temporary("s0 was rebuilt on an unreachable server");
-          }
-          var rebuilt = new SingleShardRebuild(server, server.local()).run(id);
-          server.self().ifPresent(acceptedBy::add);
-          return rebuilt;
-        },
-        map -> hasMajority(map, id, lost));
-    cluster.world().tally().count("fault: rebuild");
-  }
-
-  private static boolean hasMajority(ClusterMap map, ShardId id, List<NodeId> lost) {
-    return map.shard(id)
-        .map(ClusterMap.Shard::members)
-        .map(
-            all ->
-                all.stream().filter(any -> !lost.contains(any)).count()
-                    >= Configuration.majority(all))
-        .orElse(true);
   }
 
   private void maybeRestart() {

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.control.ClusterRecovery;
+import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryState;
@@ -25,6 +26,7 @@ final class RecoveryEpisode {
   private final SimOperator operator;
   private final List<NodeId> lost;
   private final SeededRandom chance;
+  private boolean hasFenced;
 
   RecoveryEpisode(ControlCluster cluster, SimOperator operator, List<NodeId> lost) {
     this.cluster = cluster;
@@ -37,17 +39,43 @@ final class RecoveryEpisode {
     return new ClusterRecovery(server, server.local());
   }
 
+  /// Tries `admin rebuild` for each shard. It refuses some cases, which [#recover] then completes.
+  void rebuildEach(Runnable interruption) {
+    int epoch = operator.retryUntilDone("the epoch", server -> server.epoch().number());
+    for (ShardId id : operator.map().shards().keySet()) {
+      operator
+          .ask(
+              server -> {
+                ClusterRecovery.Rebuild plan = on(server).planRebuild(id);
+                if (!plan.lost().equals(absent())) {
+                  throw ChangeRefusedException.temporary("other servers are absent");
+                }
+                return on(server).rebuild(id, plan.lost(), _ -> List.of());
+              })
+          .ifPresent(_ -> cluster.count("rebuild"));
+      hasFenced =
+          cluster.servers().stream()
+              .flatMap(one -> cluster.process(one).stream())
+              .anyMatch(server -> server.epoch().number() > epoch);
+      interruption.run();
+    }
+  }
+
+  private List<NodeId> absent() {
+    return hasFenced ? List.of() : lost;
+  }
+
   /// Recovers, and returns the report.
   ///
   /// @param interruption runs after each step
   List<RecoveryFinding> recover(Runnable interruption) {
-    var consent = new ClusterRecovery.Consent(lost, true, true);
+    var consent = new ClusterRecovery.Consent(absent(), true, true);
     operator.await(
         "the plan of a recovery",
         () ->
             operator
                 .ask(server -> on(server).preview())
-                .filter(plan -> plan.isDue() && plan.absent().equals(lost))
+                .filter(plan -> hasFenced || (plan.isDue() && plan.absent().equals(lost)))
                 .isPresent());
     operator.await(
         "the end of the recovery",
@@ -118,7 +146,7 @@ final class RecoveryEpisode {
   }
 
   /// Restarts the fenced standalone coordinator, as its supervisor would.
-  private void restartCoordinator() {
+  void restartCoordinator() {
     operator.await(
         "a coordinator of the new epoch",
         () -> {
@@ -157,5 +185,13 @@ final class RecoveryEpisode {
                     .process(id)
                     .filter(server -> server.recoveryProgress().isSuspended())
                     .isPresent());
+  }
+
+  /// Runs `admin rebuild` on a server, and returns whether it has succeeded.
+  static boolean rebuild(SimOperator operator, NodeId at, ShardId id) {
+    return operator
+        .ask(
+            at, server -> on(server).rebuild(id, on(server).planRebuild(id).lost(), _ -> List.of()))
+        .isPresent();
   }
 }

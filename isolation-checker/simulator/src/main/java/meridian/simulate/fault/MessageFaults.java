@@ -57,7 +57,7 @@ public final class MessageFaults implements SimNetwork.Tampering {
   private final Set<ShardId> stalled = new HashSet<>();
   private Optional<Runnable> atNextWrite = Optional.empty();
   private boolean isActive;
-  private boolean stallsRebuildCompletion;
+
   private boolean isStriking;
   private long lastArrivalMicros;
   private long ordersLostUntilMicros;
@@ -174,16 +174,6 @@ public final class MessageFaults implements SimNetwork.Tampering {
   public void withholdMapsAtLeast(NodeId node, long micros) {
     long left = staleUntilMicros.getOrDefault(node, 0L) - world.nowMicros();
     withholdMaps(node, Math.max(left, micros));
-  }
-
-  /// Keeps all nodes from completing rebuilds, so that a test can observe that interval.
-  public void stallRebuildCompletion() {
-    stallsRebuildCompletion = true;
-  }
-
-  /// Completing a rebuild reads the map, so it also waits while maps are withheld.
-  public boolean stallsRebuildCompletionAt(NodeId node) {
-    return stallsRebuildCompletion || withholdsMapsFrom(node);
   }
 
   /// Whether new maps are kept from a node.

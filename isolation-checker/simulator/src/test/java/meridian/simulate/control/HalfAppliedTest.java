@@ -3,7 +3,6 @@ package meridian.simulate.control;
 import static meridian.simulate.control.SimOperator.SECONDS;
 import static meridian.simulate.control.StalledChangeTest.join;
 import static meridian.simulate.control.StalledChangeTest.move;
-import static meridian.simulate.control.StalledChangeTest.play;
 import static meridian.simulate.control.StalledChangeTest.rebuild;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -15,10 +14,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.From;
-import meridian.client.MeridianException;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
@@ -26,9 +25,11 @@ import meridian.client.UnknownOutcomeException;
 import meridian.client.Watch;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.control.ClusterRecovery;
 import meridian.control.RecoveryGate;
-import meridian.control.SingleShardRebuild;
 import meridian.directory.ClusterMap.State;
+import meridian.directory.ReplicaPlanner;
+import meridian.directory.SplitPlanner;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -131,13 +132,13 @@ class HalfAppliedTest {
         });
   }
 
-  /// N33.
+  /// N29.
   @Test
   void noRetryRepeatsTheAppliedHalf() {
     commitAcrossRebuild(0);
   }
 
-  /// N33, for a coordinator that already has the new map.
+  /// N29, for a coordinator that already has the new map.
   @Test
   void onlyTransactionsFromBeforeARebuildMayHaveLostVotes() {
     play(
@@ -191,10 +192,7 @@ class HalfAppliedTest {
               (from, to, m) -> to.equals(via) && m instanceof CoordinatorMessage.ReadReply);
           var read = reader.start(db -> db.get(KEPT, then));
           operator.pause(SECONDS / 4);
-          assertTrue(
-              operator
-                  .ask(other, server -> new SingleShardRebuild(server, server.local()).run(S2))
-                  .isPresent());
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S2));
           drop(cluster, (from, to, m) -> false);
 
           operator.await("the read", read::isDone);
@@ -203,50 +201,98 @@ class HalfAppliedTest {
         });
   }
 
+  /// N43: the SQL keys are in s2, so s1 does not wait for it.
   @Test
-  void sqlWritesWaitForTheInvalidation() {
+  void aRebuiltShardServesBesideOneThatAwaitsItsRebuild() {
     play(
         (cluster, operator) -> {
-          NodeId other = prepare(cluster, operator);
+          NodeId other = join(operator, 1).getFirst();
+          move(operator, ShardId.DIRECTORY, List.of(other));
+          lose(cluster, operator);
           var client = new ScriptedClient(cluster, other);
-          cluster.messageFaults().stallRebuildCompletion();
-          loseAndRebuild(cluster, operator, other);
-          Key row = Key.utf8("sql-row");
-          client.call(operator, db -> db.put(REBUILT, ONE));
-          client.call(
-              operator, db -> assertThrows(MeridianException.class, () -> db.put(row, ONE)));
-          var waiting = client.start(db -> db.put(row, ONE));
-          operator.pause(SECONDS);
-          complete(operator, other);
-          operator.await("the write", waiting::isDone);
-          var _ = waiting.join();
+
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S1));
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S1), "a repeat succeeds");
+          client.call(operator, db -> db.put(KEPT, ONE));
           assertEquals(1, client.call(operator, Database::epoch).number());
-          LOST.forEach(id -> operator.set(id, State.RETIRED));
+          assertEquals(3, operator.map().shard(S2).orElseThrow().members().size());
+
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S2));
+          client.call(operator, db -> db.put(REBUILT, ONE));
         });
   }
 
+  /// N43.
   @Test
-  void aCountThatTheDirectoryLacksIsRestored() {
+  void clientsWaitForTheLastShardWithSqlKeys() {
+    play(
+        (cluster, operator) -> {
+          NodeId other = join(operator, 1).getFirst();
+          move(operator, ShardId.DIRECTORY, List.of(other));
+          Key cut = Key.utf8("sql-cut");
+          operator.change(
+              "a split",
+              map -> new SplitPlanner(map, new ReplicaPlanner(map, _ -> true)).split(S2, cut));
+          operator.await("its end", () -> !operator.map().cuts().isChanging());
+          ShardId last = operator.map().shardMap().owner(cut).id();
+          move(operator, last, List.of(LOST.getFirst(), LOST.getLast(), SURVIVOR));
+          lose(cluster, operator);
+
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S1));
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S2));
+          var client = new ScriptedClient(cluster, other);
+          var write = client.start(db -> db.put(KEPT, ONE));
+          operator.pause(2 * SECONDS);
+          assertFalse(write.isDone());
+
+          assertTrue(RecoveryEpisode.rebuild(operator, other, last));
+          operator.await("the write", write::isDone);
+          client.call(operator, db -> db.put(KEPT, ONE));
+        });
+  }
+
+  /// N43.
+  @Test
+  void aRebuildFencesNoServerThatIsOnlyDown() {
+    play(
+        (cluster, operator) -> {
+          NodeId bystander = join(operator, 1).getFirst();
+          NodeId other = prepare(cluster, operator);
+          cluster.world().machine(bystander).crash();
+          lose(cluster, operator);
+          assertFalse(RecoveryEpisode.rebuild(operator, other, S2));
+
+          cluster.world().machine(bystander).boot();
+          operator.pause(3 * SECONDS);
+          assertTrue(RecoveryEpisode.rebuild(operator, other, S2));
+        });
+  }
+
+  /// N33: the server that has run the rebuild reports it, and is upgraded before it completes it.
+  @Test
+  void aRebuildByThePreviousReleaseCountsAsAnUnfinishedRecovery() {
     play(
         (cluster, operator) -> {
           NodeId other = join(operator, 1).getFirst();
           reportRebuild(operator, SURVIVOR);
           operator.pause(SECONDS);
-          new ScriptedClient(cluster, other).call(operator, db -> db.put(KEPT, ONE));
-        });
-  }
+          var client = new ScriptedClient(cluster, other);
+          var write = client.start(db -> db.put(KEPT, ONE));
+          operator.pause(2 * SECONDS);
+          assertFalse(write.isDone());
 
-  @Test
-  void aRebuildDoesNotReuseACountThatTheDirectoryLacks() {
-    play(
-        (cluster, operator) -> {
-          NodeId other = prepare(cluster, operator);
-          cluster.messageFaults().stallRebuildCompletion();
-          reportRebuild(operator, other);
-          loseAndRebuild(cluster, operator, other);
-          assertEquals(
-              2, new ScriptedClient(cluster, other).call(operator, Database::epoch).number());
-          LOST.forEach(id -> operator.set(id, State.RETIRED));
+          var consent = new ClusterRecovery.Consent(List.of(), false, false);
+          operator.await(
+              "the recovery",
+              () ->
+                  operator
+                      .retryUntilDone(
+                          "a step",
+                          server -> RecoveryEpisode.on(server).step(consent, _ -> List.of()))
+                      .isEmpty());
+          operator.await("the write", write::isDone);
+          client.call(operator, db -> db.put(KEPT, ONE));
+          assertEquals(2, client.call(operator, Database::epoch).number());
         });
   }
 
@@ -261,12 +307,7 @@ class HalfAppliedTest {
             move(operator, ShardId.DIRECTORY, List.of(other));
             LOST.forEach(cluster::remove);
             operator.pause(5 * SECONDS);
-            assertTrue(
-                operator
-                    .ask(
-                        other,
-                        server -> new SingleShardRebuild(server, server.local()).run(rebuilt))
-                    .isPresent());
+            assertTrue(RecoveryEpisode.rebuild(operator, other, rebuilt));
             operator.pause(3 * SECONDS);
             var created =
                 new ScriptedClient(cluster, other)
@@ -282,6 +323,15 @@ class HalfAppliedTest {
             LOST.forEach(id -> operator.set(id, State.RETIRED));
           });
     }
+  }
+
+  /// Plays a schedule, and restarts the standalone coordinator that it has fenced.
+  private static void play(BiConsumer<ControlCluster, SimOperator> schedule) {
+    StalledChangeTest.play(
+        (cluster, operator) -> {
+          schedule.accept(cluster, operator);
+          new RecoveryEpisode(cluster, operator, LOST).restartCoordinator();
+        });
   }
 
   private static void reportRebuild(SimOperator operator, NodeId at) {
@@ -344,19 +394,7 @@ class HalfAppliedTest {
 
   private static void loseAndRebuild(ControlCluster cluster, SimOperator operator, NodeId at) {
     lose(cluster, operator);
-    assertTrue(
-        operator
-            .ask(at, server -> new SingleShardRebuild(server, server.local()).run(S2))
-            .isPresent());
-  }
-
-  private static void complete(SimOperator operator, NodeId at) {
-    operator.ask(
-        at,
-        server -> {
-          new SingleShardRebuild(server, server.local()).periodicTask(_ -> List.of()).work().run();
-          return true;
-        });
+    assertTrue(RecoveryEpisode.rebuild(operator, at, S2));
   }
 
   private static void drop(ControlCluster cluster, Drop drop) {

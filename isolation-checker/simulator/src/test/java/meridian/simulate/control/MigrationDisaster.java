@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
-import meridian.control.SingleShardRebuild;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapRecovery;
@@ -440,8 +439,9 @@ final class MigrationDisaster {
         "the rebuild of " + id,
         // A second disaster may have stopped the directory again.
         server ->
-            new SingleShardRebuild(server, server.local())
-                .run(hasLostMember(operator.map(), ShardId.DIRECTORY) ? ShardId.DIRECTORY : id),
+            server
+                .admin()
+                .rebuild(hasLostMember(operator.map(), ShardId.DIRECTORY) ? ShardId.DIRECTORY : id),
         map -> !hasLostMember(map, id) || !toReplace().isEmpty());
     toReplace().forEach(operator::joinInPlaceOf);
   }

@@ -146,8 +146,12 @@ class UnheardRebuildTest {
                   .noneMatch(one -> one.group().configuration().isRebuilt()),
               "a dry run changes nothing");
 
-          assertEquals(
-              Optional.empty(), operator.ask(N1, any -> any.admin().planForcedRebuild(S0)));
+          operator.ask(
+              N1,
+              any -> {
+                any.admin().repeatDirectoryRebuild();
+                return true;
+              });
           operator.await("the rebuild", () -> operator.map().directory().equals(survivors));
           operator.set(lost, State.RETIRED);
         });

@@ -23,10 +23,10 @@ import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.UnknownOutcomeException;
 import meridian.control.ClusterRecovery;
-import meridian.control.SingleShardRebuild;
 import meridian.directory.Automation;
 import meridian.directory.RebuildHistory;
 import meridian.entry.Configuration;
+import meridian.identity.Gatekeeper;
 import meridian.model.ClusterEpoch;
 import meridian.model.ErrorReason;
 import meridian.model.Isolation;
@@ -84,19 +84,6 @@ class UnseenHistoryTest {
     leaveOnlyN3();
     recover(N1, N2, joined);
     assertDistinct(lost, seenAt(N3));
-  }
-
-  @Test
-  void twoRebuildsBeginDifferentEpochs() {
-    breakS1WithoutN3();
-    assertTrue(rebuild(N1, S1));
-    Seen lost = seenAt(N1);
-    int lostSerial = RebuildHistory.of(operator.map()).serial();
-    leaveOnlyN3();
-    assertTrue(rebuild(N3, ShardId.DIRECTORY));
-    operator.await("the rebuild", () -> rebuild(N3, S2));
-    assertDistinct(lost, seenAt(N3));
-    assertTrue(RebuildHistory.of(operator.map()).serial() > lostSerial);
   }
 
   @Test
@@ -442,9 +429,14 @@ class UnseenHistoryTest {
     operator.pause(3 * SECONDS);
   }
 
+  /// Recovers one shard. The servers that it fences never hear of that.
   private boolean rebuild(NodeId at, ShardId id) {
     return operator
-        .ask(at, server -> new SingleShardRebuild(server, server.local()).run(id))
+        .ask(
+            at,
+            server ->
+                RecoveryEpisode.on(server)
+                    .rebuild(id, server.askGatekeeper(Gatekeeper::absent), _ -> List.of()))
         .isPresent();
   }
 
