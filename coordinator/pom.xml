@@ -17,8 +17,8 @@
 
   <modules>
     <module>core</module>
-    <module>federation</module>
     <module>server</module>
+    <module>federation</module>
     <module>gateway</module>
     <module>cli</module>
     <module>dist</module>

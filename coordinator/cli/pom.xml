@@ -26,6 +26,10 @@
     </dependency>
     <dependency>
       <groupId>dev.meridian</groupId>
+      <artifactId>meridian-federation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.meridian</groupId>
       <artifactId>meridian-shell</artifactId>
     </dependency>
     <dependency>

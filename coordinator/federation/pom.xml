@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.meridian</groupId>
-      <artifactId>meridian-coordinator</artifactId>
+      <artifactId>meridian-server</artifactId>
     </dependency>
   </dependencies>
 

@@ -21,10 +21,6 @@
       <artifactId>meridian-coordinator</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.meridian</groupId>
-      <artifactId>meridian-federation</artifactId>
-    </dependency>
-    <dependency>
       <groupId>dev.meridian.internal</groupId>
       <artifactId>meridian-sql</artifactId>
     </dependency>

@@ -27,6 +27,10 @@
     </dependency>
     <dependency>
       <groupId>dev.meridian</groupId>
+      <artifactId>meridian-federation</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.meridian</groupId>
       <artifactId>meridian-checker</artifactId>
     </dependency>
     <dependency>

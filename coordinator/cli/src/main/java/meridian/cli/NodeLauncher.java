@@ -4,7 +4,7 @@ import java.io.IOException;
 import meridian.config.BadConfig;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
-import meridian.server.FederatedProcess;
+import meridian.federation.process.FederatedProcess;
 import meridian.server.NodeRunner;
 import meridian.server.ProcessFailure;
 import meridian.storage.StoreUnusable;

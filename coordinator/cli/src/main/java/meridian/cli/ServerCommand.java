@@ -10,7 +10,7 @@ import java.util.concurrent.Callable;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
 import meridian.config.EnrollmentConfig;
-import meridian.config.FederatedConfig;
+import meridian.config.FederationFormat;
 import meridian.config.JoinOptions;
 import meridian.config.NodeConfig;
 import meridian.config.NodeCount;
@@ -148,10 +148,11 @@ public final class ServerCommand implements Callable<Integer> {
                   Map.entry("data", data),
                   Map.entry(NodeCount.KEY, nodeCount),
                   Map.entry("clock-fault", clockFault),
-                  Map.entry(FederatedConfig.FIRST_CLUSTER, firstCluster),
-                  Map.entry(FederatedConfig.CLUSTER_CHECKED, clusterChecked.map(Instant::toString)),
-                  Map.entry(FederatedConfig.PEER_LISTEN, peerListen),
-                  Map.entry(FederatedConfig.FAULT, byzantineFault),
+                  Map.entry(FederationFormat.FIRST_CLUSTER, firstCluster),
+                  Map.entry(
+                      FederationFormat.CLUSTER_CHECKED, clusterChecked.map(Instant::toString)),
+                  Map.entry(FederationFormat.PEER_LISTEN, peerListen),
+                  Map.entry(FederationFormat.FAULT, byzantineFault),
                   Map.entry(JoinOptions.JOIN, join),
                   Map.entry(JoinOptions.REGION, region),
                   Map.entry(JoinOptions.REPLACES, replaces),

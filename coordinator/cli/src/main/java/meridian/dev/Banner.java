@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.client.Version;
+import meridian.federation.config.FederationKeys;
 import meridian.federation.membership.Configuration;
 import meridian.model.RegionId;
 import meridian.model.ShardMap;
@@ -51,7 +52,7 @@ final class Banner {
   }
 
   static String of(DevFederation federation, Path data, DevGateways gateways) {
-    Configuration first = federation.cluster().federation().orElseThrow();
+    Configuration first = FederationKeys.of(federation.cluster()).orElseThrow();
     var text =
         new StringBuilder(
             "Meridian %s: a federation of %d members that tolerates %d faulty, files in %s%n%n"

@@ -19,17 +19,18 @@ import meridian.client.Options;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 import meridian.config.ConfigSources;
-import meridian.config.FederatedConfig;
+import meridian.config.FederationFormat;
 import meridian.config.NodeConfig;
+import meridian.federation.config.FederationKeys;
+import meridian.federation.http.FederationRoutes;
 import meridian.federation.node.ByzantineFault;
+import meridian.federation.server.FederatedServer;
+import meridian.federation.server.MemberFiles;
 import meridian.model.NodeId;
 import meridian.runtime.Cluster;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
-import meridian.server.federation.FederatedServer;
-import meridian.server.federation.MemberFiles;
-import meridian.server.http.FederationRoutes;
 import meridian.tls.TlsFiles;
 
 /// All servers of a federation in this process, with real files and loopback connections.
@@ -58,7 +59,7 @@ public final class DevFederation implements AutoCloseable {
         // All servers have stopped together, so their keys cannot have changed meanwhile.
         start(
             server.id(),
-            Map.of(FederatedConfig.CLUSTER_CHECKED, Instant.now().minus(CHECK_AGE).toString()));
+            Map.of(FederationFormat.CLUSTER_CHECKED, Instant.now().minus(CHECK_AGE).toString()));
       }
     } catch (IOException | BadConfig | RuntimeException failure) {
       close();
@@ -78,7 +79,7 @@ public final class DevFederation implements AutoCloseable {
     flags.put("cluster", folder.resolve(DevOptions.CLUSTER_FILE).toString());
     flags.put("node", Long.toString(id.number()));
     flags.put("data", folder.resolve(id.toString()).toString());
-    flags.put(FederatedConfig.FAULT, faultFile(id).toString());
+    flags.put(FederationFormat.FAULT, faultFile(id).toString());
     certificates(id).ifPresent(files -> flags.put("tls", files.serverTls(id).toString()));
     flags.putAll(overrides);
     var server =
@@ -136,8 +137,7 @@ public final class DevFederation implements AutoCloseable {
   }
 
   private Optional<MemberFiles> certificates(NodeId id) {
-    return cluster
-        .federation()
+    return FederationKeys.of(cluster)
         .flatMap(first -> first.memberOf(id))
         .filter(member -> member.authority().size() > 0)
         .map(member -> FederationPlan.filesOf(folder, member.name()));

@@ -12,8 +12,9 @@ import java.util.Optional;
 import meridian.config.BadConfig;
 import meridian.config.ClusterFile;
 import meridian.config.ElectorateOption;
-import meridian.config.FederationSection;
 import meridian.config.LeaderConfig;
+import meridian.federation.config.FederationKeys;
+import meridian.federation.config.FederationSection;
 import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
 import meridian.model.NodeId;
@@ -192,8 +193,7 @@ final class DevOptions {
     Path file = existingFile().orElseThrow();
     ClusterFile cluster = existingCluster(file, complaints);
     boolean matches =
-        cluster
-            .federation()
+        FederationKeys.of(cluster)
             .map(Configuration::members)
             .filter(
                 members ->

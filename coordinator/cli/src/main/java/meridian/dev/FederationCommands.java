@@ -8,10 +8,11 @@ import meridian.cli.federation.FederationTables;
 import meridian.config.BadConfig;
 import meridian.config.MapFile;
 import meridian.exit.ExitCode;
+import meridian.federation.config.FederationKeys;
+import meridian.federation.http.FederationRoutes;
 import meridian.federation.node.ByzantineFault;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
-import meridian.server.http.FederationRoutes;
 import meridian.shell.ClusterCommands;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
@@ -113,7 +114,7 @@ record FederationCommands(DevFederation federation) implements ClusterCommands {
   private Table depose(ShardId shard) {
     List<NodeId> asking =
         federation.running().stream()
-            .limit(federation.cluster().federation().orElseThrow().faultsMax() + 1L)
+            .limit(FederationKeys.of(federation.cluster()).orElseThrow().faultsMax() + 1L)
             .toList();
     asking.forEach(node -> federation.server(node).depose(shard).await());
     return Table.line(asking + " ask for another leader of " + shard);

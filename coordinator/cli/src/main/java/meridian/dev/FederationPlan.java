@@ -7,14 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
-import meridian.config.FederationSection;
+import meridian.federation.config.FederationSection;
 import meridian.federation.membership.Configuration;
+import meridian.federation.server.FederatedDataDirectory;
+import meridian.federation.server.MemberFiles;
 import meridian.ledger.format.PublicKey;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.runtime.Cluster;
-import meridian.server.federation.FederatedDataDirectory;
-import meridian.server.federation.MemberFiles;
 
 /// The settings of a new federation on this machine. Member `org<i>` runs server `i`, and may write
 /// every key.

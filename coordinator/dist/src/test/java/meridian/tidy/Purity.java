@@ -36,9 +36,16 @@ final class Purity {
           "meridian.federation",
           "meridian.assembly");
 
-  /// Subpackages of pure packages that contain tools and may do I/O.
+  /// Subpackages of pure packages that contain tools or processes, and may do I/O.
   private static final List<String> TOOLS =
-      List.of("meridian.ledger.audit", "meridian.federation.testbed");
+      List.of(
+          "meridian.ledger.audit",
+          "meridian.federation.testbed",
+          "meridian.federation.config",
+          "meridian.federation.server",
+          "meridian.federation.server.peerport",
+          "meridian.federation.http",
+          "meridian.federation.process");
 
   /// The final name segments of packages that adapt a pure package to a library.
   static final List<String> ADAPTERS = List.of("grpc", "lmdb", "proto");

@@ -18,7 +18,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Sha256;
-import meridian.federation.membership.Configuration;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -57,7 +56,7 @@ public record ClusterFile(
     LeaderConfig leaders,
     ClockBound clocks,
     boolean ledger,
-    Optional<Configuration> federation) {
+    Optional<FederationFormat.Membership> federation) {
   /// The maximum numbers of nodes and of shards in a new cluster.
   static final int NODES_MAX = 1_000;
 
@@ -66,7 +65,7 @@ public record ClusterFile(
   private static final int REPLICAS_MAX = 9;
   private static final int REPLICAS_DEFAULT = 3;
   private static final int SHARDS_DEFAULT = 4;
-  static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
+  public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
   public ClusterFile {
     nodes = List.copyOf(nodes);
@@ -126,7 +125,7 @@ public record ClusterFile(
 
   /// The cluster as release 0.1.0 read it; empty if the file is invalid in that syntax.
   static Optional<ClusterFile> withTextSplits(Yaml.Fields fields) {
-    return fields.fields().containsKey(FederationSection.KEY)
+    return fields.fields().containsKey(FederationFormat.SECTION)
         ? Optional.empty()
         : read(fields, SplitSyntax.TEXT, new ArrayList<>());
   }
@@ -143,7 +142,7 @@ public record ClusterFile(
     return Optional.empty();
   }
 
-  static String explain(IOException failure) {
+  public static String explain(IOException failure) {
     return switch (failure) {
       case NoSuchFileException missing -> "there is no such file";
       case CharConversionException utf16 -> String.valueOf(utf16.getMessage());
@@ -168,9 +167,9 @@ public record ClusterFile(
                 top.addError(
                     "cluster",
                     "expected up to 63 letters, digits, '.', '_' or '-', starting with a letter or digit"));
-    Optional<FederationSection> federated =
-        top.has(FederationSection.KEY)
-            ? Optional.of(new FederationSection(top, complaints))
+    Optional<FederationFormat.SectionReader> federated =
+        top.has(FederationFormat.SECTION)
+            ? FederationFormat.find().map(format -> format.sectionReader(top, complaints))
             : Optional.empty();
     List<Cluster.Member> nodes = nodes(top, federated);
     ConfigSection shards = top.subsection("shards");
@@ -182,7 +181,7 @@ public record ClusterFile(
     // Place no replicas if the file has errors so far: the nodes may be invalid.
     List<NodeId> directory = directory(top, nodes, complaints.size() == before ? replicas : 0);
     boolean ledger = top.flag("ledger", false);
-    Optional<Configuration> federation =
+    Optional<FederationFormat.Membership> federation =
         federated.flatMap(section -> section.read(name.orElse(""), shards, splits));
     top.rejectUnknownKeys();
     if (complaints.size() > before || federated.isPresent() != federation.isPresent()) {
@@ -196,7 +195,7 @@ public record ClusterFile(
   }
 
   private static List<Cluster.Member> nodes(
-      ConfigSection top, Optional<FederationSection> federation) {
+      ConfigSection top, Optional<FederationFormat.SectionReader> federation) {
     List<ConfigSection> sections = top.subsections("nodes");
     if (sections.isEmpty() || sections.size() > NODES_MAX) {
       top.addError("nodes", "expected 1 to " + NODES_MAX + " nodes");

@@ -55,7 +55,7 @@ public final class ConfigSection {
   }
 
   /// Returns the key's text, or the default if it is absent or invalid.
-  String text(String key, String otherwise) {
+  public String text(String key, String otherwise) {
     return read(key, otherwise, text -> text, text -> text);
   }
 
@@ -149,7 +149,7 @@ public final class ConfigSection {
   }
 
   /// Returns a positive size such as `64MiB`, in bytes.
-  long bytes(String key, long otherwise) {
+  public long bytes(String key, long otherwise) {
     return read(key, otherwise, ConfigSection::parseBytes, ConfigSection::formatBytes);
   }
 
@@ -198,7 +198,7 @@ public final class ConfigSection {
   }
 
   /// Returns the items of a YAML list or of a comma-separated value; empty if the key is absent.
-  List<String> texts(String key) {
+  public List<String> texts(String key) {
     List<String> texts = new ArrayList<>();
     switch (Optional.ofNullable(fields.fields().get(key))
         .orElse(Yaml.Fields.empty(fields.place()))) {
@@ -227,7 +227,7 @@ public final class ConfigSection {
   }
 
   /// Returns the section nested under the key, which is empty if the key is absent.
-  ConfigSection subsection(String key) {
+  public ConfigSection subsection(String key) {
     Yaml found = fields.fields().get(key);
     if (found != null && !(found instanceof Yaml.Fields)) {
       String text = found instanceof Yaml.Text single ? single.text() : "";
@@ -245,7 +245,7 @@ public final class ConfigSection {
   }
 
   /// Returns a section for each mapping in the key's list; none if the key is absent.
-  List<ConfigSection> subsections(String key) {
+  public List<ConfigSection> subsections(String key) {
     List<ConfigSection> sections = new ArrayList<>();
     Yaml found = fields.fields().get(key);
     if (found instanceof Yaml.Items list) {
@@ -270,7 +270,7 @@ public final class ConfigSection {
     return fields.fields().containsKey(key);
   }
 
-  Optional<Yaml> raw(String key) {
+  public Optional<Yaml> raw(String key) {
     recordValue(key, "");
     return Optional.ofNullable(fields.fields().get(key));
   }
@@ -280,7 +280,7 @@ public final class ConfigSection {
   }
 
   /// Reports each key that has not been read as unknown.
-  void rejectUnknownKeys() {
+  public void rejectUnknownKeys() {
     fields
         .fields()
         .forEach(

@@ -69,7 +69,7 @@ public record NodeConfig(
     long headroomBytes,
     TelemetryConfig telemetry,
     Optional<GatewayConfig.Child> gateway,
-    Optional<FederatedConfig> federation,
+    Optional<FederationFormat.Settings> federation,
     NodeCount nodeCount,
     EnrollmentConfig enrollment,
     String effective) {
@@ -122,7 +122,8 @@ public record NodeConfig(
     List<String> keys = new ArrayList<>(SHARED);
     keys.addAll(TelemetryConfig.KEYS);
     keys.addAll(
-        List.of(FederatedConfig.FIRST_CLUSTER, FederatedConfig.PEER_LISTEN, FederatedConfig.FAULT));
+        List.of(
+            FederationFormat.FIRST_CLUSTER, FederationFormat.PEER_LISTEN, FederationFormat.FAULT));
     keys.addAll(GatewayConfig.NODE_KEYS);
     keys.addAll(
         isServer
@@ -207,14 +208,14 @@ public record NodeConfig(
       protect(listen, health);
       Optional<RegionMatrix> delays = delays(cluster, region, listen);
       Optional<Path> clockFault = isServer ? clockFault(listen) : Optional.empty();
-      Optional<FederatedConfig> federation =
-          FederatedConfig.read(top, cluster, self.map(Cluster.Member::id), listen, tls);
+      Optional<FederationFormat.Settings> federation =
+          federation(cluster, self.map(Cluster.Member::id), listen, tls);
       RightsConfig rights = RightsConfig.read(top);
       TelemetryConfig telemetry = TelemetryConfig.read(top);
       Optional<GatewayConfig.Child> gateway = GatewayConfig.ofNode(top);
       new ListenAddresses(top)
           .add("listen", Optional.of(listen))
-          .add(FederatedConfig.PEER_LISTEN, federation.map(FederatedConfig::peerListen))
+          .add(FederationFormat.PEER_LISTEN, federation.map(FederationFormat.Settings::peerListen))
           .add("health", health)
           .add(gateway.map(GatewayConfig.Child::ports));
       NodeCount nodeCount = isServer && federation.isEmpty() ? NodeCount.read(top) : NodeCount.ONE;
@@ -255,6 +256,26 @@ public record NodeConfig(
               nodeCount,
               enrollment,
               effective.toString()));
+    }
+
+    private Optional<FederationFormat.Settings> federation(
+        Optional<ClusterFile> cluster, Optional<NodeId> node, HostPort listen, TlsConfig tls) {
+      Optional<FederationFormat.Membership> seed = cluster.flatMap(ClusterFile::federation);
+      if (seed.isPresent()) {
+        return FederationFormat.find().orElseThrow().settings(top, seed.get(), node, listen, tls);
+      }
+      for (String key :
+          List.of(
+              FederationFormat.FIRST_CLUSTER,
+              FederationFormat.CLUSTER_CHECKED,
+              FederationFormat.PEER_LISTEN,
+              FederationFormat.FAULT)) {
+        // Read the key, or it would also be reported as unknown.
+        if (top.has(key) && top.raw(key).isPresent() && cluster.isPresent()) {
+          top.addError(key, "this key requires a federation: remove it");
+        }
+      }
+      return Optional.empty();
     }
 
     /// Returns the cluster file of a server that has joined: the configured file if there is one,

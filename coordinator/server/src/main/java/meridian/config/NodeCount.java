@@ -22,7 +22,7 @@ public record NodeCount(int nodes, boolean isAutomatic) {
   /// amount of memory, however many nodes share the heap.
   private static final long HEAP_BYTES_PER_NODE = 1L << 30;
 
-  static NodeCount read(ConfigSection top) {
+  public static NodeCount read(ConfigSection top) {
     String text = top.text(KEY, AUTO);
     if (text.equals(AUTO)) {
       return automatic(

@@ -8,7 +8,7 @@ import meridian.model.Key;
 import meridian.model.TupleParser;
 
 /// How the boundaries in `shards.split` are read.
-enum SplitSyntax {
+public enum SplitSyntax {
   /// Tuples, hexadecimal bytes or text.
   TUPLES,
 
@@ -18,7 +18,7 @@ enum SplitSyntax {
   /// Reads one boundary.
   ///
   /// @throws IllegalArgumentException if it is invalid
-  Key key(String text) {
+  public Key key(String text) {
     Optional<Key> tuple = this == TUPLES ? tuple(text) : Optional.empty();
     try {
       return tuple.orElseGet(() -> ClusterFile.key(text));

@@ -12,13 +12,13 @@ import meridian.sql.catalog.SqlKeyLayout;
 /// replicas of every release enforce (rule J3).
 ///
 /// The cluster file names them by number, since it must mean the same without a catalog.
-final class SqlRights {
+public final class SqlRights {
   /// The smallest index numbers whose encodings have one, two, three and four bytes.
   private static final List<Integer> INDEX_MAGNITUDES = List.of(1, 1 << 8, 1 << 16, 1 << 24);
 
   private SqlRights() {}
 
-  static List<Key> read(ConfigSection member) {
+  public static List<Key> read(ConfigSection member) {
     List<Key> prefixes = new ArrayList<>();
     numbers(member, "tables").forEach(table -> prefixes.addAll(ofTable(table)));
     numbers(member, "sequences").forEach(sequence -> prefixes.add(SqlKeyLayout.counter(sequence)));

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 
 /// A YAML node with its source location. Scalars are kept as written; the reader converts them to
 /// the types that it expects.
-sealed interface Yaml {
+public sealed interface Yaml {
   ConfigLocation place();
 
   /// A single value; empty if the key has none.

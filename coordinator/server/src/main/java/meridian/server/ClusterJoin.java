@@ -4,6 +4,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import meridian.config.BadConfig;
 import meridian.config.ConfigSection;
 import meridian.config.ConfigSources;
 import meridian.config.EnrollmentConfig;
+import meridian.config.FederationFormat;
 import meridian.config.JoinOptions;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
@@ -26,7 +28,6 @@ import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.runtime.grpc.JoinCall;
 import meridian.runtime.grpc.NodeServer;
-import meridian.server.federation.FederatedDataDirectory;
 import meridian.server.host.HostedNode;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.tls.Certificates;
@@ -119,7 +120,8 @@ public record ClusterJoin(
     ConfigSection top = new ConfigSection(told.merged(KEYS), new ArrayList<>());
     Optional<Path> data = top.path("data", "a server requires a data directory");
     return top.has(JoinOptions.JOIN)
-        && data.filter(FederatedDataDirectory::exists).isEmpty()
+        && data.filter(path -> Files.exists(path.resolve(FederationFormat.DIRECTORY_FILE)))
+            .isEmpty()
         && data.flatMap(JoinRecord::of).isEmpty()
         && (!NodeConfig.isSelfReplacingFounder(told)
             || mustBeReplaced(NodeConfig.server(told), top));

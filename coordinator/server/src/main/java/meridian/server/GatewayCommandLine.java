@@ -12,7 +12,7 @@ import meridian.net.HostPort;
 import meridian.server.host.HostedNode;
 
 /// The command with which a node starts its gateway.
-final class GatewayCommandLine {
+public final class GatewayCommandLine {
   /// The JVM options that the gateway inherits. Others, such as a heap size, an agent or a log
   /// file, are not meant for a second process.
   private static final Pattern INHERITED =
@@ -22,7 +22,7 @@ final class GatewayCommandLine {
 
   private GatewayCommandLine() {}
 
-  static ProcessBuilder of(GatewayConfig.Child child, HostedNode node) {
+  public static ProcessBuilder of(GatewayConfig.Child child, HostedNode node) {
     return of(
         child,
         node.config(),
@@ -34,7 +34,7 @@ final class GatewayCommandLine {
   }
 
   /// @param advertised the host at which others reach the node
-  static ProcessBuilder of(
+  public static ProcessBuilder of(
       GatewayConfig.Child child, NodeConfig config, Optional<String> advertised, int port) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

@@ -34,7 +34,7 @@ public final class GatewaySupervisor implements AutoCloseable {
   private Optional<String> lastExit = Optional.empty();
 
   /// @param output receives each line that the child prints
-  GatewaySupervisor(
+  public GatewaySupervisor(
       ProcessBuilder command, Consumer<String> output, Consumer<GatewayStatus> listener) {
     this.command = command.redirectErrorStream(true);
     this.output = output;

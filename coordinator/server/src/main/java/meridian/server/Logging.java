@@ -33,12 +33,12 @@ public final class Logging {
   private Logging() {}
 
   /// Passes on a line of a child process, without blocking.
-  static void relay(String line) {
+  public static void relay(String line) {
     STANDARD_ERROR.offer(line + System.lineSeparator());
   }
 
   /// Waits briefly for queued lines. A shutdown hook must call this before it halts the process.
-  static void flush() {
+  public static void flush() {
     STANDARD_ERROR.flush();
   }
 

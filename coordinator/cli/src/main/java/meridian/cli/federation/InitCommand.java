@@ -5,15 +5,15 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import meridian.config.FederationSection;
 import meridian.exit.ExitCode;
+import meridian.federation.config.FederationSection;
 import meridian.federation.membership.Configuration;
+import meridian.federation.server.FederatedDataDirectory;
+import meridian.federation.server.MemberFiles;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
-import meridian.server.federation.FederatedDataDirectory;
-import meridian.server.federation.MemberFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 

@@ -5,9 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import meridian.federation.membership.Configuration;
 import meridian.federation.membership.Member;
+import meridian.federation.server.KeyFile;
 import meridian.ledger.format.PublicKey;
 import meridian.ledger.format.Signer;
-import meridian.server.federation.KeyFile;
 import picocli.CommandLine.Option;
 
 /// The key with which an organization signs changes of the configuration.

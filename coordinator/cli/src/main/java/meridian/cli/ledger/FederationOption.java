@@ -8,6 +8,7 @@ import meridian.config.ClusterFile;
 import meridian.exit.ExitCode;
 import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.audit.ConfigurationHistory;
+import meridian.federation.config.FederationKeys;
 import meridian.federation.membership.SignatureScheme;
 import meridian.ledger.audit.AuditException;
 import meridian.ledger.audit.AuditFiles;
@@ -31,8 +32,7 @@ public final class FederationOption {
     Path path = file.orElseThrow();
     try {
       return new ConfigurationHistory(
-          ClusterFile.read(path)
-              .federation()
+          FederationKeys.of(ClusterFile.read(path))
               .orElseThrow(
                   () ->
                       new IllegalArgumentException(

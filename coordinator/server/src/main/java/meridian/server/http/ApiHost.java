@@ -13,7 +13,7 @@ import meridian.server.host.HostedNode;
 /// The parts of a server, federated or not, that are needed to authenticate a request.
 ///
 /// @param advertised the address at which other nodes reach the server
-record ApiHost(
+public record ApiHost(
     NodeConfig config,
     UserStore users,
     LoginService logins,

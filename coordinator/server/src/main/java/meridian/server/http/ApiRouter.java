@@ -46,7 +46,7 @@ public final class ApiRouter {
     this(handlers(vertx, node), ApiHost.of(node), port, new AuthDiscoveryBarrier(node)::await);
   }
 
-  ApiRouter(Handlers handlers, ApiHost node, HttpAuthenticator.Port port) {
+  public ApiRouter(Handlers handlers, ApiHost node, HttpAuthenticator.Port port) {
     this(handlers, node, port, (_, _) -> Future.succeededFuture());
   }
 
@@ -102,7 +102,7 @@ public final class ApiRouter {
   }
 
   /// Answers a request if its path has a route, and returns whether it has one.
-  boolean tryHandle(HttpServerRequest http) {
+  public boolean tryHandle(HttpServerRequest http) {
     String path = String.valueOf(http.path());
     for (Entry entry : table) {
       if (entry.path().matcher(path).matches()) {

@@ -15,7 +15,7 @@ import meridian.directory.ChangeRefusedException;
 import meridian.server.auth.Caller;
 
 /// Collects the handler of each route. A handler runs after the route's right has been checked.
-final class Handlers {
+public final class Handlers {
   /// The answer to a change without a result. Scripts may compare this text.
   static final String ACCEPTED = "told";
 
@@ -35,11 +35,12 @@ final class Handlers {
   private final Vertx vertx;
   private final Map<String, Bound<?, ?>> byPath = new HashMap<>();
 
-  Handlers(Vertx vertx) {
+  public Handlers(Vertx vertx) {
     this.vertx = vertx;
   }
 
-  <Q extends Request, A> void async(Route<Q, A> route, BiFunction<Caller, Q, Future<A>> handler) {
+  public <Q extends Request, A> void async(
+      Route<Q, A> route, BiFunction<Caller, Q, Future<A>> handler) {
     raw(route, (caller, request, _) -> handler.apply(caller, request));
   }
 
@@ -49,7 +50,8 @@ final class Handlers {
 
   /// Registers a handler that runs on the event loop, so that it answers even while all workers
   /// wait for the directory.
-  <Q extends Request, A> void immediate(Route<Q, A> route, BiFunction<Caller, Q, A> handler) {
+  public <Q extends Request, A> void immediate(
+      Route<Q, A> route, BiFunction<Caller, Q, A> handler) {
     async(route, (caller, request) -> Future.succeededFuture(handler.apply(caller, request)));
   }
 
@@ -61,7 +63,7 @@ final class Handlers {
   }
 
   /// Refuses the routes below a path that have no handler.
-  void refuseUnhandled(String prefix, String why) {
+  public void refuseUnhandled(String prefix, String why) {
     for (Route<?, ?> route : Routes.all()) {
       if (route.path().startsWith(prefix) && !byPath.containsKey(route.path())) {
         async(route, (_, _) -> Future.failedFuture(new IllegalArgumentException(why)));

@@ -47,7 +47,7 @@ public final class HealthRoutes {
   private static final long LAG_MAX = 10_000;
 
   /// A node whose loop has not run for this long is stalled.
-  static final long STALL_MICROS = 2_000_000;
+  public static final long STALL_MICROS = 2_000_000;
 
   /// The time limit for measuring the size of all shards.
   private static final long COUNT_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -166,7 +166,7 @@ public final class HealthRoutes {
                     .map(why -> "its disk is not confirmed: " + why));
   }
 
-  static HealthReport.Tls tls(Credentials current) {
+  public static HealthReport.Tls tls(Credentials current) {
     return new HealthReport.Tls(
         current.own().map(own -> own.chain().getFirst().getIssuerX500Principal().getName()),
         current.expiry().map(expiry -> expiry.at().toString()),
@@ -175,7 +175,7 @@ public final class HealthRoutes {
         current.unlistedCount());
   }
 
-  static HealthReport.Peer peer(PeerStatus peer) {
+  public static HealthReport.Peer peer(PeerStatus peer) {
     return new HealthReport.Peer(
         peer.node().toString(),
         peer.region().name(),

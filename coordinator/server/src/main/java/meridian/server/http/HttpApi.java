@@ -51,7 +51,7 @@ public final class HttpApi {
         pages);
   }
 
-  static HttpApi start(
+  public static HttpApi start(
       Vertx vertx,
       HostPort address,
       ApiRouter router,

@@ -19,9 +19,9 @@ import meridian.tls.ForwardedCaller;
 import meridian.tls.Identity;
 
 /// Authenticates the requests of one port by health token, client certificate and login.
-final class HttpAuthenticator {
+public final class HttpAuthenticator {
   /// The ports that serve the API.
-  enum Port {
+  public enum Port {
     HEALTH,
     CLIENT;
 

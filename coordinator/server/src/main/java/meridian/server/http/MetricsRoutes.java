@@ -20,7 +20,7 @@ import meridian.tls.Certificates;
 import meridian.tls.Credentials;
 
 /// Serves the metrics of the [MetricCatalog] in the Prometheus text format.
-final class MetricsRoutes {
+public final class MetricsRoutes {
   private MetricsRoutes() {}
 
   static void register(Handlers handlers, WorkerExecutor worker, HostedNode node) {
@@ -87,7 +87,7 @@ final class MetricsRoutes {
     }
   }
 
-  static void gateway(Scrape scrape, GatewayStatus gateway) {
+  public static void gateway(Scrape scrape, GatewayStatus gateway) {
     scrape.add(MetricCatalog.GATEWAY_RUNNING, gateway.running() ? 1 : 0);
     scrape.add(MetricCatalog.GATEWAY_RESTARTS, gateway.restarts());
   }
@@ -102,12 +102,12 @@ final class MetricsRoutes {
         MetricCatalog.REPAIRS, replicas.stream().mapToLong(NodeView.Replica::repairsStored).sum());
   }
 
-  static void disk(Scrape scrape, DiskStatus disk) {
+  public static void disk(Scrape scrape, DiskStatus disk) {
     scrape.add(MetricCatalog.DISK_FREE, disk.freeBytes());
     scrape.add(MetricCatalog.DISK_FULL, disk.room() == DiskSpaceLevel.ENOUGH ? 0 : 1);
   }
 
-  static void expiry(Scrape scrape, Certificates certificates) {
+  public static void expiry(Scrape scrape, Certificates certificates) {
     Credentials current = certificates.current();
     Metric metric = MetricCatalog.CERTIFICATE_EXPIRY;
     current.ownEnds().ifPresent(end -> scrape.add(metric, end.getEpochSecond(), "own"));

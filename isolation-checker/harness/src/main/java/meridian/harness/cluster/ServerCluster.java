@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.config.FederationSection;
+import meridian.federation.config.FederationSection;
 import meridian.federation.node.ByzantineFault;
 import meridian.files.AtomicFile;
 import meridian.files.FileTrees;
