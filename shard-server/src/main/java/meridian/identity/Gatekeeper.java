@@ -158,10 +158,6 @@ public final class Gatekeeper {
       return refusal;
     }
     if (self.isServer() && dismissal.isEmpty()) {
-      // Record the defaults first: after a restart, the servers no longer count as new.
-      if (refusal.isEmpty() && !own().isConfirmed()) {
-        features.enableForNewCluster(others(), peers);
-      }
       keep(memory.with(confirmation().proposing(own())));
       reevaluate();
     }
@@ -467,6 +463,10 @@ public final class Gatekeeper {
       NodeIdentity next = dismissal.isEmpty() ? confirmation().next(own()) : own();
       if (next.equals(own())) {
         return;
+      }
+      if (next.isConfirmed() && !next.roster().hasReplacedDisk(self)) {
+        // Record these first: after a restart, a confirmed server no longer counts as new.
+        features.enableForNewCluster(others(), peers);
       }
       keep(memory.with(next));
       dropRefused();

@@ -92,10 +92,13 @@ class ExplicitInitTest {
     List<Run> all = List.of(1, 2, 3).stream().map(world::startEmpty).toList();
     world.meet(all);
     var _ = all.getFirst().gate().initialize(false);
-    assertTrue(all.getFirst().volume().noted.contains(Feature.NEWEST_VERSION), "before any vote");
+
     world.stop(all.toArray(Run[]::new));
     world.meet(all.stream().map(world::restart).toList());
-    assertTrue(all.getLast().volume().noted.contains(Feature.AUTOMATION));
+    for (Run server : all) {
+      assertTrue(
+          server.volume().noted.containsAll(List.of(Feature.AUTOMATION, Feature.NEWEST_VERSION)));
+    }
   }
 
   @Test

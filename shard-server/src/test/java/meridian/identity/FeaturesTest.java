@@ -234,4 +234,14 @@ class FeaturesTest {
     gate.onGreeting(N2, released(N2));
     assertEquals(AdmissionVerdict.ADMIT, gate.verdict(N2, released(N2)));
   }
+
+  /// A crash may follow any write.
+  @Test
+  void aNewClusterRecordsItsDefaultsBeforeItsDisksAreConfirmed() {
+    assertTrue(
+        world.found().stream()
+            .map(server -> server.volume().notedWhenConfirmed)
+            .anyMatch(
+                noted -> noted.containsAll(List.of(Feature.AUTOMATION, Feature.NEWEST_VERSION))));
+  }
 }

@@ -20,6 +20,7 @@ final class World {
   static final class Volume implements Gatekeeper.Store {
     Optional<GatekeeperState> roster = Optional.empty();
     final Set<Feature> noted = EnumSet.noneOf(Feature.class);
+    final Set<Feature> notedWhenConfirmed = EnumSet.noneOf(Feature.class);
     boolean hasTakenPart;
     Optional<NodeIdentity> joined = Optional.empty();
 
@@ -32,6 +33,10 @@ final class World {
 
     @Override
     public void keep(GatekeeperState memory) {
+      if (memory.identity().isConfirmed()
+          && roster.filter(last -> last.identity().isConfirmed()).isEmpty()) {
+        notedWhenConfirmed.addAll(noted);
+      }
       roster = Optional.of(memory);
     }
 

@@ -13,6 +13,9 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
+import meridian.rights.Right;
+import meridian.rights.User;
+import meridian.rights.Users;
 import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 
@@ -30,7 +33,9 @@ public final class FeedAdmin {
   }
 
   /// Answers a client whose rights were checked.
-  public ClientMessage.FeedReply answer(ClientMessage.FeedRequest request)
+  ///
+  /// @param user the client's user; empty in a cluster without users
+  public ClientMessage.FeedReply answer(ClientMessage.FeedRequest request, String user, Users users)
       throws ChangeRefusedException {
     ChangeFeed feed = request.feed();
     return new ClientMessage.FeedReply(
@@ -42,7 +47,7 @@ public final class FeedAdmin {
             yield find(feed.name());
           }
           case CONFIRM -> {
-            confirm(feed);
+            confirm(feed, user, users);
             yield Optional.empty();
           }
           case DROP -> {
@@ -90,7 +95,7 @@ public final class FeedAdmin {
                       "the cluster has %s feeds, which is the limit: drop one"
                           .formatted(ChangeFeed.COUNT_MAX));
                 }
-                FeedRows.put(tx, feed);
+                FeedRows.put(tx, feed, Optional.of(""));
               } else if (!existing.get().at(feed.position()).equals(feed)) {
                 throw new ChangeRefusedException(
                     "the feed %s exists with other keys or another retention: drop it, or choose another name"
@@ -101,16 +106,49 @@ public final class FeedAdmin {
 
   /// Advances a feed to the given position. It never moves back.
   public void confirm(ChangeFeed feed) throws ChangeRefusedException {
+    confirm(feed, "", Users.NONE);
+  }
+
+  /// The first user to confirm a feed owns it. Another reader would make the owner skip changes, so
+  /// only an administrator of its keys, who could drop it, may also confirm it (rule W20).
+  private void confirm(ChangeFeed feed, String user, Users users) throws ChangeRefusedException {
     check(feed);
     host.directory()
         .<ChangeRefusedException>transact(
             tx -> {
               ChangeFeed stored = stored(tx, feed);
               checkPosition(feed);
-              if (feed.position().isAfter(stored.position())) {
-                FeedRows.put(tx, stored.at(feed.position()));
+              Optional<String> owner = FeedRows.owner(tx, feed.name());
+              Optional<String> next =
+                  user.isEmpty() || owner.isEmpty()
+                      ? owner
+                      : Optional.of(ownerAfter(owner.get(), stored, user, users));
+              boolean advances = feed.position().isAfter(stored.position());
+              if (advances || !next.equals(owner)) {
+                FeedRows.put(tx, advances ? stored.at(feed.position()) : stored, next);
               }
             });
+  }
+
+  private static String ownerAfter(String owner, ChangeFeed feed, String user, Users users)
+      throws ChangeRefusedException {
+    Optional<User> holder = users.withId(owner);
+    boolean isAllowed =
+        users
+            .find(user)
+            .filter(
+                own ->
+                    holder.isEmpty()
+                        || holder.get().equals(own)
+                        || own.may(Right.ADMIN, feed.keys()))
+            .isPresent();
+    if (!isAllowed) {
+      throw new ChangeRefusedException(
+          ErrorReason.PERMISSION_DENIED,
+          "user %s may not confirm the feed %s, which another user reads: give each reader its own feed"
+              .formatted(user, feed.name()));
+    }
+    return holder.isPresent() ? owner : users.idOf(user).orElseThrow();
   }
 
   public void drop(ChangeFeed feed) throws ChangeRefusedException {

@@ -21,6 +21,7 @@ import meridian.coordinate.commit.RangeDeletionChecks;
 import meridian.coordinate.commit.VoteCollector;
 import meridian.coordinate.commit.VoteRequester;
 import meridian.coordinate.program.ProgramHandler;
+import meridian.coordinate.read.HolderAlias;
 import meridian.coordinate.read.IdleDetector;
 import meridian.coordinate.read.ReadHandler;
 import meridian.coordinate.read.SnapshotKeepAlive;
@@ -218,9 +219,26 @@ public final class Coordinator implements Node {
     int first = replies.size();
     handle(input, now, out);
     for (int i = first; i < replies.size(); i++) {
-      replies.set(i, withoutLostSnapshot(withEpochOfOutcome(withoutUnprovenAbort(replies.get(i)))));
+      replies.set(
+          i,
+          withoutLostSnapshot(
+              withEpochOfOutcome(withoutUnprovenAbort(withHolderAlias(replies.get(i))))));
       shedder.sent(replies.get(i), now);
     }
+  }
+
+  private Effects.Send withHolderAlias(Effects.Send send) {
+    return send.message() instanceof ClientMessage.Ended ended
+            && ended.outcome() instanceof Outcome.Aborted
+            && hidesHolders(send.to())
+        ? new Effects.Send(send.to(), HolderAlias.in(ended))
+        : send;
+  }
+
+  /// Behind a coordinator of release 0.4.0, a waiter would not recognize its own alias, and so miss
+  /// a deadlock.
+  private boolean hidesHolders(NodeId client) {
+    return isInUse.test(Feature.VERSION_5) && !gate.userName(client).isEmpty();
   }
 
   /// Withholds a snapshot from before a rebuild, even that of an intact shard. The reader may have
@@ -495,7 +513,7 @@ public final class Coordinator implements Node {
         collector.on(m, now, out);
         fetches.on(m, now, out);
       }
-      case CoordinatorMessage.ReadQueued m -> fetches.on(m, now, out);
+      case CoordinatorMessage.ReadQueued m -> fetches.on(m, this::hidesHolders, now, out);
       case CoordinatorMessage.ReadTooOld m -> fetches.on(m, from, now, out);
       case CoordinatorMessage.ChangesReply m -> watches.on(m, from, now, out);
       case CoordinatorMessage.ChangesRefused m -> watches.on(m, from, now, out);

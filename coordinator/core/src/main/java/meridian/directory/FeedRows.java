@@ -29,8 +29,14 @@ public final class FeedRows {
     return tx.getEntry(Key.tuple(TAG, name)).map(FeedRows::decode);
   }
 
+  /// Returns the id of a feed's owner, which is an empty text until a user confirms the feed. Feeds
+  /// from before release 0.5.0 have none, since several users may share them.
+  public static Optional<String> owner(ReadTransaction tx, String name) {
+    return tx.get(Key.tuple(TAG, name)).map(row -> new JsonObject(row.toUtf8()).getString("owner"));
+  }
+
   /// Stores a feed. A position of zero means the commit timestamp of the stored row.
-  public static void put(Transaction tx, ChangeFeed feed) {
+  public static void put(Transaction tx, ChangeFeed feed, Optional<String> owner) {
     JsonObject json =
         JsonObject.of(
             "position",
@@ -40,6 +46,7 @@ public final class FeedRows {
             "start",
             HEX.formatHex(feed.keys().start().unsafeBytes()));
     feed.keys().end().ifPresent(end -> json.put("end", HEX.formatHex(end.unsafeBytes())));
+    owner.ifPresent(id -> json.put("owner", id));
     tx.put(Key.tuple(TAG, feed.name()), Value.utf8(json.encode()));
   }
 

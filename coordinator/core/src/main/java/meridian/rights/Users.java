@@ -44,6 +44,17 @@ public record Users(
     return Optional.ofNullable(byName.get(name));
   }
 
+  /// Returns a user's identifier. A later user of the same name has another one.
+  public Optional<String> idOf(String name) {
+    return find(name).map(_ -> name + " " + removedMillis.getOrDefault(name, 0L));
+  }
+
+  /// Returns the user with an identifier from [#idOf], unless that user has been removed.
+  public Optional<User> withId(String id) {
+    return find(id.substring(0, Math.max(0, id.indexOf(' '))))
+        .filter(user -> idOf(user.name()).equals(Optional.of(id)));
+  }
+
   /// Returns a copy with a new user.
   public Users with(User user) throws BadChange {
     checkName(user.name());

@@ -18,7 +18,8 @@ import meridian.txn.Session;
 /// ```
 ///
 /// Creating and dropping a feed require the right to administer its keys, and confirming the right
-/// to read them. Each call is safe to repeat after an [UnknownOutcomeException].
+/// to read them. The first user who confirms a feed owns it. Each call is safe to repeat after an
+/// [UnknownOutcomeException].
 public final class ChangeFeeds {
   private final BlockingSession driver;
   private final Session session;

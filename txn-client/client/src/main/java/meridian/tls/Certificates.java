@@ -146,6 +146,16 @@ public final class Certificates {
     current = next;
   }
 
+  /// Adds revocations that are in no file of this process, and returns all.
+  public synchronized Revoked revoke(Revoked more) {
+    Credentials next = current.revoking(more);
+    if (next.revokedCount() > current.revokedCount()) {
+      use(next);
+      accepted = List.of();
+    }
+    return current.verifier().revoked();
+  }
+
   /// Returns the membership check for the cluster named in this process's certificate.
   public Membership membership() {
     return new Membership(current.identity().map(Identity::cluster).orElse(""));

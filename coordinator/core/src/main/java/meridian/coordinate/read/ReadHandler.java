@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
@@ -344,12 +345,19 @@ public final class ReadHandler {
   }
 
   /// Postpones the resend of a read that waits for a turn, here and at its client.
-  public void on(CoordinatorMessage.ReadQueued m, Now now, Effects out) {
+  ///
+  /// @param hidesHolders whether a client may see only the aliases of other transactions
+  public void on(
+      CoordinatorMessage.ReadQueued m, Predicate<NodeId> hidesHolders, Now now, Effects out) {
     PendingShardRead ask = asked.get(m.id());
     if (ask != null && !ask.question.claimed().isEmpty()) {
       ask.queued = Optional.of(m.waiting());
       ask.nextMicros = resendMicros(ask, now);
-      out.send(ask.fetch.client, new ClientMessage.Queued(ask.fetch.request.id(), m.waiting()));
+      Turns.Wait shown =
+          hidesHolders.test(ask.fetch.client)
+              ? HolderAlias.in(m.waiting(), ask.fetch.request.claim().orElseThrow().txn())
+              : m.waiting();
+      out.send(ask.fetch.client, new ClientMessage.Queued(ask.fetch.request.id(), shown));
     }
   }
 

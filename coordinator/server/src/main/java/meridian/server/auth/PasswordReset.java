@@ -19,7 +19,8 @@ import meridian.storage.lmdb.DataDirectory;
 /// whole cluster as soon as that shard answers.
 ///
 /// @param by the operating system's user who asked for it, and when
-public record PasswordReset(Path data, User administrator, String by) {
+/// @param millis when it was requested. A later change of that user overrides it
+public record PasswordReset(Path data, User administrator, String by, long millis) {
   private static final String FILE = "PASSWORD_RESET";
 
   /// Leaves a reset in a data directory, whose lock the caller holds.
@@ -41,7 +42,9 @@ public record PasswordReset(Path data, User administrator, String by) {
                   "password",
                   user.password(),
                   "by",
-                  System.getProperty("user.name") + " at " + Instant.now())
+                  System.getProperty("user.name") + " at " + Instant.now(),
+                  "millis",
+                  System.currentTimeMillis())
               .encode());
     } catch (Users.BadChange invalid) {
       throw new IllegalArgumentException(invalid.getMessage(), invalid);
@@ -57,7 +60,8 @@ public record PasswordReset(Path data, User administrator, String by) {
                     data,
                     new User(
                         json.getString("name"), json.getString("password"), true, new TreeSet<>()),
-                    json.getString("by")));
+                    json.getString("by"),
+                    json.getLong("millis", Long.MAX_VALUE)));
   }
 
   /// Returns the task that audits the reset, and stores it in the directory shard.
@@ -72,13 +76,25 @@ public record PasswordReset(Path data, User administrator, String by) {
         CachedDirectoryValue.INTERVAL,
         () -> {
           if (store.pendingReset().isPresent()) {
+            String name = administrator.name();
+            Users after;
             try {
-              store.change(users -> users.withAdministrator(administrator));
+              after =
+                  store.change(
+                      users ->
+                          store.hasChangedSince(name, millis)
+                              ? users
+                              : users.withAdministrator(administrator));
             } catch (Users.BadChange invalid) {
               throw new ChangeRefusedException(String.valueOf(invalid.getMessage()));
             }
+            boolean isStored =
+                after.find(name).map(User::password).equals(Optional.of(administrator.password()));
             events.accept(
-                "the password of %s was reset offline by %s".formatted(administrator.name(), by));
+                (isStored
+                        ? "the password of %s was reset offline by %s"
+                        : "the offline reset of %s by %s is discarded: that user has changed since")
+                    .formatted(name, by));
             DataDirectory.deleteFile(data, FILE);
             store.setPendingReset(Optional.empty());
           }

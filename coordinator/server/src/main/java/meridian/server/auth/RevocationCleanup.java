@@ -115,13 +115,20 @@ public final class RevocationCleanup {
                       .isEmpty()) // skip invalid keys: users write these rows
           .filter(
               lease ->
-                  !users
-                      .find(lease.owner())
-                      .orElse(User.UNAUTHENTICATED)
-                      .may(Right.WRITE, KeyRange.point(key)))
+                  isOfRemovedUser(lease, attachment, users)
+                      || !users
+                          .find(lease.owner())
+                          .orElse(User.UNAUTHENTICATED)
+                          .may(Right.WRITE, KeyRange.point(key)))
           .filter(lease -> holds(lease, key, pass))
           .ifPresent(lease -> expire(lease, pass));
     }
+  }
+
+  /// Whether the owner's name has passed to another user since the key was written.
+  private static boolean isOfRemovedUser(LeaseId lease, Entry attachment, Users users) {
+    return attachment.version().orElseThrow().millis()
+        <= users.removedMillis().getOrDefault(lease.owner(), 0L);
   }
 
   private boolean holds(LeaseId lease, Key key, ShardFailureIsolator pass) {

@@ -29,7 +29,7 @@ public final class UserRows implements PolledDirectoryValue.Rows<Users> {
   /// The key that counts changes to users and roles.
   static final Key CHANGES = Key.tuple("users");
 
-  private static final String USER = "user";
+  static final String USER = "user";
   private static final String ROLE = "role";
 
   /// The tag of the rows that record when a user name was last removed. These separate rows outlast

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
@@ -56,7 +57,7 @@ public final class UserStore {
   }
 
   /// Reads the users from the directory now.
-  Users read() {
+  public Users read() {
     return rows.refresh();
   }
 
@@ -77,6 +78,17 @@ public final class UserStore {
   /// Reads from the directory whether a user of this name has ever been removed.
   public boolean wasRemoved(String name) {
     return database().get(Key.tuple(UserRows.REMOVAL, name), ReadOptions.STRICT).isPresent();
+  }
+
+  /// Reads from the directory whether a user was changed or removed after a time.
+  boolean hasChangedSince(String name, long millis) {
+    return database()
+        .read(
+            ReadOptions.STRICT,
+            tx ->
+                Stream.of(UserRows.USER, UserRows.REMOVAL)
+                    .flatMap(tag -> tx.getEntry(Key.tuple(tag, name)).stream())
+                    .anyMatch(row -> row.version().orElseThrow().millis() > millis));
   }
 
   /// Returns the connection to the directory.

@@ -23,6 +23,7 @@ import meridian.server.auth.LoginService;
 import meridian.server.auth.PasswordReset;
 import meridian.server.auth.RestartAuthCheck;
 import meridian.server.auth.RevocationCleanup;
+import meridian.server.auth.RevocationSync;
 import meridian.server.auth.UserChanges;
 import meridian.server.auth.UserStore;
 import meridian.server.metadata.MetadataHandler;
@@ -30,6 +31,7 @@ import meridian.server.metadata.MetadataStore;
 import meridian.server.monitor.TaskHealth;
 import meridian.server.procedure.ProcedureHandler;
 import meridian.storage.Feature;
+import meridian.tls.Certificates;
 import meridian.txn.ClientMessage;
 
 /// A node's services that are backed by the directory: users, logins, procedures, metadata and
@@ -63,6 +65,7 @@ public final class DirectoryServices implements AutoCloseable {
       Vertx vertx,
       GatekeeperView features,
       RightsConfig config,
+      Optional<Certificates> certificates,
       LoginService.Backoff backoff,
       Optional<PasswordReset> reset) {
     this.store =
@@ -82,11 +85,16 @@ public final class DirectoryServices implements AutoCloseable {
     this.chores =
         new PeriodicTaskRunner(
             Stream.concat(
-                    reset
-                        .map(
-                            pending ->
-                                pending.begin(store, audit, event -> map.join().recordEvent(event)))
-                        .stream(),
+                    Stream.concat(
+                        reset
+                            .map(
+                                pending ->
+                                    pending.begin(
+                                        store, audit, event -> map.join().recordEvent(event)))
+                            .stream(),
+                        certificates
+                            .map(own -> RevocationSync.task(own, store::database))
+                            .stream()),
                     Stream.of(
                         store.chore(),
                         new RevocationCleanup(
@@ -160,8 +168,18 @@ public final class DirectoryServices implements AutoCloseable {
           procedures.cached(m).or(() -> procedureRequests.submit(m, client, procedures::answer));
       case ClientMessage.ChangeAccess m ->
           accessRequests.submit(m, client, new GrantRequestHandler(store, logins, client)::answer);
-      case ClientMessage.FeedRequest m ->
-          feedRequests.submit(m, client, asked -> feeds.join().answer(asked));
+      case ClientMessage.FeedRequest m -> {
+        String user = logins.userName(client);
+        // Without a name, the client has disconnected since its rights were checked. The users are
+        // read again, since a stale list would make a new owner seem removed.
+        yield user.isEmpty() && store.areThereUsers()
+            ? Optional.empty()
+            : feedRequests.submit(
+                m,
+                client,
+                asked ->
+                    feeds.join().answer(asked, user, user.isEmpty() ? Users.NONE : store.read()));
+      }
       case ClientMessage.OfMetadata m -> metadataRequests.submit(m, client, metadata::answer);
     };
   }

@@ -126,6 +126,7 @@ final class HostedNodeFactory {
             vertx,
             gatekeeper,
             config.rights(),
+            config.tls().certificates(),
             group.backoff(vertx),
             config.data().flatMap(PasswordReset::pendingIn));
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);
@@ -229,6 +230,7 @@ final class HostedNodeFactory {
             vertx,
             gatekeeper,
             config.rights(),
+            config.tls().certificates(),
             group.backoff(vertx),
             config.data().flatMap(PasswordReset::pendingIn));
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);

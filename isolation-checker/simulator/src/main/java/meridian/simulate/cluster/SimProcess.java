@@ -59,6 +59,7 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
+import meridian.rights.Users;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.server.host.LeaseExpiryTask;
 import meridian.server.host.NodeView;
@@ -220,7 +221,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
       spawn(
           () -> {
             try {
-              outbox.add(new Effects.Send(client, new FeedAdmin(this).answer(feed)));
+              outbox.add(
+                  new Effects.Send(client, new FeedAdmin(this).answer(feed, "", Users.NONE)));
             } catch (ChangeRefusedException | MeridianException failure) {
               log(Level.DEBUG, feed + " has failed: " + failure.getMessage());
             }
