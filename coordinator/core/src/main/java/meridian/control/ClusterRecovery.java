@@ -112,7 +112,7 @@ public final class ClusterRecovery {
     admin.requireShard(id);
     List<NodeId> absent = survey.absent();
     RecoveryPlan plan = survey.plan();
-    ClusterMap.Shard shard = plan.map().shard(id).orElseThrow();
+    ClusterMap.Shard shard = listed(plan.map(), id);
     boolean isRepeated =
         plan.with(Fate.INTACT::equals).stream().anyMatch(one -> one.id().equals(id))
             && (isRecovering()
@@ -143,7 +143,7 @@ public final class ClusterRecovery {
       try {
         if (step(consent, plan -> plan.restrictedTo(id), invalidation).isEmpty()) {
           return new Rebuild(
-              local.map().shard(id).orElseThrow(),
+              listed(local.map(), id),
               lost,
               isRecovering() ? survey.plan().restrictedTo(id).deferredSqlShards() : List.of());
         } else if (isLate) {
@@ -156,6 +156,12 @@ public final class ClusterRecovery {
         host.sleep(PAUSE);
       }
     }
+  }
+
+  /// A rebuilt directory lacks a recent shard until a survivor has reported it.
+  private static ClusterMap.Shard listed(ClusterMap map, ShardId id) throws ChangeRefusedException {
+    return map.shard(id)
+        .orElseThrow(() -> ChangeRefusedException.temporary("the directory does not list " + id));
   }
 
   /// Takes the next step of a recovery of all shards. The caller repeats this, also after a
