@@ -106,8 +106,8 @@ public final class ClusterRecovery {
     local.recordEvent("an operator has accepted that requests may be applied twice");
   }
 
-  /// Plans a recovery of one shard. The operator names no server, so it gives up only those that
-  /// have cost a shard its majority, or are leaving anyway. It never gives up keys of any age.
+  /// Plans a recovery of one shard. It fences all absent servers, unless that gives up keys of any
+  /// age.
   public Rebuild planRebuild(ShardId id) throws ChangeRefusedException {
     admin.requireShard(id);
     List<NodeId> absent = survey.absent();
@@ -120,12 +120,6 @@ public final class ClusterRecovery {
                     && RecoveryState.wantedReplicas(plan.map(), id) > shard.members().size()));
     if (!isRepeated) {
       shard = admin.planRebuild(id).shard();
-    }
-    List<NodeId> bystanders = absent.stream().filter(node -> !plan.hasLost(node)).toList();
-    if (!bystanders.isEmpty()) {
-      throw ChangeRefusedException.temporary(
-          "a rebuild would also fence %s: start those servers. If their disks are lost, use `meridian admin recover`"
-              .formatted(MapText.names(bystanders)));
     }
     checkLosses(absent.isEmpty() ? plan.restrictedTo(id) : plan, false);
     return new Rebuild(shard, absent, List.of());

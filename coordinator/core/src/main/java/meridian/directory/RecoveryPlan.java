@@ -47,14 +47,12 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
 
   /// The plan for one shard.
   ///
-  /// @param lost its voters that are down
   /// @param size how many members it has
   /// @param best the replica with the best log
   /// @param completeThrough that replica has all commits up to this timestamp
   public record Shard(
       ShardId id,
       Fate fate,
-      List<NodeId> lost,
       int size,
       Optional<NodeId> best,
       Optional<NodeId> leader,
@@ -72,7 +70,6 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
                 new Shard(
                     id,
                     left.canElect() ? Fate.INTACT : fate(map, id, inspections),
-                    left.lost(),
                     left.newest().members().size(),
                     left.best(),
                     left.leader(),
@@ -129,20 +126,11 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
                 : new Shard(
                     one.id(),
                     Fate.DEFERRED,
-                    one.lost(),
                     one.size(),
                     one.best(),
                     one.leader(),
                     one.completeThrough());
     return new RecoveryPlan(map, shards.stream().map(restricted).toList());
-  }
-
-  /// Whether a node that is down is leaving anyway, or its server has cost a shard its majority.
-  public boolean hasLost(NodeId node) {
-    return map.node(node).filter(known -> known.state() == ClusterMap.State.IN).isEmpty()
-        || with(fate -> fate != Fate.INTACT).stream()
-            .flatMap(shard -> shard.lost().stream())
-            .anyMatch(voter -> map.serverOf(voter).equals(map.serverOf(node)));
   }
 
   /// The key ranges of the shards with a fate.

@@ -30,6 +30,7 @@ import meridian.control.RecoveryGate;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.SplitPlanner;
+import meridian.identity.Epoch;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -138,7 +139,7 @@ class HalfAppliedTest {
     commitAcrossRebuild(0);
   }
 
-  /// N29, for a coordinator that already has the new map.
+  /// N29, for a rebuild by release 0.4.0, which records its time but begins no epoch.
   @Test
   void onlyTransactionsFromBeforeARebuildMayHaveLostVotes() {
     play(
@@ -156,7 +157,7 @@ class HalfAppliedTest {
                       server ->
                           new RecoveryGate(
                               RequestAuthorizer.OPEN,
-                              server::epoch,
+                              () -> Epoch.FIRST,
                               server::reportedRebuilds,
                               Optional::empty,
                               server.local()::map,
@@ -251,18 +252,19 @@ class HalfAppliedTest {
         });
   }
 
-  /// N43.
+  /// N43: the only replica of s1 is on a server that is down.
   @Test
-  void aRebuildFencesNoServerThatIsOnlyDown() {
+  void aRebuildFencesNoServerThatAnotherShardNeeds() {
     play(
         (cluster, operator) -> {
-          NodeId bystander = join(operator, 1).getFirst();
+          NodeId holder = join(operator, 1).getFirst();
           NodeId other = prepare(cluster, operator);
-          cluster.world().machine(bystander).crash();
+          move(operator, S1, List.of(holder));
+          cluster.world().machine(holder).crash();
           lose(cluster, operator);
           assertFalse(RecoveryEpisode.rebuild(operator, other, S2));
 
-          cluster.world().machine(bystander).boot();
+          cluster.world().machine(holder).boot();
           operator.pause(3 * SECONDS);
           assertTrue(RecoveryEpisode.rebuild(operator, other, S2));
         });
