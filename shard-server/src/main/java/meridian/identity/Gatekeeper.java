@@ -158,10 +158,6 @@ public final class Gatekeeper {
       return refusal;
     }
     if (self.isServer() && dismissal.isEmpty()) {
-      // Record the defaults first: after a restart, the servers no longer count as new.
-      if (refusal.isEmpty() && !own().isConfirmed()) {
-        features.enableForNewCluster(others(), peers);
-      }
       keep(memory.with(confirmation().proposing(own())));
       reevaluate();
     }
@@ -362,7 +358,7 @@ public final class Gatekeeper {
   public Optional<String> resumeRecovery(boolean hasConsent) {
     if (splitBrain.progress(epoch()).isSuspended() && !hasConsent) {
       return Optional.of(
-          "the survivors have restarted since this recovery was interrupted. If the fenced servers have served since, they have newer commits: stop %s instead. If they are still lost, add --resume"
+          "the survivors have restarted since this recovery was interrupted. If the fenced servers have served since, they have newer commits: stop %s instead. If they are still lost, use `meridian admin recover` and add --resume"
               .formatted(self));
     }
     splitBrain.resume(epoch());
@@ -468,6 +464,10 @@ public final class Gatekeeper {
       if (next.equals(own())) {
         return;
       }
+      if (next.isConfirmed() && !next.roster().hasReplacedDisk(self)) {
+        // Record these first: after a restart, a confirmed server no longer counts as new.
+        features.enableForNewCluster(others(), peers);
+      }
       keep(memory.with(next));
       dropRefused();
     }
@@ -556,7 +556,8 @@ public final class Gatekeeper {
 
   // ---- the cluster's map
 
-  /// Records a rebuild serial, which peers then hear before any later message (rule N33).
+  /// Records the serial of a rebuild by release 0.4.0, which peers then hear before any later
+  /// message (rule N33).
   public void noteRebuilds(int serial) {
     rebuilds = Math.max(rebuilds, serial);
   }

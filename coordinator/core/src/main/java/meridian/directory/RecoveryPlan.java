@@ -6,10 +6,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.state.StateMessage.Inspection;
 
@@ -29,7 +31,10 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
     /// It has keys, but no usable replica.
     LOST,
     /// It has neither keys nor a usable replica.
-    EMPTY;
+    EMPTY,
+
+    /// It has lost its majority, but this recovery is restricted to another shard.
+    DEFERRED;
 
     public boolean isRebuilt() {
       return this == REBUILD || this == INCOMPLETE;
@@ -109,6 +114,40 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
         .map(Migrations.Plan::keys);
   }
 
+  /// Returns the plan of a recovery that rebuilds no shard but `id` and the directory.
+  public RecoveryPlan restrictedTo(ShardId id) {
+    UnaryOperator<Shard> restricted =
+        one ->
+            one.id().equals(id)
+                    || one.equals(directory())
+                    || one.fate() == Fate.INTACT
+                    || one.fate() == Fate.EMPTY
+                ? one
+                : new Shard(
+                    one.id(),
+                    Fate.DEFERRED,
+                    one.size(),
+                    one.best(),
+                    one.leader(),
+                    one.completeThrough());
+    return new RecoveryPlan(map, shards.stream().map(restricted).toList());
+  }
+
+  /// The key ranges of the shards with a fate.
+  public List<KeyRange> keys(Fate fate) {
+    return with(fate::equals).stream()
+        .map(shard -> map.shard(shard.id()).orElseThrow().shard().range())
+        .toList();
+  }
+
+  /// The deferred shards without which the caches of SQL connections cannot be invalidated.
+  public List<ShardId> deferredSqlShards() {
+    return with(Fate.DEFERRED::equals).stream()
+        .map(Shard::id)
+        .filter(id -> RebuildHistory.mayHold(map, id, KeyRange.prefix(SqlSpace.ROOT)))
+        .toList();
+  }
+
   public Shard directory() {
     return shards.getFirst();
   }
@@ -135,10 +174,13 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
   }
 
   /// The shards that have yet to elect a leader, or to report their keys to a rebuilt directory. A
-  /// report may reveal another shard to rebuild. It is not awaited if it may depend on a lost
-  /// shard.
+  /// report may reveal another shard to rebuild. It is not awaited if it may depend on a lost or
+  /// deferred shard.
   public List<ShardId> unsettled() {
-    List<String> awaited = with(Fate.LOST::equals).isEmpty() ? MapRecovery.awaited(map) : List.of();
+    List<String> awaited =
+        with(fate -> fate == Fate.LOST || fate == Fate.DEFERRED).isEmpty()
+            ? MapRecovery.awaited(map)
+            : List.of();
     return with(Fate.INTACT::equals).stream()
         .filter(shard -> shard.leader().isEmpty() || awaited.contains(shard.id().toString()))
         .map(Shard::id)

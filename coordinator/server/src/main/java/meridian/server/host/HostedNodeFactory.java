@@ -124,6 +124,7 @@ final class HostedNodeFactory {
             vertx,
             gatekeeper,
             config.rights(),
+            config.tls().certificates(),
             group.backoff(vertx),
             config.data().flatMap(PasswordReset::pendingIn));
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);
@@ -227,6 +228,7 @@ final class HostedNodeFactory {
             vertx,
             gatekeeper,
             config.rights(),
+            config.tls().certificates(),
             group.backoff(vertx),
             config.data().flatMap(PasswordReset::pendingIn));
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);

@@ -31,7 +31,6 @@ import meridian.control.RecoveryGate;
 import meridian.control.ReplicaCensus;
 import meridian.control.ServerEnrollment;
 import meridian.control.ShardLoadSampler;
-import meridian.control.SingleShardRebuild;
 import meridian.coordinate.CoordinatorHost;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.coordinate.routing.Router;
@@ -60,6 +59,7 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
+import meridian.rights.Users;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.server.host.LeaseExpiryTask;
 import meridian.server.host.NodeView;
@@ -114,7 +114,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   private List<NodeView.Replica> view = List.of();
   private long viewedMicros;
   private boolean syncsFeeds;
-  private boolean completesRebuilds;
+
   private boolean reapsLeases;
   private Optional<List<ShardId>> leaderless = Optional.empty();
   private Now now;
@@ -221,7 +221,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
       spawn(
           () -> {
             try {
-              outbox.add(new Effects.Send(client, new FeedAdmin(this).answer(feed)));
+              outbox.add(
+                  new Effects.Send(client, new FeedAdmin(this).answer(feed, "", Users.NONE)));
             } catch (ChangeRefusedException | MeridianException failure) {
               log(Level.DEBUG, feed + " has failed: " + failure.getMessage());
             }
@@ -332,7 +333,6 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     if (input instanceof Input.Tick) {
       clients.forEach(client -> client.session().tick(at.monotonicMicros()));
       startFeedSync();
-      startRebuildCompletion();
       if (at.monotonicMicros() - viewedMicros >= VIEW_MICROS) {
         viewedMicros = at.monotonicMicros();
         view = ReplicaStateOracle.shards(node).stream().map(NodeView.Replica::of).toList();
@@ -369,17 +369,6 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
     if (!syncsFeeds && isInUse(Feature.FEEDS)) {
       syncsFeeds = true;
       spawn(() -> repeat(local.feeds().periodicTask(), () -> false));
-    }
-  }
-
-  /// Starts lazily, like the feed task. No simulated client caches SQL definitions.
-  private void startRebuildCompletion() {
-    if (!completesRebuilds && reportedRebuilds() > 0) {
-      completesRebuilds = true;
-      PeriodicTask task = new SingleShardRebuild(this, local).periodicTask(_ -> List.of());
-      spawn(
-          () ->
-              repeat(task, () -> cluster.messageFaults().stallsRebuildCompletionAt(machine.id())));
     }
   }
 
