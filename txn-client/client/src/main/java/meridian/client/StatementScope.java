@@ -60,8 +60,12 @@ public final class StatementScope {
 
   /// See [StatementReads#checkFreshness].
   public boolean isFresh(
-      Predicate<KeyRange> selected, Collection<KeyRange> validated, UnaryOperator<KeyRange> widen) {
-    return driver.<Boolean>await(then -> reads.checkFreshness(selected, validated, widen, then));
+      Predicate<KeyRange> selected,
+      Collection<KeyRange> validated,
+      Predicate<KeyRange> isShown,
+      UnaryOperator<KeyRange> widen) {
+    return driver.<Boolean>await(
+        then -> reads.checkFreshness(selected, validated, isShown, widen, then));
   }
 
   /// See [StatementReads#readMarks].

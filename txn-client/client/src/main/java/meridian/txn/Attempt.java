@@ -558,6 +558,7 @@ public final class Attempt {
     private Optional<Consumer<Reading.Page>> sink = Optional.empty();
     private Optional<ClaimingRequest> claiming = Optional.empty();
     private Optional<Turns.Wait> lastWait = Optional.empty();
+    private Timestamp revealed = Timestamp.ZERO;
     private final Runnable whenDone;
     private final Consumer<RuntimeException> whenFailed;
     private Optional<RetryingRequest> exchange = Optional.empty();
@@ -593,6 +594,11 @@ public final class Attempt {
       } else {
         exchange = Optional.of(run.ask(this));
       }
+    }
+
+    /// Returns an upper bound of the timestamps of the versions and deletions in the answer.
+    Timestamp revealed() {
+      return revealed;
     }
 
     LockResult.End claimEnd() {
@@ -656,6 +662,7 @@ public final class Attempt {
       }
       at = how == Reading.Mode.NOW ? done.at() : at;
       reads++;
+      revealed = done.revealed();
       isStrong &= done.strong();
       mayLackLifetimes |= !run.knowsExpiry(endpoint);
       hasReadFromLearner |= run.isLearner(endpoint);

@@ -59,7 +59,14 @@ final class CommitRetry {
         .read(
             all,
             claim,
-            current -> then.accept(current.isPresent() && adopt(current.get(), exact, attempt)),
+            current -> {
+              boolean isSame = current.isPresent() && adopt(current.get(), exact, attempt);
+              if (isSame && reason.kind() == AbortReason.Kind.TOO_OLD) {
+                attempt.marks().refresh(then);
+              } else {
+                then.accept(isSame);
+              }
+            },
             failure -> then.accept(false));
   }
 

@@ -11,12 +11,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import meridian.base.Sha256;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -31,20 +35,22 @@ import meridian.txn.ClientMessage.ShardRead;
 /// but fails the validation of every holder that has read the mark before. A holder reads its marks
 /// before it relies on a read that its commit does not validate.
 ///
-/// The marks of a table share a prefix, their *group*. They sort like their rows, so a commit that
-/// has no room for single reads validates ranges of marks. If it has no room for single deletions
-/// either, it deletes the group, which stands for all marks.
+/// The marks of a table share a prefix, their *group*, and sort like their rows. Those that differ
+/// only in their last byte form a *block*. Holders also read these two prefixes, so deleting one
+/// stands for deleting all its marks. A commit that has no room for single marks uses its fullest
+/// blocks, which include the fewest other rows. If that is not enough, it validates wider ranges,
+/// and finally deletes the group.
 ///
 /// The reads are kept outside the [TxnBuffer]: [CommitRetry] compares rows, and would miss the
-/// deletion of an absent key.
+/// deletion of an absent key. [#refresh] compares timestamps instead.
 final class LockMarks {
   private static final int HASH_BYTES = 8;
 
   /// How much of a row's key its mark repeats. A hash stands for the rest.
   private static final int ORDERED_BYTES = 40;
 
-  /// Each lock needs at most two keys of a read request.
-  private static final int LOCKS_PER_REQUEST = Limits.PAGE_ROWS_MAX / 2;
+  /// Each lock needs at most three keys of a read request.
+  private static final int LOCKS_PER_REQUEST = Limits.PAGE_ROWS_MAX / 3;
 
   /// The reads and writes of a commit.
   record Commit(List<ShardRead> reads, List<Write> writes) {}
@@ -52,16 +58,24 @@ final class LockMarks {
   private static final class Lock {
     final Key row;
     final Key group;
+    final Key block;
+    final Key mark;
 
-    /// The reads of the group and of the mark; empty until they are made.
+    /// The reads of the group, the block and the mark; empty until they are made.
     List<ShardRead> reads = List.of();
+
+    /// All deletions of these keys up to this timestamp were committed before the holder relied on
+    /// the lock.
+    Timestamp settled = Timestamp.ZERO;
 
     Lock(Key row, Key group) {
       this.row = row;
       this.group = group;
+      this.mark = markOf(row, group);
+      this.block = prefix(mark, Math.max(group.size(), mark.size() - 1));
     }
 
-    Key mark() {
+    private static Key markOf(Key row, Key group) {
       byte[] key = row.unsafeBytes();
       int shared = Math.max(0, Arrays.mismatch(key, group.unsafeBytes()));
       int ordered = Math.min(key.length - shared, ORDERED_BYTES);
@@ -77,7 +91,11 @@ final class LockMarks {
     }
 
     Stream<KeyRange> keys() {
-      return Stream.of(group, mark()).map(KeyRange::point);
+      return Stream.of(group, block, mark).map(KeyRange::point);
+    }
+
+    void adopt(TxnReadSet found) {
+      reads = keys().map(key -> found.at(key.start()).orElseThrow().read()).toList();
     }
   }
 
@@ -136,22 +154,55 @@ final class LockMarks {
       return;
     }
     List<Lock> batch = unread.subList(0, Math.min(unread.size(), LOCKS_PER_REQUEST));
-    new Rereading(attempt, Timestamp.ZERO, page -> false)
-        .read(
-            batch.stream().flatMap(Lock::keys).distinct().toList(),
-            Optional.empty(),
-            found -> {
-              batch.forEach(lock -> adopt(lock, found.orElseThrow()));
-              read(unread.subList(batch.size(), unread.size()), whenDone, whenFailed);
-            },
-            whenFailed);
+    MarkReading.start(
+        attempt,
+        keys(batch),
+        (found, settled) -> {
+          // The answer to a cancelled statement may arrive after reads that rely on an earlier one.
+          for (Lock lock : batch) {
+            if (lock.reads.isEmpty()) {
+              lock.adopt(found);
+              lock.settled = settled;
+            }
+          }
+          read(unread.subList(batch.size(), unread.size()), whenDone, whenFailed);
+        },
+        whenFailed);
   }
 
-  private static void adopt(Lock lock, TxnReadSet found) {
-    // The answer to a cancelled statement may arrive after reads that rely on an earlier answer.
-    if (lock.reads.isEmpty()) {
-      lock.reads = lock.keys().map(key -> found.at(key.start()).orElseThrow().read()).toList();
+  private static List<KeyRange> keys(List<Lock> batch) {
+    return batch.stream().flatMap(Lock::keys).distinct().toList();
+  }
+
+  /// Repeats the reads, whose log positions mean nothing after their keys have moved to another
+  /// shard. Reports false if another holder may have committed meanwhile.
+  void refresh(Consumer<Boolean> then) {
+    refresh(locks.stream().filter(lock -> !lock.reads.isEmpty()).toList(), LOCKS_PER_REQUEST, then);
+  }
+
+  private void refresh(List<Lock> left, int count, Consumer<Boolean> then) {
+    if (left.isEmpty()) {
+      then.accept(true);
+      return;
     }
+    List<Lock> batch = left.subList(0, Math.min(left.size(), count));
+    var latest = new Rereading(attempt, Timestamp.ZERO, page -> false);
+    latest.read(
+        keys(batch),
+        Optional.empty(),
+        found -> {
+          Timestamp deleted = latest.revealed();
+          if (!Loops.any(batch, lock -> deleted.isAfter(lock.settled))) {
+            batch.forEach(lock -> lock.adopt(found.orElseThrow()));
+            refresh(left.subList(batch.size(), left.size()), LOCKS_PER_REQUEST, then);
+          } else if (batch.size() > 1) {
+            // The deletion may be that of a later lock's previous holder.
+            refresh(left, batch.size() / 2, then);
+          } else {
+            then.accept(false);
+          }
+        },
+        failure -> then.accept(false));
   }
 
   /// Returns a commit with the marks added. A transaction that neither writes nor has read a mark
@@ -186,59 +237,99 @@ final class LockMarks {
     if (hasReads() && !attempt.buffer().isReadOnly()) {
       return false;
     }
-    int before = deletions(isCoarse).size();
+    Function<Lock, Key> deleted = lock -> isCoarse ? lock.group : lock.mark;
+    int before = deletions(deleted).size();
     wasDenied = true;
-    return deletions(isCoarse).size() < before;
+    return deletions(deleted).size() < before;
   }
 
   /// Returns the most precise marks for which the commit has room.
   private Commit marks() {
     if (isCoarse) {
-      return new Commit(reads(0), deletions(true));
+      return new Commit(readsByPrefix(0), deletions(lock -> lock.group));
     }
-    TxnBuffer buffer = attempt.buffer();
-    int tooPrecise = ORDERED_BYTES + HASH_BYTES;
-    var exact = new Commit(reads(tooPrecise), deletions(false));
-    if (buffer.hasRoomFor(exact.reads(), exact.writes())) {
+    Commit exact = inBlocks(Set.of());
+    if (fits(exact)) {
       return exact;
     }
+    Map<Key, Integer> sizes = new TreeMap<>();
+    locks.forEach(lock -> sizes.merge(lock.block, 1, Integer::sum));
+    List<Key> fullest =
+        sizes.keySet().stream().sorted(Comparator.comparing(sizes::get).reversed()).toList();
+    Commit allBlocks = inBlocks(sizes.keySet());
+    if (fits(allBlocks)) {
+      return firstThatFits(fullest.size(), n -> inBlocks(new TreeSet<>(fullest.subList(0, n))));
+    }
     List<Write> writes =
-        buffer.hasRoomFor(reads(1), exact.writes()) ? exact.writes() : deletions(true);
-    int precision = 0;
-    while (precision + 1 < tooPrecise) {
-      int middle = (precision + tooPrecise) / 2;
-      if (buffer.hasRoomFor(reads(middle), writes)) {
-        precision = middle;
+        fits(new Commit(readsByPrefix(1), allBlocks.writes()))
+            ? allBlocks.writes()
+            : deletions(lock -> lock.group);
+    int longest = ORDERED_BYTES + HASH_BYTES;
+    return firstThatFits(longest, cut -> new Commit(readsByPrefix(longest - cut), writes));
+  }
+
+  private boolean fits(Commit marks) {
+    return attempt.buffer().hasRoomFor(marks.reads(), marks.writes());
+  }
+
+  /// Searches commits that shrink from number 1 to `last`, and returns the last if none fits.
+  private Commit firstThatFits(int last, IntFunction<Commit> commits) {
+    int tooLarge = 0;
+    int chosen = last;
+    while (tooLarge + 1 < chosen) {
+      int middle = (tooLarge + chosen) / 2;
+      if (fits(commits.apply(middle))) {
+        chosen = middle;
       } else {
-        tooPrecise = middle;
+        tooLarge = middle;
       }
     }
-    return new Commit(reads(precision), writes);
+    return commits.apply(chosen);
+  }
+
+  /// Returns one read and at most one deletion for each given block, and single marks otherwise.
+  private Commit inBlocks(Set<Key> blocks) {
+    Map<Key, Key> deleted = new TreeMap<>();
+    deleting()
+        .filter(lock -> blocks.contains(lock.block))
+        .forEach(lock -> deleted.merge(lock.block, lock.mark, (one, other) -> lock.block));
+    return new Commit(
+        reads(
+            (lock, key) ->
+                blocks.contains(lock.block) && !key.equals(lock.group) ? lock.block : key),
+        deletions(lock -> deleted.getOrDefault(lock.block, lock.mark)));
   }
 
   /// Returns one read for all marks that agree in the first `precision` bytes after their group.
-  private List<ShardRead> reads(int precision) {
+  private List<ShardRead> readsByPrefix(int precision) {
+    return reads((lock, key) -> prefix(key, lock.group.size() + precision));
+  }
+
+  private static Key prefix(Key key, int size) {
+    return Key.wrap(Arrays.copyOf(key.unsafeBytes(), Math.min(key.size(), size)));
+  }
+
+  /// Joins the reads of the keys that have the same span.
+  private List<ShardRead> reads(BiFunction<Lock, Key, Key> span) {
     Map<Span, ShardRead> reads = new LinkedHashMap<>();
     for (Lock lock : locks) {
       for (ShardRead read : lock.reads) {
-        byte[] key = read.observed().range().start().unsafeBytes();
-        Key prefix =
-            Key.wrap(Arrays.copyOf(key, Math.min(key.length, lock.group.size() + precision)));
-        reads.merge(new Span(prefix, read.shard(), read.generation()), read, LockMarks::join);
+        Key key = span.apply(lock, read.observed().range().start());
+        reads.merge(new Span(key, read.shard(), read.generation()), read, LockMarks::join);
       }
     }
     return List.copyOf(reads.values());
   }
 
-  private List<Write> deletions(boolean ofGroups) {
-    Map<Key, Write> writes = new TreeMap<>();
-    for (Lock lock : locks) {
-      if (!attempt.buffer().isWritten(lock.row)
-          && (!wasDenied || attempt.run().turns().held().contains(lock.row))) {
-        writes.computeIfAbsent(ofGroups ? lock.group : lock.mark(), Write.Delete::new);
-      }
-    }
-    return List.copyOf(writes.values());
+  private List<Write> deletions(Function<Lock, Key> key) {
+    return deleting().map(key).sorted().distinct().<Write>map(Write.Delete::new).toList();
+  }
+
+  /// Returns the locks that only a deletion makes known to other holders.
+  private Stream<Lock> deleting() {
+    return locks.stream()
+        .filter(lock -> !attempt.buffer().isWritten(lock.row))
+        .filter(lock -> !wasDenied || attempt.run().turns().held().contains(lock.row));
   }
 
   /// Identifies the reads that a commit validates as one range.

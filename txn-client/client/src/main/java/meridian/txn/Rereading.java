@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ final class Rereading {
   private final Predicate<Reading.Page> differs;
   private final TxnReadSet pages = new TxnReadSet();
   private boolean isSame = true;
+  private final List<Attempt.Fetch> fetches = new ArrayList<>();
 
   /// @param asOf zero for the latest versions
   Rereading(Attempt attempt, Timestamp asOf, Predicate<Reading.Page> differs) {
@@ -37,14 +39,19 @@ final class Rereading {
       whenDone.accept(isSame ? Optional.of(pages) : Optional.empty());
       return;
     }
-    attempt
-        .fetchAside(
+    fetches.add(
+        attempt.fetchAside(
             Loops.map(left, range -> new Reading.Range(range, 0, false)),
             asOf,
             this::take,
             () -> read(left, Optional.empty(), whenDone, whenFailed),
-            whenFailed)
-        .start(claim, Long.MAX_VALUE);
+            whenFailed));
+    fetches.getLast().start(claim, Long.MAX_VALUE);
+  }
+
+  /// Returns an upper bound of the timestamps of the versions and deletions that were read.
+  Timestamp revealed() {
+    return fetches.stream().map(Attempt.Fetch::revealed).reduce(Timestamp.ZERO, Timestamp::max);
   }
 
   private void take(Reading.Page page) {

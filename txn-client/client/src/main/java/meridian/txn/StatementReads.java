@@ -19,9 +19,6 @@ import meridian.model.Value;
 /// seen a statement's result, its reads can be discarded and repeated. Callers need exclusive
 /// access to the session.
 public final class StatementReads {
-  /// A snapshot of this age is closed already, and is still retained.
-  private static final long SETTLED_MILLIS = Moment.SETTLED_MICROS / 1_000;
-
   private final Attempt attempt;
   private final TxnRetryLoop run;
 
@@ -137,25 +134,31 @@ public final class StatementReads {
   /// it began, and those of all earlier holders of the transaction's locks. If not, it must run
   /// again after [#readNewSnapshot].
   ///
-  /// @param validated the ranges that need no check, because the commit validates them
+  /// @param validated the ranges that the commit validates
+  /// @param isShown selects the validated reads that need a check anyway, because the application
+  ///   sees their rows before the commit
   /// @param widen extends a range to the keys that another run may read in its place
   public void checkFreshness(
       Predicate<KeyRange> selected,
       Collection<KeyRange> validated,
+      Predicate<KeyRange> isShown,
       UnaryOperator<KeyRange> widen,
       Consumer<CallbackResult<Boolean>> then) {
     TxnReadSet read = attempt.buffer().coverage();
     var exempt = new TxnReadSet();
     validated.forEach(range -> read.pages(range).forEach(exempt::add));
+    Predicate<KeyRange> isUnvalidated = range -> exempt.unread(range).isPresent();
     List<ClientMessage.ShardRead> own =
         read.since(start).stream()
-            .filter(one -> selected.test(one.range()) && exempt.unread(one.range()).isPresent())
+            .filter(one -> selected.and(isShown.or(isUnvalidated)).test(one.range()))
             .map(TxnReadSet.ReadInterval::read)
             .toList();
     if (own.isEmpty() || !attempt.readsLatest()) {
       then.accept(new CallbackResult.Ok<>(true));
-    } else {
+    } else if (Loops.any(own, one -> isUnvalidated.test(one.observed().range()))) {
       readMarks(() -> fresh.confirm(own, widen, then), then);
+    } else {
+      fresh.confirm(own, widen, then);
     }
   }
 
@@ -210,7 +213,7 @@ public final class StatementReads {
       then.accept(new CallbackResult.Ok<>(true));
       return;
     }
-    Timestamp asOf = Timestamp.max(newest, run.clock().minusMillis(SETTLED_MILLIS));
+    Timestamp asOf = Timestamp.max(newest, run.settled());
     new Rereading(attempt, asOf, read::differsFrom)
         .read(
             Loops.map(own, TxnReadSet.ReadInterval::range),

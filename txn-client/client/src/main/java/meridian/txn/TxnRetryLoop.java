@@ -198,6 +198,11 @@ final class TxnRetryLoop implements OperationHandle {
     return session.now();
   }
 
+  /// Returns a timestamp whose snapshot is usually closed already, and is still retained.
+  Timestamp settled() {
+    return earlier(clock(), Moment.SETTLED_MICROS);
+  }
+
   RetryingRequest askLater(RetryingRequest.RequestCallbacks asker) {
     return requests.askLater(asker, dueMicros());
   }

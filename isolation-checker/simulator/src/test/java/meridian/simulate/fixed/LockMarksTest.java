@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.ShardId;
 import meridian.model.Value;
@@ -24,13 +25,17 @@ import org.junit.jupiter.api.Test;
 /// Holders of a row lock exclude each other without any turn (rule L17).
 @Tag("slow")
 class LockMarksTest {
-  private static final Key GROUP = Key.utf8("marks/");
+  private static final Key GROUP = Key.utf8("locks/");
   private static final Key OTHER = Key.utf8("other");
 
   private final ThreeRegions cluster = new ThreeRegions(2, Tuning.DEFAULT, ClockBound.NONE);
+  private final FourServers servers = new FourServers(cluster);
 
   private SteppedTxn hold(List<Key> rows) {
-    var txn = new SteppedTxn(cluster, 0);
+    return mark(new SteppedTxn(cluster, 0), rows);
+  }
+
+  private SteppedTxn mark(SteppedTxn txn, List<Key> rows) {
     StatementReads statement = txn.attempt.beginStatement();
     statement.mark(rows, _ -> GROUP);
     statement.readMarks(_ -> {});
@@ -89,6 +94,50 @@ class LockMarksTest {
     assertFalse(late.commits(OTHER));
   }
 
+  @Test
+  void blocksOfMarksExcludeOnlyTheirRows() {
+    // These rows fill 40 blocks, and leave one row of the first block to others.
+    List<Key> rows = IntStream.range(101, 500).mapToObj(n -> Key.utf8("row " + n)).toList();
+    List<Key> others = List.of(Key.utf8("row 100"), Key.utf8("row 500"));
+    SteppedTxn large = crowd(hold(rows));
+    assertTrue(hold(others).commits(OTHER));
+    SteppedTxn bystander = hold(others);
+    SteppedTxn rival = hold(rows.subList(20, 21));
+    assertTrue(large.commits(OTHER));
+    assertTrue(bystander.commits(OTHER));
+    assertFalse(rival.commits(OTHER));
+
+    SteppedTxn late = crowd(hold(rows));
+    assertTrue(hold(rows.subList(20, 21)).commits(OTHER));
+    assertFalse(late.commits(OTHER));
+  }
+
+  @Test
+  void aHolderOutlastsASplitThatMovesItsMarks() {
+    SteppedTxn holder = hold(List.of(A)).lock(A);
+    // The second lock has a previous holder, which has committed after the first was taken.
+    SteppedTxn previous = hold(List.of(Z));
+    previous.attempt.delete(OTHER);
+    previous.attempt.commit();
+    servers.await("the commit", () -> previous.end != null);
+    mark(holder, List.of(Z));
+    moveMarks();
+    assertTrue(holder.commits(A));
+  }
+
+  @Test
+  void aSplitDoesNotHideARival() {
+    SteppedTxn holder = hold(List.of(A)).lock(A);
+    assertTrue(hold(List.of(A)).commits(OTHER));
+    moveMarks();
+    assertFalse(holder.commits(A));
+  }
+
+  private void moveMarks() {
+    servers.cede(1, 3, KeyRange.of(Key.utf8("h"), Key.utf8("m")), ThreeRegions.SERVERS, () -> {});
+    cluster.run(3 * SECONDS);
+  }
+
   /// Leaves room for 250 further keys.
   private static SteppedTxn crowd(SteppedTxn txn) {
     for (int n = 250; n < Limits.TXN_KEYS_MAX; n++) {
@@ -124,8 +173,7 @@ class LockMarksTest {
 
   @Test
   void leaderlessMarksExclude() {
-    var shard = new ShardId(2);
-    var servers = new FourServers(cluster);
+    var shard = new ShardId(1);
     var mapped =
         new Input.Mapped(
             ThreeRegions.LAYOUT.map(),

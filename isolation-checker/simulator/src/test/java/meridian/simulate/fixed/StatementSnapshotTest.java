@@ -73,9 +73,25 @@ class StatementSnapshotTest {
     assertTrue(isFinal, "starved");
   }
 
+  @Test
+  void aRowThatTheApplicationSeesIsCheckedBeforeTheCommit() {
+    SteppedTxn txn = begin(0);
+    StatementReads statement = txn.attempt.beginStatement();
+    statement.readAtLeaders();
+    txn.read(A);
+    assertTrue(begin(1).commits(A));
+    assertTrue(isFresh(statement, List.of(KeyRange.point(A)), false));
+    assertFalse(isFresh(statement, List.of(KeyRange.point(A)), true));
+  }
+
   private boolean isFresh(StatementReads statement) {
+    return isFresh(statement, List.of(), false);
+  }
+
+  private boolean isFresh(StatementReads statement, List<KeyRange> validated, boolean isShown) {
     var answers = new ArrayList<CallbackResult<Boolean>>();
-    statement.checkFreshness(_ -> true, List.of(), _ -> KeyRange.of(A, Z.next()), answers::add);
+    statement.checkFreshness(
+        _ -> true, validated, _ -> isShown, _ -> KeyRange.of(A, Z.next()), answers::add);
     cluster.run(4 * SECONDS);
     return ((CallbackResult.Ok<Boolean>) answers.getFirst()).value();
   }

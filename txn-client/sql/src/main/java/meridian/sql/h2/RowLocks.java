@@ -255,19 +255,38 @@ public final class RowLocks implements AutoCloseable {
         : inserted.stream().filter(key -> locker.isBusy(key) || locker.isSettled(key)).toList();
   }
 
-  /// Whether the reads that the commit will not validate miss no acknowledged commit (rule L18).
+  /// Whether the statement has missed no acknowledged commit (rule L18). Only the commit confirms
+  /// the checks of constraints, and the locked rows of a statement that is a whole transaction.
   private boolean isFresh(boolean hasFailed) {
     if (hasFailed || isPlainQuery()) {
       return scope.isFresh(
-          range -> isOfTable(range, table -> true), List.of(), SqlKeyLayout::wholeIndex);
+          range -> isOfTable(range, table -> true),
+          List.of(),
+          range -> true,
+          SqlKeyLayout::wholeIndex);
     }
     if (validatesAllReads()) {
-      return true;
+      return policy.isRepeatable()
+          || scope.isFresh(
+              range -> isOfRows(range, table -> true),
+              List.of(KeyRange.ALL),
+              range -> true,
+              SqlKeyLayout::wholeIndex);
     }
     List<KeyRange> validated = keptRanges();
     footprint.checkedKeys.forEach(key -> validated.add(KeyRange.point(key)));
+    var shown = new TreeSet<Key>();
+    if (!policy.isRepeatable()) {
+      shown.addAll(needed);
+      footprint.inserted().forEach(shown::remove);
+      shown.addAll(footprint.changedRows);
+    }
     return scope.isFresh(
-        range -> isOfRows(range, table -> true), validated, SqlKeyLayout::wholeIndex);
+        range -> isOfRows(range, table -> true),
+        validated,
+        range ->
+            Optional.ofNullable(shown.ceiling(range.start())).filter(range::contains).isPresent(),
+        SqlKeyLayout::wholeIndex);
   }
 
   /// Whether the reads are from one point in time, as far as they must be.
