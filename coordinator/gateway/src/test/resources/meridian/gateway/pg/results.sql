@@ -105,3 +105,22 @@ select * from found
 select round(2147483647, -id) from sample where (y, id) in ((null::bytea, n), ('a', 1))
 select avg(case when false then n end), avg(n + 1), bool_or(c >= nullif('a '::varchar(9), s)) from sample where id < 3
 select c >= nullif('a '::varchar(9), s) from sample
+create table padded(id int primary key, c char(3), b bool); insert into padded values (1, 'a', true), (2, 'bb', false), (3, null, null)
+create view chosen as select id, case b when not b then 0 else 1 end x, case b when id > 1 then 0 when id in (1) then 1 when c is null then 2 end y from padded
+select * from chosen
+create table checked(a bool, n int, m int generated always as (case a when n > 1 then 1 else 0 end) stored)
+insert into checked(a, n) values (true, 2), (false, 2), (false, 0) returning m
+select nullif('é'::char(3), 'abc'), least(c, 'a'), greatest('bb', c), array[c, c], array[c]::text, array_to_string(array[c, c], '|'), to_jsonb(array[c]) from padded
+select array_agg(c order by id), array_agg(distinct c::text::char(3)) from padded
+select x from padded, lateral (values (c), (c)) v(x)
+select x, x = 'a' from padded, lateral (values (c), ('a'), ('b'::char(5))) v(x)
+select c from padded union all select 'x' union all select 'y'::char(5)
+select array[c] from padded union select array[c] from padded order by 1
+select id from padded where c in (select 'x'::char(5) union select 'a') and c = any(array[c, 'z'])
+select c from padded union select 'x' -- differs: refused
+select array[c, 'x'] from padded -- differs: refused
+select array[interval '1 month 2 days'] = array[interval '32 days'], array[interval '10 months 1 day'] > array[interval '9 months 1 day'], array[interval '1 month 2 days'] @> array[interval '32 days'], array[interval '1 month'] && array[interval '30 days']
+select array_position(array[interval '1 day', '1 month 2 days'], interval '32 days'), array_remove(array[interval '1 day', '1 month 2 days'], interval '32 days'), array[interval '1 day'] || array[interval '1 month']
+select count(distinct array[x]), (array_agg(x order by array[x]))[1] < interval '10 months' from (values (interval '10 months 1 day'), ('9 months 31 days'), ('9 months 1 day')) v(x)
+select array['10'::jsonb] > array['9'::jsonb], array['{"a": 1, "b": 2}'::jsonb] = array['{"b": 2, "a": 1.0}'::jsonb], array['1.0'::jsonb] <@ array['1'::jsonb]
+select string_agg(v, ',' order by v), string_agg(v, v order by v desc), string_agg(distinct v, null) from (values ('\xff00'::bytea), ('\x80'), (null)) b(v)

@@ -121,7 +121,10 @@ final class AggregateCall {
               Type.INT8.as(Kind.INT4), binder.coercion.implicit(arguments.getFirst(), Type.INT4));
       case "percentile_disc/1", "percentile_cont/1" ->
           percentile(binder.coercion.implicit(arguments.getFirst(), Type.NUMERIC));
-      default -> ofH2(arguments.stream().map(this::finiteIfStatistical).toList());
+      default -> {
+        H2Functions.require(name, binder.environment);
+        yield ofH2(arguments.stream().map(this::finiteIfStatistical).toList());
+      }
     };
   }
 
@@ -245,6 +248,15 @@ final class AggregateCall {
   }
 
   private Typed joined(Typed value, Typed separator) {
+    if (value.kind() == Kind.BYTEA && !separator.kind().isText() && binder.isGateway()) {
+      // H2 would read the bytes as UTF-8.
+      Typed hex = Typed.string("hex");
+      Typed digits =
+          joined(
+              binder.calls.scalar("encode", List.of(value, hex)),
+              binder.calls.scalar("encode", List.of(separator, hex)));
+      return binder.calls.scalar("decode", List.of(digits, hex));
+    }
     Typed text = value.kind() == Kind.BYTEA ? value : binder.casts.text(value);
     Optional<Typed> constant =
         separator.isNull() ? Optional.of(Typed.string("")) : separator.literal().map(Typed::string);

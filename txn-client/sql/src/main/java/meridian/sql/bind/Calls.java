@@ -17,8 +17,8 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Signatures;
 import meridian.sql.types.Type;
 
-/// Resolves a function call: by a rule of its own, by the table of signatures, or else as H2's
-/// function.
+/// Resolves a function call: by a rule of its own, by the table of signatures, or as one of the
+/// [H2Functions].
 final class Calls {
   private static final Set<String> VOLATILE =
       Token.words("random rand random_uuid gen_random_uuid uuid secure_rand clock_timestamp");
@@ -79,6 +79,9 @@ final class Calls {
   Typed scalar(String name, List<Typed> arguments) {
     if (name.equals("uuidv7") && arguments.isEmpty()) {
       return unlisted("random_uuid", List.of(Constants.number("7")));
+    }
+    if (binder.isGateway()) {
+      H2Functions.refuseOtherOverloads(name, arguments);
     }
     return new SessionCalls(binder)
         .call(name, arguments)
@@ -220,7 +223,10 @@ final class Calls {
                 return new SessionCalls(binder).effect(name, match.result(), converted);
               }
               return lowering.startsWith("@")
-                  ? binder.library(lowering.substring(1), match.result(), converted)
+                  ? binder.library(
+                      binder.arrayKeys.variant(lowering.substring(1), match.parameters()),
+                      match.result(),
+                      converted)
                   : Typed.of(
                       match.result(),
                       lowering.isEmpty() ? template(name, converted.size()) : lowering,
@@ -230,6 +236,7 @@ final class Calls {
 
   private Typed unlisted(String name, List<Typed> arguments) {
     try {
+      H2Functions.require(name, binder.environment);
       Typed call = ofH2(name, arguments);
       return VOLATILE.contains(name) ? call.marked(Sql.Trait.VOLATILE) : call;
     } catch (SqlError refused) {
@@ -250,9 +257,13 @@ final class Calls {
   /// Returns a function's name for use in a template.
   static String checked(String name) {
     if (!PLAIN_NAME.matcher(name).matches()) {
-      throw new SqlError("90022", "Function \"" + name + "\" not found");
+      throw notFound(name);
     }
     return name.toUpperCase(Locale.ROOT);
+  }
+
+  static SqlError notFound(String name) {
+    return new SqlError("90022", "Function \"" + name + "\" not found");
   }
 
   private Typed choice(String name, List<Typed> arguments) {
@@ -283,6 +294,9 @@ final class Calls {
     if (unified.type().isMixedInterval() && isExtreme) {
       return binder.library(
           "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));
+    }
+    if (isExtreme && unified.type().equals(Type.of(Kind.BPCHAR)) && binder.isGatewayStatement()) {
+      return binder.library("char_" + name, unified.type(), unified.values());
     }
     if (isExtreme && binder.arrayKeys.appliesTo(unified.type())) {
       List<Typed> keys =
@@ -316,8 +330,11 @@ final class Calls {
     Typed value = first.kind() == Kind.BPCHAR ? first : both.values().getFirst();
     Typed other = both.values().getLast();
     if (value.type().isArray() && !value.has(Sql.Trait.VOLATILE)) {
-      return Typed.of(value.type(), "CASE WHEN #1 IS DISTINCT FROM #2 THEN #1 END", value, other)
-          .cast(value.type());
+      Typed differs =
+          binder.arrayKeys.hasElementKeys(value.type())
+              ? binder.comparisons.compare("IS DISTINCT FROM", value, other)
+              : Typed.of(Type.BOOL, "# IS DISTINCT FROM #", value, other);
+      return Typed.of(value.type(), "CASE WHEN # THEN # END", differs, value).cast(value.type());
     }
     if (!binder.comparisons.equalityKey(value).equals(value) && !other.isNull()) {
       return Typed.of(
@@ -334,6 +351,10 @@ final class Calls {
         value.kind().isInteger() && other.kind().isNumber() && !other.kind().isInteger()
             ? Coercion.widened(value, both.type())
             : value;
-    return Typed.of(wide.isNull() ? both.type() : wide.type(), "NULLIF(#, #)", wide, other);
+    Typed call = Typed.of(wide.isNull() ? both.type() : wide.type(), "NULLIF(#, #)", wide, other);
+    // H2 would fold it to a constant without a length.
+    return call.stored() == Kind.BPCHAR && call.sql().isConstant() && binder.isGateway()
+        ? call.cast(call.type())
+        : call;
   }
 }

@@ -361,7 +361,7 @@ final class Casts {
                 && stored != Kind.UUID
                 && stored != Kind.DATE
                 && stored != Kind.TIMESTAMP);
-    return differs ? Typed.of(Type.TEXT, "MERIDIAN_TEXT(#)", value) : value.cast(Type.TEXT);
+    return differs ? Typed.of(Type.TEXT, "MERIDIAN_TEXT(#)", padded(value)) : value.cast(Type.TEXT);
   }
 
   /// MERIDIAN_TEXT depends on the session's profile, and a table must get the same text from every
@@ -396,6 +396,15 @@ final class Casts {
 
   /// Restores the blanks of a CHAR(n), which H2 does not store.
   Typed padded(Typed value) {
+    Type element = value.type().isArray() ? value.type().element() : value.type();
+    if (element.equals(Type.UNPADDED)) {
+      throw PaddedStrings.refusal("an array or a set operation with values of other lengths");
+    }
+    if (value.type().isArray()) {
+      return element.stored() == Kind.BPCHAR && binder.overrides(Convention.PADDING)
+          ? binder.library("array_pad", Type.of(Kind.BPCHAR).array(), value, element.precision())
+          : value;
+    }
     return value.stored() == Kind.BPCHAR && binder.overrides(Convention.PADDING)
         ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
         : value;

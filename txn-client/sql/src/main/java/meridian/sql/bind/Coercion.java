@@ -58,6 +58,13 @@ final class Coercion {
               + target
               + " cannot be combined: cast both to text");
     }
+    if (target.isArray()
+        && target.element().isMixedInterval()
+        && value.type().isArray()
+        && value.type().element().kind() == Kind.INTERVAL
+        && !value.type().element().isMixedInterval()) {
+      return binder.library("intervals", target, value);
+    }
     boolean isNeeded =
         (to == Kind.ENUM && from != to)
             || (target.hasAddresses() && !value.type().equals(target))
@@ -217,8 +224,7 @@ final class Coercion {
   /// @param otherwise the ELSE of a CASE, which counts as the first value
   Unified unifyAlternatives(List<Typed> values, Typed otherwise) {
     Type type = common(values);
-    if (type.kind().isText()
-        && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)
+    if (hasChar(type, values)
         && (binder.isIn(Place.STATEMENT) || PaddedStrings.differInLength(values))
         && binder.overrides(Convention.PADDING)) {
       return withChar(values, otherwise);
@@ -231,6 +237,22 @@ final class Coercion {
         IntStream.range(0, values.size())
             .mapToObj(i -> (fitting.get(i).isNull() ? values : unified.values()).get(i))
             .toList());
+  }
+
+  /// Unifies values that H2 does not compare, so that each CHAR can keep its own length.
+  Unified unifyRows(List<Typed> values) {
+    return keepsLengths(values) ? withChar(values, Typed.NULL) : unify(values);
+  }
+
+  boolean keepsLengths(List<Typed> values) {
+    return values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)
+        && hasChar(common(values), values)
+        && PaddedStrings.differInLength(values)
+        && binder.overrides(Convention.PADDING);
+  }
+
+  private static boolean hasChar(Type common, List<Typed> values) {
+    return common.kind().isText() && values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR);
   }
 
   /// Among strings, the first with a type decides whether each CHAR keeps its blanks.

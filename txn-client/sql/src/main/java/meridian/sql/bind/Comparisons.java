@@ -48,6 +48,9 @@ final class Comparisons {
         && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
+    if (binder.arrayKeys.hasElementKeys(value.type())) {
+      return binder.arrayKeys.of(value);
+    }
     if (value.kind() == Kind.ROW && !value.members().isEmpty()) {
       return value.with(
           Typed.row(List.of(), value.members().stream().map(binder.casts::unpadded).toList())
@@ -215,7 +218,9 @@ final class Comparisons {
   /// Two arrays need no keys, because the library compares them.
   private List<Typed> comparablePair(List<Typed> pair, boolean isEquality) {
     Type common = comparedAs(pair.stream().map(Typed::type).toList());
-    if (!common.isArray() || (common.isCheckedText() && !isEquality)) {
+    if (!common.isArray()
+        || (common.isCheckedText() && !isEquality)
+        || binder.arrayKeys.hasElementKeys(common)) {
       return comparable(pair, isEquality);
     }
     binder.coercion.expectAlike(pair);

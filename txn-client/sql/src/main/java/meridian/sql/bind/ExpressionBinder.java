@@ -235,6 +235,7 @@ final class ExpressionBinder {
       tests.addAll(bind(choice.tests(), scope));
       tests = new ArrayList<>(binder.comparisons.comparable(tests, true));
       operand = Optional.of(tests.removeFirst());
+      tests.replaceAll(this::asCaseValue);
     } else {
       for (Expr test : choice.tests()) {
         tests.add(condition(test, scope, true));
@@ -268,6 +269,15 @@ final class ExpressionBinder {
         : Coercion.widened(whole, results.type());
   }
 
+  /// H2 stores `CASE a WHEN b > 1` without its `b`, as `CASE a WHEN > 1`.
+  private Typed asCaseValue(Typed value) {
+    boolean mayBePredicate =
+        value.kind() == Kind.BOOL && !value.isColumn() && !value.sql().startsWith("NULLIF(");
+    return mayBePredicate && !value.sql().isConstant() && !binder.isIn(Place.STATEMENT)
+        ? value.wrapped("NULLIF(#, NULL)")
+        : value;
+  }
+
   Typed array(List<Typed> elements) {
     binder.paddedStrings.checkArray(elements);
     Coercion.Unified unified = binder.coercion.unify(elements);
@@ -285,7 +295,10 @@ final class ExpressionBinder {
     }
     // The members stay unconverted, for a cast of the whole array.
     return new Typed(
-        unified.type().array(), Sql.of("ARRAY[#]", unified.values()), Optional.empty(), elements);
+        binder.paddedStrings.combined(unified.type(), elements).array(),
+        Sql.of("ARRAY[#]", unified.values()),
+        Optional.empty(),
+        elements);
   }
 
   private Typed subscript(Expr.Subscript subscript, Scope scope) {

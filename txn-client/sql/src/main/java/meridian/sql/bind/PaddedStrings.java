@@ -41,6 +41,26 @@ final class PaddedStrings {
     }
   }
 
+  /// Returns the type of an array's elements or of a set operation's column. H2 compares these
+  /// values itself, so each cannot keep its own blanks.
+  Type combined(Type common, List<Typed> values) {
+    return common.kind() == Kind.BPCHAR
+            && differInLength(values)
+            && binder.overrides(Convention.MIXED_STRINGS)
+        ? Type.UNPADDED
+        : common;
+  }
+
+  /// Restores the blanks of a column that a client receives.
+  Typed shown(Typed value) {
+    // H2 pads a result by its type, which it forgets in a constant and in an operator's rows.
+    boolean mayLoseType = !value.isColumn() || !binder.lowering.operators().isEmpty();
+    if (value.stored() != Kind.BPCHAR) {
+      return binder.casts.padded(value);
+    }
+    return mayLoseType && binder.isGateway() ? value.cast(value.type()) : value;
+  }
+
   void checkArray(List<Typed> elements) {
     checkCombined("an array", elements);
     hasArray |= elements.stream().anyMatch(one -> one.stored() == Kind.BPCHAR);
@@ -65,7 +85,7 @@ final class PaddedStrings {
                             ? one.type().precision()
                             : one.literal()
                                 .filter(text -> !text.endsWith(" "))
-                                .map(String::length)
+                                .map(text -> text.codePointCount(0, text.length()))
                                 .orElse(-1))
                 .distinct()
                 .count()

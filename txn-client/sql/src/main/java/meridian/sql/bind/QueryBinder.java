@@ -62,17 +62,25 @@ final class QueryBinder {
       typed =
           binder.lowering.derive(typed).selectAll(); // sorts by the OIDs, and then shows the names
     }
+    if (typed instanceof BoundQuery.Combined
+        && typed.fields().stream().anyMatch(field -> !isShownAsItIs(field.value()))) {
+      typed = binder.lowering.derive(typed).selectAll(); // the operands may have other types
+    }
     List<Field> columns = typed.fields();
     return typed.map(
         (i, field) -> {
-          Typed value = field.value();
+          Typed value = binder.paddedStrings.shown(field.value());
           if (columns.get(i).type().kind().isNamedOid()) {
             return field.with(binder.casts.text(value));
           }
           return binder.isGateway() && value.kind().isInteger() && value.kind() != value.stored()
               ? field.with(value.cast(Type.of(value.kind())))
-              : field;
+              : field.with(value);
         });
+  }
+
+  private boolean isShownAsItIs(Typed value) {
+    return binder.paddedStrings.shown(value).type().equals(value.type());
   }
 
   static BoundQuery renamed(BoundQuery query, List<String> names) {
@@ -124,7 +132,7 @@ final class QueryBinder {
     }
     List<Coercion.Unified> columns =
         IntStream.range(0, width)
-            .mapToObj(i -> binder.coercion.unify(rows.stream().map(row -> row.get(i)).toList()))
+            .mapToObj(i -> binder.coercion.unifyRows(rows.stream().map(row -> row.get(i)).toList()))
             .toList();
     List<Field> fields =
         IntStream.range(0, width)
@@ -199,6 +207,7 @@ final class QueryBinder {
       throw columnCount();
     }
     var fields = new ArrayList<Field>();
+    var padded = new ArrayList<Integer>();
     for (Field field : first) {
       List<Typed> values =
           operands.stream().map(operand -> operand.fields().get(fields.size()).value()).toList();
@@ -207,7 +216,14 @@ final class QueryBinder {
               ? Type.UNKNOWN
               : binder.coercion.unify(values).type();
       binder.paddedStrings.checkCombined(operator, values);
-      if (type.isMixedInterval() && !operator.equals("UNION ALL")) {
+      if (!operator.equals("UNION ALL")) {
+        type = binder.paddedStrings.combined(type, values);
+      } else if (type.kind() == Kind.BPCHAR && binder.coercion.keepsLengths(values)) {
+        type = Type.of(Kind.BPCHAR);
+        padded.add(fields.size());
+      }
+      if ((type.isArray() ? type.element() : type).isMixedInterval()
+          && !operator.equals("UNION ALL")) {
         // H2 would compare their texts.
         throw SqlError.unsupported(
             operator + " of intervals that may have both months and days",
@@ -224,6 +240,10 @@ final class QueryBinder {
                 operand ->
                     operand.map(
                         (i, field) -> {
+                          if (padded.contains(i)) {
+                            return field.with(
+                                binder.casts.padded(field.value()).cast(fields.get(i).type()));
+                          }
                           Typed value =
                               binder.coercion.implicit(field.value(), fields.get(i).type());
                           // After a CHAR(n), trailing blanks do not count in any operand.

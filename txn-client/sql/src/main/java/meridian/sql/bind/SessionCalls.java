@@ -163,7 +163,7 @@ final class SessionCalls {
                       case "current_schemas" ->
                           Typed.of(
                               NAME.array(),
-                              "CASE WHEN # THEN ARRAY[#] ELSE ARRAY[#] END",
+                              "CASE # WHEN TRUE THEN ARRAY[#] WHEN FALSE THEN ARRAY[#] END",
                               arguments,
                               Stream.concat(
                                       Stream.of(Typed.string("pg_catalog")), schemas().stream())

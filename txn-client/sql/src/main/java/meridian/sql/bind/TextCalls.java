@@ -85,7 +85,8 @@ final class TextCalls {
                           || binder.followsPostgres()
                           || (!first.type().element().stored().isText()
                               && binder.overrides(Convention.TEXT_FORMS)))
-                  ? binder.library(name, Type.TEXT, arguments)
+                  ? binder.library(
+                      name, Type.TEXT, binder.casts.padded(first), arguments.subList(1, count))
                   : null;
           case "octet_length", "bit_length" ->
               count == 1

@@ -39,6 +39,9 @@ public record Type(
   /// A VARCHAR without a length. It differs from TEXT only in a comparison with a CHAR.
   public static final Type VARCHAR = scalar(Kind.TEXT, Kind.TEXT, -1);
 
+  /// A CHAR of no fixed length that has lost its blanks, so that it can be compared but not shown.
+  public static final Type UNPADDED = scalar(Kind.BPCHAR, Kind.TEXT, -1);
+
   /// A parameter that has neither a value nor a declared type, and so gets the type of its first
   /// use.
   public static final Type UNDECLARED = scalar(Kind.UNKNOWN, Kind.UNKNOWN, -1);

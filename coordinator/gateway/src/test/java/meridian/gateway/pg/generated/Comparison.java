@@ -4,11 +4,17 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import meridian.sql.Local;
+import meridian.sql.types.IntervalValue;
 
 /// Runs generated statements in one way on a gateway and on PostgreSQL.
 record Comparison(Connection gateway, Connection postgres, Mode mode) {
+  private static final Pattern DAYS_AND_TIME =
+      Pattern.compile("([-+]?\\d+ days? )?[-+]?\\d+:\\d\\d:\\d\\d(\\.\\d+)?|[-+]?\\d+ days?");
+
   enum Mode {
     QUERY,
     PREPARED,
@@ -104,16 +110,35 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
           actual.equals(expected) ? Verdict.SAME_ROWS : Verdict.OTHER_ROWS,
           template,
           detail(script, beyond(actual, expected), beyond(expected, actual))
-              + (withoutBlanks(actual).equals(withoutBlanks(expected))
-                  ? " (only blanks differ)"
-                  : ""));
+              + remark(actual, expected));
     }
     return new Outcome(
         ofFailure(state(ours), state(theirs)), template, detail(script, ours, theirs));
   }
 
-  private static List<String> withoutBlanks(List<String> rows) {
-    return rows.stream().map(row -> row.replaceAll("[ \"]", "")).sorted().toList();
+  /// Names a kind of difference, so that `listed.txt` can allow it and no other.
+  private static String remark(List<String> ours, List<String> theirs) {
+    Predicate<UnaryOperator<String>> agreeAfter =
+        change ->
+            ours.stream()
+                .map(change)
+                .sorted()
+                .toList()
+                .equals(theirs.stream().map(change).sorted().toList());
+    if (agreeAfter.test(row -> row.replaceAll("[ \"]", ""))) {
+      return " (only blanks differ)";
+    }
+    return agreeAfter.test(row -> inSeconds(row).replace("\"", ""))
+        ? " (only days of 24 hours differ)"
+        : "";
+  }
+
+  private static String inSeconds(String row) {
+    return DAYS_AND_TIME
+        .matcher(row)
+        .replaceAll(
+            found ->
+                IntervalValue.parse(found.group()).length().stripTrailingZeros().toPlainString());
   }
 
   private static String detail(String script, Object ours, Object theirs) {

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import meridian.gateway.pg.generated.Comparison.Mode;
 import meridian.gateway.pg.generated.Comparison.Outcome;
 import meridian.gateway.pg.generated.Comparison.Verdict;
 import meridian.sql.Local;
+import meridian.sql.bind.H2Functions;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class GeneratedStatementsTest {
   private static final int FIRST = Integer.getInteger("postgres.first", 0);
   private static final int SEEDS = Integer.getInteger("postgres.seeds", 1_000);
+  private static final int CALLS_PER_OVERLOAD = 4;
   private static final String OPTIONS = "&preferQueryMode=simple&stringtype=unspecified";
 
   private final Grammar grammar;
@@ -42,8 +45,57 @@ class GeneratedStatementsTest {
     listed = Grammar.lines(Grammar.class, "listed.txt").stream().map(Pattern::compile).toList();
   }
 
+  /// Compares statements under one of the conventions.
+  private record Target(String conventions, Connection gateway, Connection postgres) {}
+
+  private interface Trial {
+    void run(List<Target> targets) throws SQLException;
+  }
+
   @Test
   void everyDifferenceIsListed() throws IOException, SQLException {
+    run(
+        targets -> {
+          for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
+            compare(seed, targets.get(seed % 2));
+          }
+        });
+    assertTrue(
+        counts.getOrDefault(Verdict.SAME_ROWS, 0) >= SEEDS * 3 / 4,
+        "errors test little: " + counts);
+  }
+
+  /// Starts from PostgreSQL's catalog, and so finds the calls for which the binder has no rule.
+  @Test
+  void everyOverloadOfPostgresIsRightOrRefused() throws IOException, SQLException {
+    run(
+        targets -> {
+          Connection postgres = targets.getFirst().postgres();
+          List<String> shared = new ArrayList<>(Overloads.names(postgres));
+          shared.retainAll(H2Functions.OWN);
+          assertEquals(List.of(), shared, "functions of PostgreSQL with H2's meaning");
+          for (String query : Overloads.queries(postgres, grammar)) {
+            compareOverload(query, targets);
+          }
+        });
+    assertTrue(counts.getOrDefault(Verdict.SAME_ROWS, 0) >= 1_000, "few calls: " + counts);
+  }
+
+  private void compareOverload(String query, List<Target> targets) throws SQLException {
+    for (int seed = 0; seed < CALLS_PER_OVERLOAD; seed++) {
+      Target target = targets.get(seed % 2);
+      Outcome outcome =
+          new Comparison(target.gateway(), target.postgres(), Mode.QUERY)
+              .of(grammar.filled(query, 0, new SplittableRandom(seed)));
+      if (outcome.verdict() != Verdict.INTERNAL_ERROR
+          && outcome.detail().contains("gateway Failure[state=42")) {
+        return; // no such function
+      }
+      judge(seed, target, Mode.QUERY, outcome);
+    }
+  }
+
+  private void run(Trial trial) throws IOException, SQLException {
     assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
     try (var server = new Postgres(Postgres.programs().orElseThrow());
         Connection postgres = withUnicodeCase(server);
@@ -56,19 +108,12 @@ class GeneratedStatementsTest {
         Local.each(connection, "set time zone 'America/New_York'");
         Local.each(connection, grammar.schema().toArray(String[]::new));
       }
-      for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
-        compare(
-            seed,
-            seed % 2 == 0 ? "meridian" : "postgres",
-            seed % 2 == 0 ? standard : exact,
-            postgres);
-      }
+      trial.run(
+          List.of(
+              new Target("meridian", standard, postgres), new Target("postgres", exact, postgres)));
     }
     System.out.println(counts + ", unlisted " + unlisted);
     assertEquals(0, unlisted, "differences, printed above with their seeds");
-    assertTrue(
-        counts.getOrDefault(Verdict.SAME_ROWS, 0) >= SEEDS * 3 / 4,
-        "errors test little: " + counts);
   }
 
   /// Connects to a database that, like Meridian, sorts by code and knows the case of all letters.
@@ -84,8 +129,7 @@ class GeneratedStatementsTest {
             + OPTIONS);
   }
 
-  private void compare(int seed, String conventions, Connection gateway, Connection postgres)
-      throws SQLException {
+  private void compare(int seed, Target target) throws SQLException {
     var random = new SplittableRandom(seed);
     int way = random.nextInt(10);
     Mode mode = way == 0 ? Mode.VIEW : way < 4 ? Mode.PREPARED : Mode.QUERY;
@@ -95,13 +139,24 @@ class GeneratedStatementsTest {
             ? grammar.form("projection", 1 + random.nextInt(2), random)
             : grammar.form(
                 shape == 12 && mode != Mode.VIEW ? "change" : "query", random.nextInt(2), random);
-    Outcome outcome = new Comparison(gateway, postgres, mode).of(statement);
+    judge(
+        seed,
+        target,
+        mode,
+        new Comparison(target.gateway(), target.postgres(), mode).of(statement));
+  }
+
+  private void judge(int seed, Target target, Mode mode, Outcome outcome) {
     counts.merge(outcome.verdict(), 1, Integer::sum);
     if (outcome.verdict().differs()) {
       String report =
           "%s %s %s %s\n  %s"
               .formatted(
-                  outcome.verdict(), conventions, mode, outcome.template(), outcome.detail());
+                  outcome.verdict(),
+                  target.conventions(),
+                  mode,
+                  outcome.template(),
+                  outcome.detail());
       if (outcome.verdict() == Verdict.INTERNAL_ERROR
           || listed.stream().noneMatch(one -> one.matcher(report).lookingAt())) {
         unlisted++;

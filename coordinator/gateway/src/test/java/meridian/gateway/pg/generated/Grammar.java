@@ -136,7 +136,19 @@ final class Grammar {
 
   /// Returns a form whose operands are nested at most `depth` times.
   Term.Form form(String type, int depth, RandomGenerator random) {
-    String template = pick(forms.get(type), random);
+    Term.Form form = filled(pick(forms.get(type), random), depth, random);
+    return values.containsKey(type)
+        ? new Term.Form("(" + form.template() + ")", form.operands())
+        : form;
+  }
+
+  boolean hasType(String type) {
+    return values.containsKey(type);
+  }
+
+  /// Makes a template's choices, and generates its operands.
+  Term.Form filled(String written, int depth, RandomGenerator random) {
+    String template = written;
     while (template.contains("‹")) {
       template =
           CHOICE
@@ -155,7 +167,7 @@ final class Grammar {
       }
     }
     return new Term.Form(
-        values.containsKey(type) ? "(" + template + ")" : template,
+        template,
         PLACE
             .matcher(template)
             .results()

@@ -5,9 +5,12 @@ import static meridian.sql.h2.function.Library.strict;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -25,6 +28,22 @@ final class ArrayLibrary {
   private ArrayLibrary() {}
 
   static void register() {
+    registerComparing("", (in, element) -> element);
+    registerComparing(
+        "_interval", (in, element) -> in.value(IntervalLibrary.interval(element).length()));
+    registerComparing(
+        "_json", (in, element) -> in.value(Objects.requireNonNull(JsonOrder.sortKey(element))));
+    strict("intervals", in -> mapped(in, IntervalLibrary::interval));
+    strict(
+        "array_pad",
+        in ->
+            mapped(
+                in,
+                one -> {
+                  String text = one.getString();
+                  int missing = in.integer(1) - text.codePointCount(0, text.length());
+                  return text + " ".repeat(Math.max(0, missing));
+                }));
     strict(
         "element",
         in -> {
@@ -49,15 +68,11 @@ final class ArrayLibrary {
                 .map(size -> "[1:" + size.orElseThrow() + "]")
                 .reduce(String::concat));
     strict("array_lower", in -> length(in.get(0), in.integer(1)).map(any -> 1));
-    strict("array_order", in -> in.list(0).stream().map(one -> key(in, one)));
     strict(
         "array_at",
         in -> in.list(0).stream().map(key -> flattened(((ValueRow) key).getList()[1]).findFirst()));
     strict("text_array", in -> SqlError.unchecked(() -> Literals.array(in.text(0))).stream());
     strict("array_compare", in -> compare(in, in.get(0), in.get(1)));
-    strict("array_contains_all", in -> flattened(in.get(1)).allMatch(elements(in, 0)::contains));
-    strict("array_contained", in -> flattened(in.get(0)).allMatch(elements(in, 1)::contains));
-    strict("array_overlap", in -> flattened(in.get(0)).anyMatch(elements(in, 1)::contains));
     acceptingNull(
         "array_cat",
         in ->
@@ -66,13 +81,6 @@ final class ArrayLibrary {
                 : ValueNull.INSTANCE);
     acceptingNull("array_append", in -> Stream.concat(in.list(0).stream(), Stream.of(in.get(1))));
     acceptingNull("array_prepend", in -> Stream.concat(Stream.of(in.get(0)), in.list(1).stream()));
-    ofArray("array_position", in -> positions(in).findFirst());
-    ofArray("array_positions", ArrayLibrary::positions);
-    ofArray(
-        "array_remove", in -> in.list(0).stream().filter(one -> compare(in, one, in.get(1)) != 0));
-    ofArray(
-        "array_replace",
-        in -> in.list(0).stream().map(one -> compare(in, one, in.get(1)) == 0 ? in.get(2) : one));
     ofArray(
         "array_to_string",
         in ->
@@ -86,6 +94,39 @@ final class ArrayLibrary {
                 : ValueNull.INSTANCE);
   }
 
+  /// Adds the functions that compare elements, for one way to find an element's key.
+  private static void registerComparing(
+      String suffix, BiFunction<Arguments, Value, Value> ofValue) {
+    BiFunction<Arguments, Value, Value> key =
+        (in, element) -> Arguments.isNull(element) ? element : ofValue.apply(in, element);
+    BiFunction<Arguments, Integer, Stream<Value>> keys =
+        (in, index) -> flattened(in.get(index)).map(one -> key.apply(in, one));
+    BiPredicate<Arguments, Value> isSought =
+        (in, one) -> compare(in, key.apply(in, one), key.apply(in, in.get(1))) == 0;
+    strict(
+        "array_order" + suffix, in -> in.list(0).stream().map(one -> key(in, key.apply(in, one))));
+    strict(
+        "array_contains_all" + suffix,
+        in -> keys.apply(in, 1).allMatch(setOf(in, keys.apply(in, 0))::contains));
+    strict(
+        "array_contained" + suffix,
+        in -> keys.apply(in, 0).allMatch(setOf(in, keys.apply(in, 1))::contains));
+    strict(
+        "array_overlap" + suffix,
+        in -> keys.apply(in, 0).anyMatch(setOf(in, keys.apply(in, 1))::contains));
+    ofArray("array_position" + suffix, in -> positions(in, isSought).findFirst());
+    ofArray("array_positions" + suffix, in -> positions(in, isSought));
+    ofArray(
+        "array_remove" + suffix, in -> in.list(0).stream().filter(one -> !isSought.test(in, one)));
+    ofArray(
+        "array_replace" + suffix,
+        in -> in.list(0).stream().map(one -> isSought.test(in, one) ? in.get(2) : one));
+  }
+
+  private static Stream<Object> mapped(Arguments in, Function<Value, Object> change) {
+    return in.list(0).stream().map(one -> Arguments.isNull(one) ? one : change.apply(one));
+  }
+
   private static void ofArray(String name, Function<Arguments, Object> body) {
     acceptingNull(name, in -> in.has(0) ? body.apply(in) : ValueNull.INSTANCE);
   }
@@ -96,16 +137,16 @@ final class ArrayLibrary {
         : Stream.of(value);
   }
 
-  private static Set<Value> elements(Arguments in, int index) {
-    return flattened(in.get(index))
+  private static Set<Value> setOf(Arguments in, Stream<Value> values) {
+    return values
         .filter(one -> !Arguments.isNull(one))
         .collect(Collectors.toCollection(() -> new TreeSet<>((a, b) -> compare(in, a, b))));
   }
 
-  private static Stream<Integer> positions(Arguments in) {
+  private static Stream<Integer> positions(Arguments in, BiPredicate<Arguments, Value> isSought) {
     List<Value> elements = in.list(0);
     return IntStream.rangeClosed(1, elements.size())
-        .filter(i -> compare(in, elements.get(i - 1), in.get(1)) == 0)
+        .filter(i -> isSought.test(in, elements.get(i - 1)))
         .boxed();
   }
 

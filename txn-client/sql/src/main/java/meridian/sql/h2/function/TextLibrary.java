@@ -9,6 +9,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -62,6 +63,8 @@ final class TextLibrary {
     strict("bytea_substr", TextLibrary::byteRange);
     strict("sequence_name", TextLibrary::sequenceName);
     strict("overlay", TextLibrary::overlay);
+    acceptingNull("char_least", in -> extremeChar(in, -1));
+    acceptingNull("char_greatest", in -> extremeChar(in, 1));
     strict("quote_ident", in -> Identifiers.quotedIfNeeded(in.text(0)));
     strict("quote_literal", in -> literal(in.get(0)));
     acceptingNull("quote_nullable", in -> literal(in.get(0)));
@@ -357,5 +360,14 @@ final class TextLibrary {
     List<String> parts = Identifiers.parts(in.text(0), Profile.GATEWAY);
     String schema = parts.size() > 1 ? parts.get(parts.size() - 2) : QualifiedName.DEFAULT_SCHEMA;
     return "main." + Token.quoted(new QualifiedName(schema, parts.getLast()).stored());
+  }
+
+  /// Compares CHARs without their blanks, and returns the first of equal ones.
+  private static Optional<String> extremeChar(Arguments in, int sign) {
+    Comparator<String> order = Comparator.comparing(text -> text.replaceFirst("(?<! ) ++\\z", ""));
+    return in.values().stream()
+        .map(Value::getString)
+        .filter(Objects::nonNull)
+        .reduce((first, next) -> Integer.signum(order.compare(next, first)) == sign ? next : first);
   }
 }
