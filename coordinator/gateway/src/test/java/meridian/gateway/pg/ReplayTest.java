@@ -73,7 +73,9 @@ class ReplayTest {
     client.ask("create table files(id int primary key, body bytea)");
     client.ask("insert into files values (1, 'ab')");
     assertEquals("E 0A000, Z I", client.ask("alter table files alter body type text"));
-    assertEquals("E 0A000, Z I", client.ask("select string_agg(body, '') from files"));
+    assertEquals("E 0A000, Z I", client.ask("select string_agg(body, ''::text) from files"));
+    assertEquals(
+        "D \\x6162, C SELECT 1, Z I", client.ask("select string_agg(body, '') from files"));
     Local.each(other, "insert into log(note) select body from files");
     assertEquals("ab", Local.rows(other, "select note from log"), "JDBC keeps its result");
   }

@@ -124,3 +124,6 @@ select array_position(array[interval '1 day', '1 month 2 days'], interval '32 da
 select count(distinct array[x]), (array_agg(x order by array[x]))[1] < interval '10 months' from (values (interval '10 months 1 day'), ('9 months 31 days'), ('9 months 1 day')) v(x)
 select array['10'::jsonb] > array['9'::jsonb], array['{"a": 1, "b": 2}'::jsonb] = array['{"b": 2, "a": 1.0}'::jsonb], array['1.0'::jsonb] <@ array['1'::jsonb]
 select string_agg(v, ',' order by v), string_agg(v, v order by v desc), string_agg(distinct v, null) from (values ('\xff00'::bytea), ('\x80'), (null)) b(v)
+select array[c, 'abc'], x from padded, lateral (values (c), ('abc')) v(x)
+select c from padded union select 'abc' union select null
+select avg(x) from (values (interval '2 seconds'), ('0 seconds'), ('0 seconds')) v(x)

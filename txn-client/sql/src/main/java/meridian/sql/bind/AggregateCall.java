@@ -218,6 +218,10 @@ final class AggregateCall {
           ? result.cast(isSum ? Type.of(kind) : Type.FLOAT8)
           : result.as(result.type().as(Kind.FLOAT8));
     }
+    if (!isSum && binder.isGateway() && result.type().sql().endsWith("TO SECOND(9)")) {
+      // A client would receive the nanoseconds cut off, instead of rounded.
+      return result.cast(result.type(), result.type().sql().replace("SECOND(9)", "SECOND(6)"));
+    }
     if (isSum && (kind == Kind.INT2 || kind == Kind.INT4)) {
       return result.stored() == Kind.INT8 ? result : result.cast(Type.INT8);
     }

@@ -241,7 +241,9 @@ final class Coercion {
 
   /// Unifies values that H2 does not compare, so that each CHAR can keep its own length.
   Unified unifyRows(List<Typed> values) {
-    return keepsLengths(values) ? withChar(values, Typed.NULL) : unify(values);
+    return keepsLengths(values)
+        ? withChar(values, Typed.NULL)
+        : unify(binder.paddedStrings.ofOneLength(values));
   }
 
   boolean keepsLengths(List<Typed> values) {

@@ -280,7 +280,7 @@ final class ExpressionBinder {
 
   Typed array(List<Typed> elements) {
     binder.paddedStrings.checkArray(elements);
-    Coercion.Unified unified = binder.coercion.unify(elements);
+    Coercion.Unified unified = binder.coercion.unify(binder.paddedStrings.ofOneLength(elements));
     if (unified.type().stored() == Kind.NUMERIC
         && unified.values().stream()
                 .filter(one -> !one.isNull())

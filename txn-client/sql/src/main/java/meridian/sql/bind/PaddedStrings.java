@@ -41,6 +41,20 @@ final class PaddedStrings {
     }
   }
 
+  /// Makes literals CHARs if they are as long as the CHARs beside them. H2 would choose VARCHAR.
+  List<Typed> ofOneLength(List<Typed> values) {
+    return values.stream()
+        .filter(one -> one.stored() == Kind.BPCHAR)
+        .findFirst()
+        .filter(any -> binder.isGateway() && !differInLength(values))
+        .map(
+            chars ->
+                values.stream()
+                    .map(one -> one.isUnknown() && !one.isNull() ? one.cast(chars.type()) : one)
+                    .toList())
+        .orElse(values);
+  }
+
   /// Returns the type of an array's elements or of a set operation's column. H2 compares these
   /// values itself, so each cannot keep its own blanks.
   Type combined(Type common, List<Typed> values) {

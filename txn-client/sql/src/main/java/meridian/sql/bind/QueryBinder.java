@@ -214,7 +214,7 @@ final class QueryBinder {
       Type type =
           values.stream().allMatch(Typed::isUnknown)
               ? Type.UNKNOWN
-              : binder.coercion.unify(values).type();
+              : binder.coercion.unify(binder.paddedStrings.ofOneLength(values)).type();
       binder.paddedStrings.checkCombined(operator, values);
       if (!operator.equals("UNION ALL")) {
         type = binder.paddedStrings.combined(type, values);
@@ -243,6 +243,11 @@ final class QueryBinder {
                           if (padded.contains(i)) {
                             return field.with(
                                 binder.casts.padded(field.value()).cast(fields.get(i).type()));
+                          }
+                          if (fields.get(i).type().stored() == Kind.BPCHAR
+                              && field.value().isUnknown()
+                              && binder.isGateway()) {
+                            return field.with(field.value().cast(fields.get(i).type()));
                           }
                           Typed value =
                               binder.coercion.implicit(field.value(), fields.get(i).type());
