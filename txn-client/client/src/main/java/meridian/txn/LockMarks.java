@@ -248,7 +248,7 @@ final class LockMarks {
     if (isCoarse) {
       return new Commit(readsByPrefix(0), deletions(lock -> lock.group));
     }
-    Commit exact = inBlocks(Set.of());
+    Commit exact = inBlocks(new TreeSet<>());
     if (fits(exact)) {
       return exact;
     }
