@@ -121,7 +121,10 @@ final class AggregateCall {
               Type.INT8.as(Kind.INT4), binder.coercion.implicit(arguments.getFirst(), Type.INT4));
       case "percentile_disc/1", "percentile_cont/1" ->
           percentile(binder.coercion.implicit(arguments.getFirst(), Type.NUMERIC));
-      default -> ofH2(arguments.stream().map(this::finiteIfStatistical).toList());
+      default -> {
+        H2Functions.require(name, binder.environment);
+        yield ofH2(arguments.stream().map(this::finiteIfStatistical).toList());
+      }
     };
   }
 
@@ -215,6 +218,10 @@ final class AggregateCall {
           ? result.cast(isSum ? Type.of(kind) : Type.FLOAT8)
           : result.as(result.type().as(Kind.FLOAT8));
     }
+    if (!isSum && binder.isGateway() && result.type().sql().endsWith("TO SECOND(9)")) {
+      // A client would receive the nanoseconds cut off, instead of rounded.
+      return result.cast(result.type(), result.type().sql().replace("SECOND(9)", "SECOND(6)"));
+    }
     if (isSum && (kind == Kind.INT2 || kind == Kind.INT4)) {
       return result.stored() == Kind.INT8 ? result : result.cast(Type.INT8);
     }
@@ -245,6 +252,15 @@ final class AggregateCall {
   }
 
   private Typed joined(Typed value, Typed separator) {
+    if (value.kind() == Kind.BYTEA && !separator.kind().isText() && binder.isGateway()) {
+      // H2 would read the bytes as UTF-8.
+      Typed hex = Typed.string("hex");
+      Typed digits =
+          joined(
+              binder.calls.scalar("encode", List.of(value, hex)),
+              binder.calls.scalar("encode", List.of(separator, hex)));
+      return binder.calls.scalar("decode", List.of(digits, hex));
+    }
     Typed text = value.kind() == Kind.BYTEA ? value : binder.casts.text(value);
     Optional<Typed> constant =
         separator.isNull() ? Optional.of(Typed.string("")) : separator.literal().map(Typed::string);
