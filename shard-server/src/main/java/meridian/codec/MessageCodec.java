@@ -63,7 +63,7 @@ public final class MessageCodec {
       case 4, 7, 50, 51, 52, 53, 54, 55, 56, 57, 58, 72, 73, 76 -> CoordinatorCodec.read(in);
       case 24, 25, 26, 29, 30, 34, 35, 38, 110, 111 -> StateCodec.read(in);
       case 60, 61, 62, 63 -> SequencerCodec.read(in);
-      case 85, 86, 87, 88 -> ServerCodec.read(in);
+      case 85, 86, 87, 88, 89 -> ServerCodec.read(in);
       case LEDGER -> LedgerCodec.read(in, LEDGER, LedgerCodec::message);
       case LEADERLESS -> in.message(LEADERLESS, LeaderlessCodec::read);
       case CLIENT -> in.message(CLIENT, ClientCodec::read);

@@ -4,6 +4,7 @@ import meridian.paxos.ServerMessage;
 import meridian.paxos.ServerMessage.Heartbeat;
 import meridian.paxos.ServerMessage.ServerLoad;
 import meridian.paxos.ServerMessage.Settled;
+import meridian.paxos.ServerMessage.Unreachable;
 import meridian.paxos.ServerMessage.Wake;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
@@ -19,6 +20,8 @@ final class ServerCodec {
       case Heartbeat heartbeat -> out.message(86, heartbeat, ServerCodec::heartbeat);
       case ServerLoad load -> out.message(85, load, ServerCodec::load);
       case Wake wake -> out.message(87, wake.shard(), (body, id) -> ModelCodec.shard(body, 1, id));
+      case Unreachable report ->
+          out.message(89, report.servers(), (body, all) -> ModelCodec.nodes(body, 1, all));
       case Settled settled ->
           out.message(88, settled.shards(), (body, all) -> body.list(1, all, ServerCodec::settled));
     }
@@ -29,6 +32,7 @@ final class ServerCodec {
       case 85 -> in.message(85, ServerCodec::load);
       case 87 -> in.message(87, body -> new Wake(ModelCodec.shard(body, 1)));
       case 88 -> in.message(88, body -> new Settled(body.list(1, ServerCodec::settled)));
+      case 89 -> in.message(89, body -> new Unreachable(ModelCodec.nodes(body, 1)));
       default -> in.message(86, ServerCodec::heartbeat);
     };
   }

@@ -3,6 +3,7 @@ package meridian.paxos;
 import java.util.List;
 import meridian.entry.Ballot;
 import meridian.model.Message;
+import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 
@@ -51,6 +52,13 @@ public sealed interface ServerMessage extends Message {
 
   /// A follower of a dormant shard has a reader, which needs recent closed timestamps (rule B14).
   record Wake(ShardId shard) implements ServerMessage {}
+
+  /// The servers that the sender cannot reach (rule B15). Requires cluster version 5.
+  record Unreachable(List<NodeId> servers) implements ServerMessage {
+    public Unreachable {
+      servers = List.copyOf(servers);
+    }
+  }
 
   /// The `Resolved` messages of several shards, for all replicas of the receiver.
   record Settled(List<Shard> shards) implements ServerMessage {

@@ -17,6 +17,7 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.participant.group.ProtectedTimestamps;
 import meridian.participant.group.Settings;
+import meridian.shard.placement.PartialPartitions;
 import meridian.shard.placement.PlacementPolicy;
 import meridian.storage.Feature;
 
@@ -27,6 +28,7 @@ final class ClusterLayoutView {
   private final ShardLayout first;
   private final ShardHost host;
   private final IdleShards idleShards;
+  private final PartialPartitions partitions;
   private ShardLayout present;
   private ShardMap recorded;
   private final SettlementExchange settlements = new SettlementExchange(this);
@@ -46,7 +48,9 @@ final class ClusterLayoutView {
 
   private final SortedMap<NodeId, Long> roundTrips = new TreeMap<>();
 
-  ClusterLayoutView(ShardLayout first, Settings atStart, ShardHost host) {
+  ClusterLayoutView(
+      ShardLayout first, Settings atStart, ShardHost host, PartialPartitions partitions) {
+    this.partitions = partitions;
     this.host = host;
     this.idleShards = new IdleShards(host);
     this.closing = atStart;
@@ -69,6 +73,10 @@ final class ClusterLayoutView {
 
   IdleShards idleShards() {
     return idleShards;
+  }
+
+  PartialPartitions partitions() {
+    return partitions;
   }
 
   ShardLayout first() {

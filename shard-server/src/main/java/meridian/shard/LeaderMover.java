@@ -25,6 +25,9 @@ final class LeaderMover {
   /// The minimum interval between handover attempts, since a failed one briefly blocks writes.
   private static final long RETRY_MICROS = 30_000_000;
 
+  /// The same during a partial partition, when some servers cannot write at all.
+  private static final long PARTITION_RETRY_MICROS = 5_000_000;
+
   private final ShardId shard;
   private final Tuning tuning;
   private final Replica replica;
@@ -41,6 +44,8 @@ final class LeaderMover {
   private NodeId lastSuccessor = NodeId.NONE;
 
   private long retryMicros;
+
+  private long partitionRetryMicros;
 
   LeaderMover(ShardId shard, Tuning tuning, Replica replica, ClusterLayoutView layout) {
     this.layout = layout;
@@ -108,13 +113,19 @@ final class LeaderMover {
     }
     NodeId self = replica.membership().self();
     Optional<LeaderPlacement.Move> wanted =
-        placement.nextMove(
-            self,
-            present,
-            node -> leading.get().isReady(node, now),
-            this::hasDiskSpace,
-            isSettled(leading.get(), now),
-            now.monotonicMicros());
+        betterConnected(leading.get(), now)
+            .or(
+                () ->
+                    placement.nextMove(
+                        self,
+                        present,
+                        node ->
+                            leading.get().isReady(node, now)
+                                && !(hasDiskSpace(self)
+                                    && layout.partitions().isAvoided(node, now)),
+                        this::hasDiskSpace,
+                        isSettled(leading.get(), now),
+                        now.monotonicMicros()));
     if (wanted.isPresent() && replica.mayPropose()) {
       switch (wanted.get()) {
         case LeaderPlacement.Move.To to ->
@@ -122,6 +133,23 @@ final class LeaderMover {
         case LeaderPlacement.Move.Elect elect -> replica.renew(elect.electorate(), now, out);
       }
     }
+  }
+
+  /// Returns a handover to a replica that serves more servers during a partial partition. Like a
+  /// full disk, that overrides load and pins (rule B15).
+  private Optional<LeaderPlacement.Move> betterConnected(Leader leader, Now now) {
+    if (now.monotonicMicros() < partitionRetryMicros) {
+      return Optional.empty();
+    }
+    for (NodeId node : replica.membership().newest().members()) {
+      if (layout.partitions().reachesMore(node, now)
+          && leader.isReady(node, now)
+          && leader.hasRoom(node)) {
+        partitionRetryMicros = now.monotonicMicros() + PARTITION_RETRY_MICROS;
+        return Optional.of(new LeaderPlacement.Move.To(node));
+      }
+    }
+    return Optional.empty();
   }
 
   ShardId shard() {
@@ -171,7 +199,10 @@ final class LeaderMover {
         && placement.isUnconstrained()
         && isSettled(leader, now)) {
       for (NodeId node : replica.membership().newest().members()) {
-        if (nearby.contains(node) && leader.isReady(node, now) && leader.hasRoom(node)) {
+        if (nearby.contains(node)
+            && leader.isReady(node, now)
+            && leader.hasRoom(node)
+            && !layout.partitions().isAvoided(node, now)) {
           ready.add(node);
         }
       }

@@ -30,9 +30,11 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
+import meridian.node.Reachability;
 import meridian.participant.leaderless.LeaderlessParticipant;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
+import meridian.shard.placement.PartialPartitions;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
@@ -63,6 +65,7 @@ public final class ShardNode implements Node {
   private final Hlc hlc;
   private final ClusterClock clusterClock;
   private final ClusterLayoutView layout;
+  private final Reachability reachability;
   private final Tuning tuning;
   private final LogArchive archive;
   private final StateReader state;
@@ -121,7 +124,10 @@ public final class ShardNode implements Node {
     this.self = self;
     this.host = host;
     this.archive = stores.archive();
-    this.layout = new ClusterLayoutView(layout, tuning.settings(), host);
+    this.reachability = new Reachability(self);
+    this.layout =
+        new ClusterLayoutView(
+            layout, tuning.settings(), host, new PartialPartitions(self, reachability));
     this.tuning = tuning;
 
     this.buffer = new WriteBuffer(tuning);
@@ -313,6 +319,10 @@ public final class ShardNode implements Node {
     return gathering.nearby().contains(server);
   }
 
+  public Reachability reachability() {
+    return reachability;
+  }
+
   /// The chains that this server stores. Only for the thread that steps the node.
   public LedgerArchive ledger() {
     return chains;
@@ -360,6 +370,7 @@ public final class ShardNode implements Node {
   public void recordStamp(NodeId from, ClockStamp sent, Now now) {
     layout.followClockRule(sent.rule(), tuning);
     if (from.isServer() && !from.equals(self)) {
+      reachability.heard(from);
       clusterClock.recordReading(from, sent, now);
       if (mayAdvanceClock()) {
         var ignored = hlc.merge(sent.clock(), clusterClock.adjust(now).wallMicros());
@@ -404,13 +415,16 @@ public final class ShardNode implements Node {
         followMap(now, out);
       }
       case Input.Measured measured -> {
+        reachability.answeredPing(measured.node());
         layout.measured(measured.node(), measured.roundTripMicros());
         gathering.nearby().measured(measured.node(), measured.roundTripMicros());
       }
-      case Input.Receiving receiving ->
-          replicas.values().stream()
-              .filter(ShardReplica::canFollow)
-              .forEach(replica -> replica.receiving(receiving.from(), now, out));
+      case Input.Receiving receiving -> {
+        reachability.heard(receiving.from());
+        replicas.values().stream()
+            .filter(ShardReplica::canFollow)
+            .forEach(replica -> replica.receiving(receiving.from(), now, out));
+      }
       case Input.Down down ->
           replicas.values().stream()
               .filter(ShardReplica::canFollow)
@@ -449,6 +463,10 @@ public final class ShardNode implements Node {
     }
     scans.tick(now, out);
     layout.settlements().tick(now, out);
+    reachability.tick(layout::holders, now);
+    if (layout.isInUse(Feature.VERSION_5)) {
+      layout.partitions().tick(layout.holders(), now, out);
+    }
     gathering.tick(replicas.values(), now, out);
     activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flusher().flush(now, out));
@@ -482,6 +500,7 @@ public final class ShardNode implements Node {
     switch (deliver.message()) {
       case ServerMessage.Heartbeat m -> layout.idleShards().on(m, deliver.from(), replicas, now);
       case ServerMessage.Wake m -> addressed(m.shard()).ifPresent(ShardReplica::wake);
+      case ServerMessage.Unreachable m -> layout.partitions().on(m, deliver.from(), now, out);
       case ServerMessage.Settled m -> layout.settlements().on(m);
       case ServerMessage.ServerLoad m -> gathering.onLoadReport(deliver.from(), m);
       case PaxosMessage.Members m -> on(m, deliver.from(), now, out);

@@ -11,6 +11,7 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
+import meridian.node.Reachability;
 
 /// A standalone coordinator that runs beside an application. It has no shards and no disk state,
 /// and its clock follows the servers' clocks.
@@ -18,12 +19,14 @@ public final class CoordinatorNode implements Node {
   private final Coordinator coordinator;
   private final Hlc hlc;
   private final ClusterClock clusterClock;
+  private final Reachability reachability;
 
   /// @param servers how many servers the cluster has
   CoordinatorNode(
       NodeId self, Coordinator coordinator, Hlc hlc, int servers, UnaryOperator<NodeId> serverOf) {
     this.coordinator = coordinator;
     this.hlc = hlc;
+    this.reachability = new Reachability(self);
     this.clusterClock = new ClusterClock(servers, false, Timestamp.ZERO);
     clusterClock.groupBy(self, serverOf);
   }
@@ -48,12 +51,26 @@ public final class CoordinatorNode implements Node {
     coordinator.countServers(clusterClock);
     coordinator.knowsTime(clusterClock.hasHeardMajority());
     Now now = clusterClock.adjust(raw);
+    trackReachability(input, now, out);
     if (Coordinator.isPremature(input, clusterClock)) {
       return;
     }
     coordinator.step(input, now, out);
     if (input instanceof Input.Tick) {
       coordinator.refresh(clusterClock, now, out);
+    }
+  }
+
+  private void trackReachability(Input input, Now now, Effects out) {
+    switch (input) {
+      case Input.Deliver deliver -> reachability.heard(deliver.from());
+      case Input.Receiving receiving -> reachability.heard(receiving.from());
+      case Input.Measured measured -> reachability.answeredPing(measured.node());
+      case Input.Tick _ -> {
+        reachability.tick(coordinator.router()::servers, now);
+        coordinator.setUnreachable(reachability.unreachable(), now, out);
+      }
+      case Input.Flushed _, Input.Mapped _, Input.Down _, Input.RoomLeft _ -> {}
     }
   }
 

@@ -71,6 +71,7 @@ public final class ServerNode implements Node {
       }
       case Input.Tick tick -> {
         shards.stepAt(input, now, out);
+        coordinator.setUnreachable(shards.reachability().unreachable(), now, out);
         coordinator.step(input, now, out);
         coordinator.refresh(shards.clusterClock(), now, out);
       }

@@ -2,6 +2,7 @@ package meridian.coordinate;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -31,6 +32,7 @@ import meridian.coordinate.routing.DirectorySearch;
 import meridian.coordinate.routing.LoadReporter;
 import meridian.coordinate.routing.ReplicaProber;
 import meridian.coordinate.routing.Router;
+import meridian.coordinate.routing.UnreachableShards;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
 import meridian.model.Loops;
@@ -64,6 +66,7 @@ public final class Coordinator implements Node {
       procedures;
   private final Hlc hlc;
   private final Router router;
+  private final UnreachableShards unreachable;
   private final Failover failover;
   private final VoteCollector collector;
   private final ContentionStats contention = new ContentionStats();
@@ -105,6 +108,7 @@ public final class Coordinator implements Node {
     this.clusterIdentity = host.clusterIdentity();
     this.hlc = hlc;
     this.router = router;
+    this.unreachable = new UnreachableShards(self, router);
     this.load = new LoadReporter(self, router);
     this.turns = new TurnRouter(router, !isFederated);
     this.keeper = new SnapshotKeepAlive(router);
@@ -124,7 +128,8 @@ public final class Coordinator implements Node {
         new ProgramHandler(
             self, hlc, router, silent, canvass, collector, limits, commitWait, contention);
     this.watches =
-        new Watches(new WatchServices(router, hlc, gate, commitWait, host.clusterIdentity()));
+        new Watches(
+            new WatchServices(router, unreachable, hlc, gate, commitWait, host.clusterIdentity()));
     this.fetches =
         new ReadHandler(
             self,
@@ -152,6 +157,27 @@ public final class Coordinator implements Node {
   /// Sets whether a quorum of servers has confirmed the time. Called before each step.
   public void knowsTime(boolean isKnown) {
     knowsTime = isKnown;
+  }
+
+  public boolean knowsTime() {
+    return knowsTime;
+  }
+
+  /// Sets the servers that this node cannot reach (rule C22). Called at each tick.
+  public void setUnreachable(Set<NodeId> servers, Now now, Effects out) {
+    Set<NodeId> before = router.unreachable();
+    if (!servers.equals(before)) {
+      router.setUnreachable(servers);
+      servers.stream()
+          .filter(server -> !before.contains(server))
+          .forEach(server -> programs.takeBack(server, now, out));
+      watches.refuseUnreachable(now, out);
+    }
+  }
+
+  /// Returns why this node can serve no shard, if it cannot.
+  public Optional<String> whyCutOff() {
+    return unreachable.whyCutOff();
   }
 
   /// Tells the cluster clock how many servers to count when it determines a majority. Does nothing
@@ -360,7 +386,9 @@ public final class Coordinator implements Node {
     // later lookup could leave an authorized commit without its author.
     String author = authorOf(request, client);
     Optional<Complaint> refusal =
-        gate.refusal(client, request).or(() -> refusalInFederation(request));
+        gate.refusal(client, request)
+            .or(() -> refusalInFederation(request))
+            .or(() -> unreachable.refusal(request, client));
     if (refusal.isPresent()) {
       Timestamp clock = hlc.peek(now.wallMicros());
       out.send(client, ClientMessage.Refused.of(request.id(), refusal.get(), 0, clock));
@@ -389,7 +417,8 @@ public final class Coordinator implements Node {
                   gate.organization() == 0
                       && !client.equals(NodeId.DIRECTORY_CLIENT)
                       && !client.equals(NodeId.REAPER_CLIENT),
-                  gate.epoch(clusterIdentity.getAsLong())));
+                  gate.epoch(clusterIdentity.getAsLong()),
+                  whyCutOff().isPresent()));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

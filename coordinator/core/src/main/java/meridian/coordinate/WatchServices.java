@@ -6,8 +6,10 @@ import java.util.function.LongSupplier;
 import meridian.commit.ParticipantMessage;
 import meridian.coordinate.clock.CommitWait;
 import meridian.coordinate.routing.Router;
+import meridian.coordinate.routing.UnreachableShards;
 import meridian.model.Complaint;
 import meridian.model.Hlc;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -20,7 +22,12 @@ import meridian.watch.coordinator.WatchHost;
 
 /// Gives watches access to their coordinator's router, clock, authorization and commit wait.
 record WatchServices(
-    Router router, Hlc hlc, RequestAuthorizer gate, CommitWait commitWait, LongSupplier identity)
+    Router router,
+    UnreachableShards shards,
+    Hlc hlc,
+    RequestAuthorizer gate,
+    CommitWait commitWait,
+    LongSupplier identity)
     implements WatchHost {
   @Override
   public ShardMap map() {
@@ -41,6 +48,11 @@ record WatchServices(
   public void retain(Timestamp from, Effects out) {
     var claim = new ParticipantMessage.KeepPast(ShardId.DIRECTORY, from);
     router.servers().forEach(server -> out.send(server, claim));
+  }
+
+  @Override
+  public Optional<Complaint> unreachable(KeyRange keys) {
+    return shards.refusal(keys);
   }
 
   @Override

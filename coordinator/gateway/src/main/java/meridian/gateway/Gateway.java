@@ -93,7 +93,8 @@ public final class Gateway implements AutoCloseable {
         Optional.of(
             KeyValueServer.start(
                 vertx,
-                new KeyValueServer.Options(address, certificates, config.origins()),
+                new KeyValueServer.Options(
+                    address, certificates, config.origins(), link::whyCutOff),
                 callers,
                 budget));
     return new HostPort(address.host(), http.orElseThrow().port());
@@ -112,10 +113,7 @@ public final class Gateway implements AutoCloseable {
     if (isDraining) {
       return Optional.of("the gateway is shutting down");
     }
-    return link.reachesCluster()
-        ? Optional.empty()
-        : Optional.of(
-            "no node accepts this gateway: check --connect, the network and the certificates");
+    return link.whyNotReady();
   }
 
   private void addMetrics(Scrape scrape) {

@@ -127,6 +127,15 @@ public final class Routes {
           SqlRequest.Poll.class,
           ResponseFormat.compact(SqlRequest.Next.class),
           "Questions for a gateway");
+  public static final Route<Request.None, Serving> SERVING =
+      add(
+          "GET",
+          "/serving",
+          RouteAccess.GATEWAY,
+          READ_ONLY,
+          Request.None.class,
+          ResponseFormat.compact(Serving.class),
+          "Whether the node is cut off");
   public static final Route<ClusterRequest.PinLeader, String> PIN_LEADER =
       add(
           "POST",

@@ -12,6 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import meridian.client.grpc.Dial;
+import meridian.client.grpc.ReceiveTimeTracker;
+import meridian.node.RedialTimer;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meters;
 import meridian.tls.Certificates;
@@ -95,6 +97,11 @@ final class PeerDialler {
             });
   }
 
+  /// Replaces a connection that has fallen silent. Called every [RedialTimer#CHECK_MICROS].
+  void checkSilence() {
+    attempt.ifPresent(Attempt::checkSilence);
+  }
+
   /// Whether this dialler targets the given server at its current address.
   boolean isFor(Cluster.Member other) {
     return member.equals(other);
@@ -141,13 +148,25 @@ final class PeerDialler {
     private final long helloTimer;
     private final PeerFrame.Hello us = peers.hello(member.id());
     private Optional<PeerLink> link = Optional.empty();
+    private final ReceiveTimeTracker arrivals;
+    private final RedialTimer redial = new RedialTimer();
 
     Attempt(GrpcClientRequest<Buffer, Buffer> request) {
+      arrivals = ReceiveTimeTracker.of(request.connection());
       stream = FrameStream.clientEnd(request, Peers.backlog(), meters, this::read, this::over);
       helloTimer =
           loop.owner()
               .setTimer(ANSWER_MILLIS_MAX, id -> stream.abort("it did not identify itself"));
       stream.offer(PeerFrame.ofHello(us));
+    }
+
+    void checkSilence() {
+      link.ifPresent(
+          open -> {
+            if (redial.isDue((arrivals.silenceNanos() - open.emulatedDelayNanos()) / 1_000)) {
+              open.abort("it does not answer");
+            }
+          });
     }
 
     private void read(byte[] bytes) throws BadMessage {

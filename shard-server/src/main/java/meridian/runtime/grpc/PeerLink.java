@@ -161,6 +161,11 @@ final class PeerLink {
     return System.nanoTime() - heardNanos;
   }
 
+  /// Returns the delay that the emulated network adds to frames from the peer.
+  long emulatedDelayNanos() {
+    return wan.oneWayNanos(there, here);
+  }
+
   /// Aborts the stream.
   void cancel() {
     stream.cancel();

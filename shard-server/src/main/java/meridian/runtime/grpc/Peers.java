@@ -26,6 +26,7 @@ import meridian.identity.StreamAdmission;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.node.ClockStamp;
+import meridian.node.RedialTimer;
 import meridian.runtime.Cluster;
 import meridian.runtime.GatekeeperView;
 import meridian.runtime.Meter;
@@ -44,7 +45,8 @@ final class Peers {
   private static final System.Logger LOG = System.getLogger("meridian.peers");
   private static final long PING_MILLIS = 500;
 
-  /// A stream is closed after this long without data, the only sign of a half-open connection.
+  /// Any stream is closed after this long without a frame. Its dialler usually replaces it much
+  /// sooner, but may have vanished.
   private static final long SILENCE_NANOS_MAX = 10_000_000_000L;
 
   /// The limit on bytes queued for one slow node; one frame may exceed it.
@@ -82,6 +84,7 @@ final class Peers {
   private final AddressProbes probes;
   private final PeerAcceptor acceptor;
   private long pingTimer;
+  private long silenceTimer;
 
   private boolean isStopping;
 
@@ -133,6 +136,7 @@ final class Peers {
 
   void start() {
     pingTimer = loop.owner().setPeriodic(PING_MILLIS, id -> ping());
+    checkSilence();
     review();
   }
 
@@ -279,6 +283,7 @@ final class Peers {
 
   void close() {
     loop.owner().cancelTimer(pingTimer);
+    loop.owner().cancelTimer(silenceTimer);
     diallers.values().forEach(PeerDialler::close);
     probes.close();
     dialled.values().forEach(PeerLink::cancel);
@@ -496,6 +501,12 @@ final class Peers {
         delivery.deliver(link.peer(), frame.stamp(), message, each);
       }
     }
+  }
+
+  /// Uses single timers, since a periodic one makes up for a pause with a burst of calls.
+  private void checkSilence() {
+    silenceTimer = loop.owner().setTimer(RedialTimer.CHECK_MICROS / 1_000, id -> checkSilence());
+    List.copyOf(diallers.values()).forEach(PeerDialler::checkSilence);
   }
 
   private void ping() {

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import meridian.model.Digest;
+import meridian.model.Loops;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -127,6 +128,16 @@ public final class SimNetwork {
   /// Removes one occurrence of a rule.
   public void remove(Rule rule) {
     rules.remove(rule);
+  }
+
+  /// Whether no partition separates two machines now, in either direction.
+  public boolean connects(NodeId one, NodeId other) {
+    long now = world.nowMicros();
+    return !Loops.any(
+        rules,
+        rule ->
+            rule.lossPpm() == Rule.ALL
+                && (rule.applies(one, other, now) || rule.applies(other, one, now)));
   }
 
   /// The rules in force.

@@ -1,15 +1,12 @@
 package meridian.client;
 
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.SocketAddress;
-import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcMessageDecoder;
@@ -28,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import meridian.client.grpc.Dial;
+import meridian.client.grpc.ReceiveTimeTracker;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -212,12 +210,12 @@ final class CoordinatorStream {
     private boolean isHeldUp;
     private boolean isPinging;
     private boolean isAdmitted;
-    private final ReceiveTimeTracker arrivals = new ReceiveTimeTracker();
+    private final ReceiveTimeTracker arrivals;
 
     ActiveStream(Dial dial, GrpcClientRequest<Buffer, Buffer> request) {
       this.dial = dial;
       this.request = request;
-      ((ConnectionBase) request.connection()).channel().pipeline().addFirst(arrivals);
+      this.arrivals = ReceiveTimeTracker.of(request.connection());
       request.connection().exceptionHandler(broken -> {}); // Vert.x logs unhandled errors as severe
       request.exceptionHandler(broken -> failStream(NetworkErrors.describe(broken)));
       request
@@ -249,7 +247,7 @@ final class CoordinatorStream {
     }
 
     boolean isArriving() {
-      return System.nanoTime() - arrivals.lastNanos < ARRIVING_NANOS;
+      return arrivals.silenceNanos() < ARRIVING_NANOS;
     }
 
     /// Keeps this stream although the session asked for a new one after a timeout. On a slow link,
@@ -384,17 +382,6 @@ final class CoordinatorStream {
     private static String reason(GrpcClientResponse<Buffer, Buffer> response) {
       String message = response.statusMessage();
       return response.status() + (message == null || message.isEmpty() ? "" : ": " + message);
-    }
-  }
-
-  /// Records when bytes last arrived, including parts of a reply.
-  private static final class ReceiveTimeTracker extends ChannelInboundHandlerAdapter {
-    private long lastNanos = System.nanoTime();
-
-    @Override
-    public void channelRead(ChannelHandlerContext channel, Object bytes) {
-      lastNanos = System.nanoTime();
-      channel.fireChannelRead(bytes);
     }
   }
 }

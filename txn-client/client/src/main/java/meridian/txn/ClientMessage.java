@@ -369,10 +369,51 @@ public sealed interface ClientMessage extends Message {
       Optional<LeaderHints> hints,
       int organization,
       boolean knowsTurns,
-      ClusterEpoch epoch)
+      ClusterEpoch epoch,
+      boolean isCutOff)
       implements Reply {
     /// The region that a learner reports.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
+
+    /// Creates the reply of a coordinator that is not cut off.
+    public Welcome(
+        long id,
+        Timestamp clock,
+        RegionId region,
+        long mapEpoch,
+        boolean runsPrograms,
+        boolean knowsProcedures,
+        boolean knowsAccess,
+        boolean knowsMetadata,
+        boolean knowsTuples,
+        boolean knowsWatches,
+        boolean knowsExpiry,
+        String user,
+        boolean isLearner,
+        Optional<LeaderHints> hints,
+        int organization,
+        boolean knowsTurns,
+        ClusterEpoch epoch) {
+      this(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          knowsProcedures,
+          knowsAccess,
+          knowsMetadata,
+          knowsTuples,
+          knowsWatches,
+          knowsExpiry,
+          user,
+          isLearner,
+          hints,
+          organization,
+          knowsTurns,
+          epoch,
+          false);
+    }
 
     /// Creates the reply of a coordinator without support for turns.
     public Welcome(

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import meridian.model.Digest;
 import meridian.model.Loops;
@@ -18,7 +19,8 @@ import meridian.program.Program;
 ///
 /// The nearest responsive coordinator is preferred. After a lost stream, an endpoint is skipped for
 /// a backoff period, and then reopened when a request would prefer it. An endpoint that is
-/// connected but silent is *suspect*, and is used only if there is no other.
+/// connected but silent is *suspect*, and is used only if there is no other. So is one that reports
+/// being cut off from its cluster, until it reports otherwise (rule C22).
 final class EndpointSelector {
   static final String NO_EXPIRY =
       "the coordinator runs a release without expiry and leases: upgrade it";
@@ -39,6 +41,17 @@ final class EndpointSelector {
 
     private long heardAtMicros = -1;
     private long downAtMicros = Long.MIN_VALUE;
+
+    /// When the last message of any kind arrived, even one that does not show health.
+    private long aliveAtMicros = -1;
+
+    /// How long the last stream's Hello took, including the login.
+    private long greetingMicros;
+
+    private boolean isCutOff;
+
+    /// Whether it has refused a request as unavailable since its last Welcome.
+    private boolean mayBeCutOff;
 
     /// Why the credentials were rejected, if the last attempt to connect ended that way.
     private Optional<String> loginRejection = Optional.empty();
@@ -111,19 +124,37 @@ final class EndpointSelector {
   /// Returns the endpoint for a request, if one is usable. Opens streams to nearer endpoints whose
   /// backoff has ended.
   OptionalInt choose(long nowMicros) {
+    return choose(nowMicros, _ -> false);
+  }
+
+  /// @param hasRefused the endpoints that could not serve this request, although they may serve
+  ///   those for other shards
+  OptionalInt choose(long nowMicros, IntPredicate hasRefused) {
     OptionalInt suspect = OptionalInt.empty();
     for (int i = 0; i < endpoints.size(); i++) {
       Endpoint endpoint = endpoints.get(i);
       if (endpoint.phase == Phase.READY) {
-        if (nowMicros >= endpoint.avoidUntilMicros) {
+        if (nowMicros >= endpoint.avoidUntilMicros && !endpoint.isCutOff && !hasRefused.test(i)) {
           return OptionalInt.of(i);
         }
-        suspect = suspect.isPresent() ? suspect : OptionalInt.of(i);
-      } else if (isWorthWaitingFor(i, nowMicros) && noneReadyAfter(i)) {
+        boolean isBetter =
+            suspect.isEmpty() || (endpoints.get(suspect.getAsInt()).isCutOff && !endpoint.isCutOff);
+        suspect = isBetter ? OptionalInt.of(i) : suspect;
+      } else if (isWorthWaitingFor(i, nowMicros)
+          && noneReadyAfter(i)
+          && !isIsolated(suspect, endpoint)) {
         return OptionalInt.empty();
       }
     }
     return suspect;
+  }
+
+  /// Whether this client seems to be cut off together with its coordinator. The reads that the
+  /// coordinator can still serve must not wait for each new attempt to connect to another.
+  private boolean isIsolated(OptionalInt fallback, Endpoint other) {
+    return other.failures > 0
+        && fallback.isPresent()
+        && endpoints.get(fallback.getAsInt()).isCutOff;
   }
 
   void onUp(int index, long nowMicros) {
@@ -162,6 +193,7 @@ final class EndpointSelector {
     hasMetServer |= !welcome.isLearner();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
+      endpoint.greetingMicros = nowMicros - endpoint.sinceMicros;
       enter(endpoint, Phase.READY, nowMicros);
       endpoint.silentGreetings = 0;
       endpoints.forEach(any -> any.loginRejection = Optional.empty());
@@ -179,6 +211,42 @@ final class EndpointSelector {
     endpoint.hasRefreshed = true;
   }
 
+  void onAlive(int index, long nowMicros) {
+    endpoints.get(index).aliveAtMicros = nowMicros;
+  }
+
+  /// Records what a Welcome says about its server.
+  ///
+  /// @return whether the endpoint has just become cut off
+  boolean onCutOff(int index, boolean isCutOff) {
+    Endpoint endpoint = endpoints.get(index);
+    boolean isNews = isCutOff && !endpoint.isCutOff;
+    endpoint.isCutOff = isCutOff;
+    endpoint.mayBeCutOff = false;
+    return isNews;
+  }
+
+  boolean isReady(int index) {
+    return endpoints.get(index).phase == Phase.READY;
+  }
+
+  /// Whether only a Welcome can tell if the endpoint serves.
+  boolean needsProbe(int index) {
+    return endpoints.get(index).isCutOff || endpoints.get(index).mayBeCutOff;
+  }
+
+  /// Whether an open stream has delivered nothing since a time by which all requests had left.
+  boolean isSilentSince(int index, long sinceMicros, long nowMicros) {
+    return isReady(index)
+        && endpoints.get(index).aliveAtMicros < sinceMicros
+        && drainedAtMicros(index, nowMicros) <= sinceMicros;
+  }
+
+  long greetingMicros(int index) {
+    return endpoints.get(index).greetingMicros;
+  }
+
+  /// Records a reply that shows the endpoint to be healthy.
   void onHeard(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     endpoint.heardAtMicros = nowMicros;
@@ -220,6 +288,7 @@ final class EndpointSelector {
   /// Starts a backoff for an endpoint that responds but cannot serve a request.
   void suspect(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
+    endpoint.mayBeCutOff = true;
     if (endpoint.phase == Phase.READY && nowMicros >= endpoint.avoidUntilMicros) {
       avoid(endpoint, nowMicros);
     }
@@ -279,7 +348,8 @@ final class EndpointSelector {
   }
 
   boolean isHealthy(int index) {
-    return endpoints.get(index).isTrusted() || endpoints.get(index).hasRefreshed;
+    Endpoint endpoint = endpoints.get(index);
+    return !endpoint.isCutOff && (endpoint.isTrusted() || endpoint.hasRefreshed);
   }
 
   /// Opens all endpoints whose backoff has ended. It skips those that rejected the login, since

@@ -77,7 +77,8 @@ final class LeaderRouting {
     }
   }
 
-  private void greet(int endpoint) {
+  /// Asks an endpoint for its state, with a `Hello` whose reply does not count as health.
+  void greet(int endpoint) {
     refreshNumber = OptionalLong.of(refreshNumber.orElseGet(numbers));
     outputs.accept(
         new SessionOutput.Send(endpoint, new ClientMessage.Hello(refreshNumber.getAsLong())));

@@ -8,6 +8,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import meridian.model.Digest;
+import meridian.model.Loops;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.ClientMessage.Request;
 
@@ -20,6 +21,7 @@ final class RequestRegistry {
   private final Timers timers;
   private final EndpointSelector endpoints;
   private final LeaderRouting routing;
+  private final EndpointProber prober;
   private final SendWindow window = new SendWindow();
   private final CommitWindow commits;
   private final Consumer<SessionOutput> outputs;
@@ -44,6 +46,7 @@ final class RequestRegistry {
     this.outputs = outputs;
     this.endpoints = new EndpointSelector(config, outputs);
     this.routing = new LeaderRouting(endpoints, this::nextNumber, outputs);
+    this.prober = new EndpointProber(this, config);
   }
 
   /// Sends a request, and retries until it is answered or expires.
@@ -86,6 +89,24 @@ final class RequestRegistry {
     all().stream().filter(exchange -> exchange.isSentTo(endpoint)).forEach(RetryingRequest::send);
   }
 
+  /// Moves the requests that wait at an endpoint which has become cut off.
+  void onCutOff(int endpoint) {
+    if (endpoints.count() > 1) {
+      all().stream()
+          .filter(exchange -> exchange.isSentTo(endpoint) && exchange.isRepeatable())
+          .forEach(RetryingRequest::send);
+    }
+  }
+
+  boolean isIdle() {
+    return pending.isEmpty();
+  }
+
+  /// Whether a request should have been answered by a time, and has not been.
+  boolean isAnyUnansweredSince(long micros) {
+    return Loops.anyValue(pending, exchange -> exchange.isUnansweredSince(micros));
+  }
+
   /// Sends the requests that were waiting for an endpoint.
   void onReady() {
     all().stream().filter(RetryingRequest::isWaitingForEndpoint).forEach(RetryingRequest::send);
@@ -119,6 +140,7 @@ final class RequestRegistry {
   long register(RetryingRequest exchange) {
     long number = nextNumber();
     pending.put(number, exchange);
+    prober.wake();
     return number;
   }
 

@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.BitSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import meridian.model.Complaint;
@@ -99,6 +100,9 @@ final class RetryingRequest {
 
   private int refusals;
 
+  /// The endpoints that have refused it as unavailable, and are tried last.
+  private final BitSet refusedBy = new BitSet(0);
+
   /// Whether the request was sent and has not been conclusively refused since.
   private boolean pending;
 
@@ -145,7 +149,7 @@ final class RetryingRequest {
       return;
     }
     backoffCause = Optional.empty();
-    sentTo = requests.endpoints().choose(nowMicros);
+    sentTo = requests.endpoints().choose(nowMicros, refusedBy::get);
     if (sentTo.isEmpty()) {
       if (!pending && requests.endpoints().isLockedOutSince(madeMicros)) {
         expire();
@@ -235,6 +239,14 @@ final class RetryingRequest {
     return sentTo.isEmpty();
   }
 
+  boolean isRepeatable() {
+    return asker.isRepeatable();
+  }
+
+  boolean isUnansweredSince(long micros) {
+    return pending && madeMicros + asker.waitMicros() <= micros;
+  }
+
   boolean isSentTo(int endpoint) {
     return pending && sentTo.isPresent() && sentTo.getAsInt() == endpoint;
   }
@@ -282,6 +294,10 @@ final class RetryingRequest {
     }
     switch (refused.code()) {
       case UNAVAILABLE -> {
+        if (refusedBy.get(endpoint)) {
+          refusedBy.clear(); // There was no other endpoint, so start the next round.
+        }
+        refusedBy.set(endpoint);
         requests.endpoints().suspect(endpoint, requests.timers().nowMicros());
         tryLater(refused);
       }

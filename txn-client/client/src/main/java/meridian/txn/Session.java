@@ -144,11 +144,19 @@ public final class Session {
 
   /// Called when a reply arrives. Late and duplicate replies are harmless.
   public void onReply(int endpoint, ClientMessage.Reply reply) {
+    requests.endpoints().onAlive(endpoint, timers.nowMicros());
+    if (reply instanceof ClientMessage.Welcome welcome
+        && requests.endpoints().onCutOff(endpoint, welcome.isCutOff())) {
+      requests.onCutOff(endpoint);
+    }
     if (reply instanceof ClientMessage.Welcome welcome && requests.routing().isRefresh(welcome)) {
       requests.endpoints().onRefresh(endpoint, welcome);
       return;
     }
-    requests.endpoints().onHeard(endpoint, timers.nowMicros());
+    // A coordinator sends empty pages even if it gets nothing from its shards (rule C23).
+    if (!(reply instanceof ClientMessage.Changes changes) || changes.page().advances()) {
+      requests.endpoints().onHeard(endpoint, timers.nowMicros());
+    }
     switch (reply) {
       case ClientMessage.Welcome welcome -> {
         learn(welcome, welcome.clock());

@@ -256,6 +256,7 @@ public final class ClientCodec {
     out.fixed(31, welcome.epoch().cluster());
     out.number(32, welcome.epoch().number());
     out.fixed(33, welcome.epoch().id());
+    out.flag(34, welcome.isCutOff());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -276,7 +277,8 @@ public final class ClientCodec {
         in.optional(20, HintsCodec::read),
         in.smallNatural(21),
         in.flag(30),
-        new ClusterEpoch(in.fixed(31), in.smallNatural(32), in.fixed(33)));
+        new ClusterEpoch(in.fixed(31), in.smallNatural(32), in.fixed(33)),
+        in.flag(34));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -68,6 +68,9 @@ public final class Router {
   /// Servers whose process has ended, and that have not been heard since.
   private final Set<NodeId> down = new TreeSet<>();
 
+  /// Servers that have been silent for too long. Requests avoid them like those that are down.
+  private Set<NodeId> unreachable = Collections.emptySortedSet();
+
   /// For each node that refused a directory read, the time until which it is tried last for such
   /// reads.
   private final Map<NodeId, Long> refusedUntilMicros = new TreeMap<>();
@@ -314,12 +317,20 @@ public final class Router {
     down.remove(node);
   }
 
+  public void setUnreachable(Set<NodeId> servers) {
+    unreachable = servers;
+  }
+
+  public Set<NodeId> unreachable() {
+    return unreachable;
+  }
+
   public boolean isDown(NodeId node) {
-    return down.contains(node);
+    return down.contains(node) || unreachable.contains(node);
   }
 
   public boolean isAnyDown() {
-    return !down.isEmpty();
+    return !down.isEmpty() || !unreachable.isEmpty();
   }
 
   /// Deprioritizes a node that did not answer in time.

@@ -3,6 +3,7 @@ package meridian.watch.coordinator;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Complaint;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -17,6 +18,9 @@ public interface WatchHost {
 
   /// The replicas of a shard, the preferred one first.
   List<NodeId> nearest(ShardId shard, Now now);
+
+  /// Returns a refusal if this node cannot reach a majority of a shard with any of these keys.
+  Optional<Complaint> unreachable(KeyRange keys);
 
   Timestamp clock(Now now);
 

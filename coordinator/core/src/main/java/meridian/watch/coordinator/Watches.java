@@ -29,6 +29,9 @@ public final class Watches {
   private static final long WAIT_MICROS_MAX = 10_000_000;
   private static final long RETRY_MICROS = 400_000;
 
+  /// How long a poll of an unreachable shard waits for changes that a reachable replica still has.
+  private static final long UNREACHABLE_WAIT_MICROS = 200_000;
+
   private final WatchHost host;
   private final ShardChangeReader reads;
   private final ChangeStreamCache streams;
@@ -125,6 +128,19 @@ public final class Watches {
     retention.tick(now, out);
   }
 
+  /// Ends the waiting polls of shards that have become unreachable.
+  public void refuseUnreachable(Now now, Effects out) {
+    for (WaitingPoll poll : List.copyOf(waiting.keySet())) {
+      if (unreachable(poll).isPresent()) {
+        answer(poll, streamOf(poll).buffer.page(poll.after()), now, out);
+      }
+    }
+  }
+
+  private Optional<Complaint> unreachable(WaitingPoll poll) {
+    return host.unreachable(poll.request().spec().range());
+  }
+
   private Optional<Complaint> complaintAboutRequest(WaitingPoll poll) {
     Poll request = poll.request();
     if (poll.client().equals(NodeId.DIRECTORY_CLIENT)) {
@@ -178,8 +194,8 @@ public final class Watches {
     if (stream.canAnswer(poll)) {
       answer(poll, stream.buffer.page(poll.after()), now, out);
     } else {
-      deadlines.set(
-          poll, now.monotonicMicros() + Math.min(poll.request().waitMicros(), WAIT_MICROS_MAX));
+      long microsMax = unreachable(poll).isPresent() ? UNREACHABLE_WAIT_MICROS : WAIT_MICROS_MAX;
+      deadlines.set(poll, now.monotonicMicros() + Math.min(poll.request().waitMicros(), microsMax));
       reads.request(stream, now, out);
     }
   }
@@ -194,6 +210,14 @@ public final class Watches {
     }
     // Retain the history even if no replica answers, or the client is behind its stream.
     retention.needs(poll.after(), now);
+    // An empty page would keep the client here while other coordinators have changes (rule C22).
+    Optional<Complaint> stall = page.advances() ? Optional.empty() : unreachable(poll);
+    if (stall.isPresent()) {
+      out.send(
+          poll.client(),
+          ClientMessage.Refused.of(poll.request().id(), stall.get(), 0, host.clock(now)));
+      return;
+    }
     Timestamp revealed =
         page.changes().isEmpty() ? Timestamp.ZERO : page.changes().getLast().timestamp();
     host.answer(

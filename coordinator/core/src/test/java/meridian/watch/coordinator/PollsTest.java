@@ -293,6 +293,11 @@ class PollsTest implements WatchHost {
   }
 
   @Override
+  public Optional<Complaint> unreachable(KeyRange keys) {
+    return Optional.empty();
+  }
+
+  @Override
   public long cluster() {
     return identity;
   }

@@ -246,6 +246,11 @@ class WideBacklogTest implements WatchHost {
   }
 
   @Override
+  public Optional<Complaint> unreachable(KeyRange keys) {
+    return Optional.empty();
+  }
+
+  @Override
   public long cluster() {
     return 7;
   }

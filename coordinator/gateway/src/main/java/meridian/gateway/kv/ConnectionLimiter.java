@@ -6,10 +6,14 @@ import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import meridian.gateway.access.TcpKeepAlive;
 import meridian.runtime.grpc.FlushBatching;
 
 /// Limits the connections of a port. Thread-safe.
 final class ConnectionLimiter {
+  /// As long as the transfer timeout, since it also applies to a live caller that does not read.
+  private static final int UNACKNOWLEDGED_MILLIS = (int) PortLimits.DEFAULT.transfer().toMillis();
+
   private final Set<Channel> open = ConcurrentHashMap.newKeySet();
   private final int limit;
 
@@ -24,6 +28,7 @@ final class ConnectionLimiter {
       channel.closeFuture().addListener(_ -> open.remove(channel));
     }
     FlushBatching.batch(connection);
+    TcpKeepAlive.enable(channel, UNACKNOWLEDGED_MILLIS);
     if (open.size() > limit) {
       abort(connection);
     }

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 import meridian.net.HostPort;
@@ -52,8 +53,16 @@ public final class KeyValueServer implements AutoCloseable {
   /// The settings of the HTTP port.
   ///
   /// @param origins the web origins that browsers may call it from
+  /// @param whyCutOff why the gateway's nodes can serve no shard, if they cannot
   public record Options(
-      HostPort listen, Optional<Certificates> certificates, List<String> origins) {}
+      HostPort listen,
+      Optional<Certificates> certificates,
+      List<String> origins,
+      Supplier<Optional<String>> whyCutOff) {
+    public Options(HostPort listen, Optional<Certificates> certificates, List<String> origins) {
+      this(listen, certificates, origins, Optional::empty);
+    }
+  }
 
   /// Vert.x lets servers share an ephemeral port if they ask for it with the same number.
   private static final AtomicInteger EPHEMERAL_PORT_IDS = new AtomicInteger();
@@ -70,7 +79,7 @@ public final class KeyValueServer implements AutoCloseable {
     }
 
     Future<Void> drain(Duration timeout) {
-      loop.runOnContext(_ -> calls.stopLongCalls());
+      loop.runOnContext(_ -> calls.stopLongCalls(CallFailure.shuttingDown()));
       return server.shutdown(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
@@ -100,7 +109,12 @@ public final class KeyValueServer implements AutoCloseable {
       Context loop = internal.contextBuilder().withEventLoop((EventLoop) thread).build();
       var calls =
           new CallExecutor(
-              new PortLoop(loop, limits.transfer()), admission, callers, budget, limits);
+              new PortLoop(loop, limits.transfer()),
+              admission,
+              new CutOffGuard(options.whyCutOff),
+              callers,
+              budget,
+              limits);
       HttpServer server =
           vertx
               .createHttpServer(http)

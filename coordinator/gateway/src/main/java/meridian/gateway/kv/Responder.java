@@ -19,7 +19,7 @@ final class Responder {
   private final HttpServerRequest request;
   private final Encoding encoding;
 
-  private final CompletableFuture<Boolean> unwanted = new CompletableFuture<>();
+  private final CompletableFuture<CallFailure> unwanted = new CompletableFuture<>();
   private volatile boolean isClosed;
 
   /// Creates a responder. Must be called on the request's event loop.
@@ -44,12 +44,24 @@ final class Responder {
 
   private void disconnected() {
     isClosed = true;
-    stopWaiting();
+    stopWaiting(new CallFailure(FailureReason.UNAVAILABLE, "the caller has gone"));
   }
 
   /// Asks a stream or a waiting call to end.
-  void stopWaiting() {
-    unwanted.complete(true);
+  void stopWaiting(CallFailure why) {
+    unwanted.complete(why);
+  }
+
+  /// Returns the failure that ends a stream which is no longer wanted.
+  CallFailure whyUnwanted() {
+    return unwanted.getNow(CallFailure.shuttingDown());
+  }
+
+  /// Answers a call that is still running, and discards its result. Must be called on the event
+  /// loop.
+  void abandon(CallFailure failure) {
+    var _ = fail(failure);
+    isClosed = true;
   }
 
   /// Whether a stream or a wait should continue.

@@ -54,8 +54,7 @@ final class WatchStream {
         sentNanos = System.nanoTime();
       }
     }
-    return new CallFailure(
-        FailureReason.UNAVAILABLE, "the gateway is shutting down: resume after the last token");
+    return responder.whyUnwanted();
   }
 
   private boolean deliverNext(Watch watch, Consumer<Revision> onRevision) {

@@ -2,11 +2,14 @@ package meridian.gateway.pg;
 
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import meridian.client.MeridianException;
 import meridian.gateway.pg.dialect.PgError;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.BackendMessage;
+import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
 
 /// Turns exceptions into error messages.
@@ -47,7 +50,11 @@ final class ErrorResponses {
     Stream.of(failure.getSuppressed())
         .filter(Context.class::isInstance)
         .forEach(where -> fields.put('W', where.getMessage()));
-    if (error.state().equals("40001")) {
+    if (error.state().equals("40001") && isUnavailable(failure)) {
+      fields.put(
+          'H',
+          "The cluster did not answer in time. Retry the transaction, if possible through another gateway.");
+    } else if (error.state().equals("40001")) {
       fields.put(
           'H',
           "Retry the transaction. For an application without retry code, SET meridian.read_committed = on gives PostgreSQL's READ COMMITTED level.");
@@ -60,5 +67,13 @@ final class ErrorResponses {
           'R', "RevalidateCachedQuery"); // this name makes drivers prepare the statement again
     }
     return new BackendMessage.Report(severity, error.state(), error.message(), fields);
+  }
+
+  private static boolean isUnavailable(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            cause ->
+                cause instanceof MeridianException known
+                    && known.errorReason() == ErrorReason.UNAVAILABLE);
   }
 }

@@ -85,6 +85,10 @@ final class Handshake {
     if (user.isEmpty()) {
       throw new FatalError("no user name in the startup message", "28000");
     }
+    Optional<String> cutOff = server.options().link().whyCutOff();
+    if (cutOff.isPresent()) {
+      throw new FatalError(cutOff.get() + "; connect to another gateway", "57P03");
+    }
     CallerCredentials claim = tlsClaim.orElse(CallerCredentials.ANONYMOUS);
     try {
       Optional<CallerConnectionPool.Lease> trusted =

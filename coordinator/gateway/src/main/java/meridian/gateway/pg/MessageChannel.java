@@ -17,6 +17,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.access.TcpKeepAlive;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.StartupPacket;
@@ -51,7 +52,7 @@ final class MessageChannel implements AutoCloseable {
     this.stallMax = stallMax;
     this.memory = budget.reserve();
     socket.setTcpNoDelay(true);
-    socket.setKeepAlive(true);
+    TcpKeepAlive.enable(socket);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
     out = new BufferedOutputStream(socket.getOutputStream());
   }

@@ -64,12 +64,13 @@ public final class AdminClient implements AutoCloseable {
     this.http = httpBuilder(certificates).connectTimeout(timeout).build();
   }
 
-  /// Without TLS, uses HTTP/1.1. After an upgrade to HTTP/2 (h2c), the JDK's client occasionally
-  /// loses the frame boundaries of a large first response from Vert.x.
+  /// Uses HTTP/1.1, whose connection is closed when a request times out. The JDK's client keeps
+  /// using an HTTP/2 connection that a firewall has forgotten. After an upgrade without TLS (h2c),
+  /// it also occasionally loses the frame boundaries of a large first response from Vert.x.
   public static HttpClient.Builder httpBuilder(Optional<Credentials> certificates) {
-    return certificates
-        .map(ours -> HttpClient.newBuilder().sslContext(ours.context()))
-        .orElseGet(() -> HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1));
+    HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    certificates.ifPresent(ours -> http.sslContext(ours.context()));
+    return http;
   }
 
   /// A client for the options `--at` and `--tls`, with the login from the environment. An address

@@ -31,6 +31,7 @@ import meridian.shard.ShardReplica;
 /// @param wanted the keys with the most recent contention at its coordinator
 /// @param watches the number of watches open at its coordinator
 /// @param shed the requests that its coordinator has refused because of overload
+/// @param whyCutOff why it can serve no shard, if it cannot (rule C22)
 public record NodeView(
     NodeId node,
     RegionId region,
@@ -41,7 +42,9 @@ public record NodeView(
     List<ContentionStats.ContendedKey> wanted,
     int watches,
     TurnStats turns,
-    long shed) {
+    long shed,
+    boolean knowsTime,
+    Optional<String> whyCutOff) {
   public NodeView {
     replicas = List.copyOf(replicas);
     wanted = List.copyOf(wanted);
@@ -59,7 +62,9 @@ public record NodeView(
         coordinator.contention().wanted(),
         coordinator.watchCount(),
         coordinator.turnStats(),
-        coordinator.shed());
+        coordinator.shed(),
+        coordinator.knowsTime(),
+        coordinator.whyCutOff());
   }
 
   /// The status of one of the node's replicas.

@@ -1,5 +1,6 @@
 package meridian.server.http;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.time.Instant;
@@ -8,15 +9,18 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import meridian.admin.AdminException;
 import meridian.admin.HealthReport;
 import meridian.admin.NodeShards;
 import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
+import meridian.admin.Serving;
 import meridian.config.ShardDescriptions;
 import meridian.control.RecoveryGate;
 import meridian.directory.ClusterMap;
 import meridian.directory.RecoveryState;
 import meridian.directory.SiblingMapOperations;
+import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -61,10 +65,19 @@ public final class HealthRoutes {
             caller.user().isAdmin()
                 ? ofServer(node.group())
                 : ofServer(node.group()).withoutDetails());
+    handlers.async(Routes.SERVING, (_, _) -> serving(node.view()));
     // These requests run one at a time, so that anonymous callers cannot occupy every worker.
     handlers.async(
         Routes.SHARDS,
         (caller, _) -> vertx.executeBlocking(() -> shards(node.group(), caller.user())));
+  }
+
+  private static Future<Serving> serving(NodeView view) {
+    return view.knowsTime()
+        ? Future.succeededFuture(new Serving(view.whyCutOff()))
+        : Future.failedFuture(
+            new AdminException(
+                ErrorReason.UNAVAILABLE, "it has not reached a majority of the servers yet"));
   }
 
   /// Combines the health of a server's first node and its siblings (the additional nodes in the
@@ -102,11 +115,12 @@ public final class HealthRoutes {
     return new HealthReport(
         !isStalled
             && isConnected
+            && view.whyCutOff().isEmpty()
             && isUsable
             && stale.isEmpty()
             && withdrawn.isEmpty()
             && missing.isEmpty(),
-        withdrawn.or(() -> disk).or(() -> stale).or(() -> missing),
+        withdrawn.or(() -> disk).or(() -> stale).or(() -> missing).or(view::whyCutOff),
         certificates.map(ours -> tls(ours.current())),
         certificates.flatMap(Certificates::warning),
         node.directory().store().timeSinceRefresh().map(Duration::toMillis),

@@ -3,6 +3,7 @@ package meridian.server.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.ContentionStats;
 import meridian.coordinate.read.TurnStats;
@@ -56,7 +57,9 @@ class MonitoredNodeTest {
             List.of(),
             0,
             new TurnStats(0, 0, 0, List.of()),
-            0);
+            0,
+            true,
+            Optional.empty());
     new MonitoredNode(node, () -> view).clockBounded(new Timestamp(7));
     assertEquals(new Timestamp(7), bound);
   }

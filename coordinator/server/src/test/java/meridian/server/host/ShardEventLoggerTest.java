@@ -50,7 +50,9 @@ class ShardEventLoggerTest {
               List.of(),
               0,
               new TurnStats(0, 0, 0, List.of()),
-              0));
+              0,
+              true,
+              Optional.empty()));
     }
     return List.copyOf(lines);
   }

@@ -228,12 +228,20 @@ public abstract class SimulatedCluster implements Observer, FaultTargets {
     return all;
   }
 
+  protected boolean answersPings(NodeId from, NodeId to) {
+    return world.network().connects(from, to);
+  }
+
   /// Delivers round-trip measurements to all nodes, now and periodically, as production streams do.
   public void measure() {
     for (NodeId node : nodes()) {
       roundTrips(node)
           .forEach(
-              (server, micros) -> world.machine(node).arrive(new Input.Measured(server, micros)));
+              (server, micros) -> {
+                if (world.machine(server).isRunning() && answersPings(node, server)) {
+                  world.machine(node).arrive(new Input.Measured(server, micros));
+                }
+              });
     }
     world.after(MEASURE_MICROS, this::measure);
   }

@@ -1,0 +1,33 @@
+package meridian.simulate.network;
+
+import java.util.Locale;
+
+/// A fault at a server that leads a shard, and the longest pauses that it may cause.
+public enum NetworkFault {
+  /// The server reaches its clients, but no other server.
+  CUT_OFF(3_000, 3_000),
+  /// The server's host drops all packets.
+  BLACK_HOLE(2_500, 3_000),
+  /// The server's packets to other regions are lost.
+  ONE_WAY(3_000, 3_000),
+  /// A firewall forgets all connections, and admits new ones.
+  FORGOTTEN(3_000, 5_000),
+  /// The server and one other cannot reach each other.
+  PARTIAL(5_000, 5_000),
+  /// Large packets to and from the server's region are lost.
+  LARGE_PACKETS(15_000, 15_000),
+  /// All links between regions lose 5 % of their packets.
+  LOSS(5_000, 5_000);
+
+  final long commitMicrosMax;
+  final long eventMicrosMax;
+
+  NetworkFault(long commitMillisMax, long eventMillisMax) {
+    this.commitMicrosMax = 1_000 * commitMillisMax;
+    this.eventMicrosMax = 1_000 * eventMillisMax;
+  }
+
+  String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

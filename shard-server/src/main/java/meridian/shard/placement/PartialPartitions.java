@@ -1,0 +1,105 @@
+package meridian.shard.placement;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import meridian.model.NodeId;
+import meridian.node.Effects;
+import meridian.node.Now;
+import meridian.node.Reachability;
+import meridian.paxos.ServerMessage.Unreachable;
+
+/// Compares the servers that this one cannot reach with those that the others cannot reach, so that
+/// leaders move to where more servers can use them (rule B15).
+///
+/// A server that misses any other reports that periodically. One that misses none only answers such
+/// reports, so a healthy cluster sends nothing.
+public final class PartialPartitions {
+  private static final long REPORT_MICROS = 250_000;
+  private static final long EXPIRY_MICROS = 1_500_000;
+
+  /// How long a difference must last. Servers notice a crash or a restart up to one ping interval
+  /// apart, which would look like a partial partition.
+  static final long SETTLE_MICROS = 750_000;
+
+  /// How long a server gets no leaders after a partial partition, whose link may fail again.
+  static final long AVOID_MICROS = 30_000_000;
+
+  /// The servers that one server has missed during an interval.
+  private record View(Set<NodeId> missed, long sinceMicros, long untilMicros) {
+    View then(Set<NodeId> later, long nowMicros) {
+      boolean continues = later.equals(missed) && isCurrent(nowMicros);
+      return new View(later, continues ? sinceMicros : nowMicros, nowMicros);
+    }
+
+    boolean isCurrent(long nowMicros) {
+      return nowMicros - untilMicros < EXPIRY_MICROS;
+    }
+  }
+
+  private static final View UNKNOWN = new View(Set.of(), 0, -EXPIRY_MICROS);
+
+  private final NodeId self;
+  private final Reachability reachability;
+  private final Map<NodeId, View> views = new TreeMap<>();
+  private final Map<NodeId, Long> avoidedUntilMicros = new TreeMap<>();
+  private View own = UNKNOWN;
+  private long reportedMicros;
+
+  public PartialPartitions(NodeId self, Reachability reachability) {
+    this.self = self;
+    this.reachability = reachability;
+  }
+
+  /// @param servers the servers that hold replicas
+  public void tick(Set<NodeId> servers, Now now, Effects out) {
+    if (!reachability.isKnown()) {
+      return;
+    }
+    long micros = now.monotonicMicros();
+    own = own.then(reachability.unreachable(), micros);
+    if (!own.missed.isEmpty() && micros - reportedMicros >= REPORT_MICROS) {
+      reportedMicros = micros;
+      var report = new Unreachable(List.copyOf(own.missed));
+      servers.stream()
+          .filter(server -> !server.equals(self) && !own.missed.contains(server))
+          .forEach(server -> out.send(server, report));
+    }
+  }
+
+  public void on(Unreachable m, NodeId from, Now now, Effects out) {
+    long micros = now.monotonicMicros();
+    View theirs = views.getOrDefault(from, UNKNOWN).then(new TreeSet<>(m.servers()), micros);
+    views.put(from, theirs);
+    if (isSettled(theirs, micros) && !own.missed.containsAll(theirs.missed)) {
+      avoidedUntilMicros.put(from, micros + AVOID_MICROS);
+    }
+    if (!m.servers().isEmpty() && reachability.isKnown() && reachability.unreachable().isEmpty()) {
+      out.send(from, new Unreachable(List.of()));
+    }
+  }
+
+  /// Whether a server reaches all that this one reaches, and more. This order has no cycles, so
+  /// leaders come to rest.
+  public boolean reachesMore(NodeId server, Now now) {
+    View theirs = views.getOrDefault(server, UNKNOWN);
+    return isSettled(theirs, now.monotonicMicros())
+        && own.missed.size() > theirs.missed.size()
+        && own.missed.containsAll(theirs.missed);
+  }
+
+  /// Whether a server has recently missed one that this server reached.
+  public boolean isAvoided(NodeId server, Now now) {
+    return avoidedUntilMicros.getOrDefault(server, 0L) > now.monotonicMicros();
+  }
+
+  /// Whether both this server's view and another have stayed the same for long enough.
+  private boolean isSettled(View theirs, long nowMicros) {
+    long bothMicros =
+        Math.min(own.untilMicros, theirs.untilMicros)
+            - Math.max(own.sinceMicros, theirs.sinceMicros);
+    return theirs.isCurrent(nowMicros) && bothMicros >= SETTLE_MICROS;
+  }
+}
