@@ -38,6 +38,8 @@ public record ClusterStatus(
   /// @param up whether the server answered, even if the answer was an error
   /// @param error why there is no report
   /// @param failed whether that error is a fault, rather than a refusal or an unknown route
+  /// @param silent present if not even its host answered, so that it may be running beyond a
+  ///   partition
   public record Server(
       String node,
       String region,
@@ -46,7 +48,20 @@ public record ClusterStatus(
       boolean up,
       Optional<NodeReport> report,
       Optional<String> error,
-      boolean failed) {}
+      boolean failed,
+      Optional<Boolean> silent) {
+    public Server(
+        String node,
+        String region,
+        String address,
+        String state,
+        boolean up,
+        Optional<NodeReport> report,
+        Optional<String> error,
+        boolean failed) {
+      this(node, region, address, state, up, report, error, failed, Optional.empty());
+    }
+  }
 
   /// A shard's status. Shards are listed in key order, after the directory.
   ///

@@ -21,6 +21,7 @@ import meridian.simulate.large.LargeSimulation;
 import meridian.simulate.latency.HeatMap;
 import meridian.simulate.latency.LatencySimulation;
 import meridian.simulate.ledger.LedgerChecks;
+import meridian.simulate.network.NetworkSimulation;
 import meridian.simulate.report.SimulationFailed;
 import meridian.simulate.report.Summary;
 import meridian.terminal.DurationConverter;
@@ -98,6 +99,12 @@ public final class SimulateCommand implements Callable<Integer> {
         "Example: meridian simulate --control --seeds 1..100"
       })
   private boolean isControl;
+
+  @Option(
+      names = "--network",
+      description =
+          "Apply one network fault per seed to connections, and check the clients' longest pauses.")
+  private boolean isNetwork;
 
   @Option(
       names = "--large",
@@ -219,6 +226,9 @@ public final class SimulateCommand implements Callable<Integer> {
     if (federation.isPresent()) {
       return FederatedSimulation.run(number, federation.get(), isSwarm, printer);
     }
+    if (isNetwork) {
+      return NetworkSimulation.run(number, printer);
+    }
     if (isControl) {
       return ControlSimulation.run(
           number, workload.equals(LedgerChecks.WORKLOAD), leaderless, printer);
@@ -318,6 +328,22 @@ public final class SimulateCommand implements Callable<Integer> {
       boolean addsLedger = other.equals("--workload") && workload.equals(LedgerChecks.WORKLOAD);
       if (isControl && !addsLedger && spec.commandLine().getParseResult().hasMatchedOption(other)) {
         throw wrong("--control draws its own cluster and workload: omit " + other);
+      }
+    }
+    for (String other :
+        List.of(
+            "--swarm",
+            "--control",
+            "--large",
+            "--latency",
+            "--federation",
+            "--leaderless",
+            "--workload",
+            "--nodes",
+            "--reshard",
+            "--electorate")) {
+      if (isNetwork && spec.commandLine().getParseResult().hasMatchedOption(other)) {
+        throw wrong("--network has its own cluster and workload: omit " + other);
       }
     }
     federation.ifPresent(this::checkFederation);

@@ -1,6 +1,9 @@
 package meridian.txn;
 
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /// Tests streams with `Hello`, which a live coordinator answers at once (rule C23).
 ///
@@ -13,34 +16,44 @@ final class EndpointProber {
   /// The length of a round, as a fraction of the first resend timeout.
   private static final int ROUNDS_PER_RESEND = 6;
 
-  /// The rounds without any reply after which a stream is replaced. The limit grows on a link that
-  /// has shown longer round trips.
-  private static final int SILENT_ROUNDS = 4;
+  /// The rounds without any reply after which a stream is replaced.
+  private static final int PATIENCE = 4;
 
-  private static final int SILENT_ROUNDS_MAX = 24;
-  private static final int NOT_PROBED = -1;
+  private static final int PATIENCE_MAX = 24;
+
+  /// The probing of one endpoint.
+  private static final class Probe {
+    /// When the first unanswered probe was sent.
+    OptionalLong sentMicros = OptionalLong.empty();
+
+    int silentRounds;
+
+    /// Doubles when a stream is replaced, since the link may just be slow, until a reply shows how
+    /// long probes take.
+    int patience = PATIENCE;
+  }
 
   private final RequestRegistry requests;
   private final long roundMicros;
-
-  /// For each endpoint, the rounds since its first unanswered probe.
-  private final int[] silentRounds;
-
-  /// For each endpoint, the time of its first unanswered probe.
-  private final long[] probedMicros;
-
+  private final List<Probe> probes;
   private boolean isScheduled;
+
+  /// Whether any request was pending since the last round.
+  private boolean wasAsked;
 
   EndpointProber(RequestRegistry requests, SessionConfig config) {
     this.requests = requests;
     this.roundMicros = config.resendMicros() / ROUNDS_PER_RESEND;
-    this.silentRounds = new int[config.endpoints()];
-    this.probedMicros = new long[config.endpoints()];
-    Arrays.fill(silentRounds, NOT_PROBED);
+    this.probes = Stream.generate(Probe::new).limit(config.endpoints()).toList();
   }
 
   /// Schedules a round. Rounds continue until no request or probe is unanswered.
   void wake() {
+    wasAsked = true;
+    schedule();
+  }
+
+  private void schedule() {
     if (!isScheduled) {
       isScheduled = true;
       requests.timers().after(roundMicros, this::round);
@@ -49,43 +62,54 @@ final class EndpointProber {
 
   private void round() {
     isScheduled = false;
-    EndpointSelector endpoints = requests.endpoints();
     long nowMicros = requests.timers().nowMicros();
     boolean isAnyLate = requests.isAnyUnansweredSince(nowMicros - roundMicros);
-    boolean[] isDead = new boolean[silentRounds.length];
-    for (int i = 0; i < silentRounds.length; i++) {
-      // A probe that is still queued on this machine has not been asked yet.
-      boolean isUnanswered =
-          silentRounds[i] != NOT_PROBED && endpoints.isSilentSince(i, probedMicros[i], nowMicros);
-      if (isUnanswered) {
-        isDead[i] = ++silentRounds[i] >= silentRoundsMax(i);
-      } else if (endpoints.isReady(i) && (isAnyLate || endpoints.needsProbe(i))) {
-        silentRounds[i] = 0;
-        probedMicros[i] = nowMicros;
+    List<Integer> dead = new ArrayList<>();
+    for (int i = 0; i < probes.size(); i++) {
+      if (isDead(i, nowMicros)) {
+        dead.add(i);
+        requests.endpoints().onDown(i, nowMicros);
       } else {
-        silentRounds[i] = NOT_PROBED;
-      }
-      if (isDead[i]) {
-        silentRounds[i] = NOT_PROBED;
-        endpoints.onDown(i, nowMicros);
-      } else if (silentRounds[i] != NOT_PROBED) {
-        requests.routing().greet(i);
-        wake();
+        probe(i, isAnyLate, nowMicros);
       }
     }
     // Resend only now, so that no request goes to a stream that this round closes.
-    for (int i = 0; i < isDead.length; i++) {
-      if (isDead[i]) {
-        requests.onDown(i);
-      }
-    }
+    dead.forEach(requests::onDown);
+    wasAsked = false;
     if (!requests.isIdle()) {
       wake();
     }
   }
 
-  private long silentRoundsMax(int endpoint) {
-    long rounds = 2 * requests.endpoints().greetingMicros(endpoint) / roundMicros;
-    return Math.clamp(rounds, SILENT_ROUNDS, SILENT_ROUNDS_MAX);
+  /// Evaluates an endpoint's outstanding probe.
+  private boolean isDead(int endpoint, long nowMicros) {
+    Probe probe = probes.get(endpoint);
+    if (probe.sentMicros.isEmpty()) {
+      return false;
+    }
+    probe.silentRounds++;
+    boolean isSilent =
+        requests.endpoints().isSilentSince(endpoint, probe.sentMicros.getAsLong(), nowMicros);
+    if (isSilent && probe.silentRounds < probe.patience) {
+      return false;
+    }
+    probe.patience = Math.clamp(2L * probe.silentRounds, PATIENCE, PATIENCE_MAX);
+    probe.sentMicros = OptionalLong.empty();
+    return isSilent;
+  }
+
+  private void probe(int endpoint, boolean isAnyLate, long nowMicros) {
+    Probe probe = probes.get(endpoint);
+    EndpointSelector endpoints = requests.endpoints();
+    boolean isWanted = isAnyLate || endpoints.needsProbe(endpoint) || probe.patience > PATIENCE;
+    // Only requests start probes, so that an idle session falls silent.
+    if (probe.sentMicros.isEmpty() && isWanted && endpoints.isReady(endpoint) && wasAsked) {
+      probe.sentMicros = OptionalLong.of(nowMicros);
+      probe.silentRounds = 0;
+    }
+    if (probe.sentMicros.isPresent()) {
+      requests.routing().greet(endpoint);
+      schedule();
+    }
   }
 }

@@ -45,9 +45,6 @@ final class EndpointSelector {
     /// When the last message of any kind arrived, even one that does not show health.
     private long aliveAtMicros = -1;
 
-    /// How long the last stream's Hello took, including the login.
-    private long greetingMicros;
-
     private boolean isCutOff;
 
     /// Whether it has refused a request as unavailable since its last Welcome.
@@ -193,7 +190,7 @@ final class EndpointSelector {
     hasMetServer |= !welcome.isLearner();
     boolean isNews = endpoint.phase == Phase.GREETING;
     if (isNews) {
-      endpoint.greetingMicros = nowMicros - endpoint.sinceMicros;
+
       enter(endpoint, Phase.READY, nowMicros);
       endpoint.silentGreetings = 0;
       endpoints.forEach(any -> any.loginRejection = Optional.empty());
@@ -240,10 +237,6 @@ final class EndpointSelector {
     return isReady(index)
         && endpoints.get(index).aliveAtMicros < sinceMicros
         && drainedAtMicros(index, nowMicros) <= sinceMicros;
-  }
-
-  long greetingMicros(int index) {
-    return endpoints.get(index).greetingMicros;
   }
 
   /// Records a reply that shows the endpoint to be healthy.

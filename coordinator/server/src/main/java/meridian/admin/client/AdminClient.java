@@ -279,7 +279,7 @@ public final class AdminClient implements AutoCloseable {
 
   private String explain(IOException failure) {
     if (failure instanceof ConnectException || failure instanceof HttpTimeoutException) {
-      return "no response from " + address + ": check that it is the health address of a node";
+      return "no response from " + address + ": check that a node runs there, and the network";
     }
     if (String.valueOf(failure.getMessage()).contains("exceeds capacity")) {
       return address

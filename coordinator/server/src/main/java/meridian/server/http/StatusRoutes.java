@@ -4,6 +4,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
 import java.io.IOException;
+import java.net.NoRouteToHostException;
+import java.net.http.HttpTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
 import meridian.admin.HistoryRequest;
@@ -140,8 +143,17 @@ final class StatusRoutes {
                   isUp,
                   Optional.ofNullable(result.result()),
                   Optional.ofNullable(result.cause()).map(Throwable::getMessage),
-                  result.failed() && !isRefused));
+                  result.failed() && !isRefused,
+                  Optional.of(true).filter(_ -> !isUp && isSilence(result.cause()))));
         });
+  }
+
+  /// A host whose server has ended refuses the connection instead.
+  private static boolean isSilence(Throwable error) {
+    return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            cause ->
+                cause instanceof HttpTimeoutException || cause instanceof NoRouteToHostException);
   }
 
   /// Whether the error came from the intended server. Any process at the address can send an HTTP

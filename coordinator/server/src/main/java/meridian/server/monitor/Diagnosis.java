@@ -167,14 +167,7 @@ public final class Diagnosis {
       add(
           DEGRADED,
           "%s in %s does not respond".formatted(server.node(), server.region()),
-          servers.stream().anyMatch(other -> reaches(other, server.node()))
-              ? "Other servers are still connected to it: check its load, and the network at %s."
-                  .formatted(server.address())
-              : "Check the process and the network at %s, and restart it."
-                      .formatted(server.address())
-                  + " If its disk is lost, start a new server with --replaces "
-                  + server.node()
-                  + ".");
+          remedyForAbsent(server));
     } else if (server.report().isEmpty()) {
       add(
           server.failed() ? DEGRADED : NOTICE,
@@ -192,6 +185,21 @@ public final class Diagnosis {
           .hotKeys()
           .forEach(hot -> conflicts.merge(hot.key(), hot.conflicts(), Long::sum));
     }
+  }
+
+  private String remedyForAbsent(Server server) {
+    if (servers.stream().anyMatch(other -> reaches(other, server.node()))) {
+      return "Other servers are still connected to it: check its load, and the network at %s."
+          .formatted(server.address());
+    }
+    String first =
+        server.silent().isPresent()
+            ? "It may be running but cut off: check the network to %s, and then its host."
+            : "Check the process and the network at %s, and restart it.";
+    return first.replace("%s", server.address())
+        + " If its disk is lost, start a new server with --replaces "
+        + server.node()
+        + ".";
   }
 
   private void checkCommitMode(ReplicaStatus replica) {

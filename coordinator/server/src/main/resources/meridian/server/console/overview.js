@@ -37,9 +37,10 @@ function totals(servers) {
 }
 
 /** @param {Server} server */
-function state({ up, report, state }) {
-  if (!up) return badge("unavailable", "down");
+function state({ up, silent, report, state }) {
+  if (!up) return badge("unavailable", silent ? "unreachable" : "down");
   if (!report) return badge("notice", "up");
+  if (report.health.trouble?.includes(" is cut off ")) return badge("degraded", "cut off");
   if (!report.health.fit) return badge("degraded", "unhealthy");
   return state === "in" ? badge("healthy", "healthy") : badge("notice", state);
 }

@@ -78,9 +78,10 @@ interface Server {
   region: string;
   state: string;
   up: boolean;
+  silent?: boolean;
   report?: {
     version: string;
-    health: { fit: boolean };
+    health: { fit: boolean; trouble?: string };
     resources?: Resources;
     stats: {
       uptimeMillis: number;

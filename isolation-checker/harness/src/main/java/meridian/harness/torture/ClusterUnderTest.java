@@ -59,6 +59,11 @@ interface ClusterUnderTest extends AutoCloseable {
     return Optional.empty();
   }
 
+  /// Returns lines to print before the summary of a round.
+  default List<String> measurements() {
+    return List.of();
+  }
+
   /// Describes the nodes that stopped unexpectedly.
   List<String> unexpectedFailures();
 

@@ -9,6 +9,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import meridian.checker.format.Json;
 import meridian.client.MeridianException;
 import meridian.exit.ExitCode;
@@ -59,6 +60,7 @@ import picocli.CommandLine.Spec;
       "  meridian torture --minutes 60 --nemesis kill,pause,split,merge,join,replace-disk",
       "  meridian torture --sql --nemesis kill,partition",
       "  meridian torture --federation 4",
+      "  meridian torture --network",
       "  meridian torture --gateways --nemesis kill,pause",
       "  meridian torture --upgrade-from ../meridian-0.2.0/lib",
       "  meridian torture --in-process 5 --nemesis partition,clock --workload bank,list-append",
@@ -87,6 +89,9 @@ public final class TortureCommand implements Callable<Integer> {
     List<Settings> rounds = options.rounds(settings);
     Path firstHistory = rounds.getFirst().history();
     try {
+      if (options.hasNetwork() && !Namespaces.isInside()) {
+        return Namespaces.runInside(arguments());
+      }
       Files.createDirectories(settings.out());
       if (Files.exists(settings.history()) || Files.exists(firstHistory)) {
         throw new ParameterException(
@@ -107,6 +112,14 @@ public final class TortureCommand implements Callable<Integer> {
       progress.clear();
       return ProcessFailure.report(failure, err);
     }
+  }
+
+  /// Returns the command line of this run, from `torture` on.
+  private List<String> arguments() {
+    List<String> given = spec.commandLine().getParseResult().expandedArgs();
+    return Stream.concat(
+            Stream.of("torture"), given.stream().dropWhile(word -> !word.startsWith("-")))
+        .toList();
   }
 
   private ClusterUnderTest start(Settings settings)
@@ -136,6 +149,7 @@ public final class TortureCommand implements Callable<Integer> {
       if (rounds.size() > 1) {
         out.printf("%nround %d of %d%n", i + 1, rounds.size());
       }
+      target.measurements().forEach(out::println);
       all = all.and(Summary.round(round, result, verdict, out));
       result.changes().forEach(change -> made.merge(change.kind(), 1, Integer::sum));
     }

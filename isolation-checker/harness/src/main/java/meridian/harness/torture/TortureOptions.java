@@ -27,6 +27,8 @@ final class TortureOptions {
   private static final int SECONDS_DEFAULT = 30;
   private static final int CLIENTS_DEFAULT = 3;
   private static final int RATE_DEFAULT = 400;
+  private static final int NETWORK_SECONDS_DEFAULT = 180;
+  private static final int NETWORK_RATE_DEFAULT = 30;
   private static final List<Nemesis> DEFAULT_NEMESES = List.of(Nemesis.KILL, Nemesis.PAUSE);
   private static final List<Nemesis> DEFAULT_NEMESES_IN_PROCESS =
       List.of(Nemesis.KILL, Nemesis.PARTITION, Nemesis.CLOCK);
@@ -74,6 +76,12 @@ final class TortureOptions {
       description =
           "Put all server processes in one region, so that leaders gather and clients route to them.")
   private boolean isOneRegion;
+
+  @Option(
+      names = "--network",
+      description =
+          "Run three servers with TLS and gateways in private network namespaces, apply each network fault in turn, and check the clients' pauses too. Needs root, iproute2 and nftables (default: 3m at --rate 30).")
+  private boolean hasNetwork;
 
   @Option(
       names = "--leaderless",
@@ -222,8 +230,11 @@ final class TortureOptions {
   Settings settings() {
     JdbcOptions.Shared shared = shared();
     int clients = shared.clients().orElse(CLIENTS_DEFAULT);
-    int rate = shared.rate().orElse(RATE_DEFAULT);
-    Duration time = shared.duration().orElse(Duration.ofSeconds(SECONDS_DEFAULT));
+    int rate = shared.rate().orElse(hasNetwork ? NETWORK_RATE_DEFAULT : RATE_DEFAULT);
+    Duration time =
+        shared
+            .duration()
+            .orElse(Duration.ofSeconds(hasNetwork ? NETWORK_SECONDS_DEFAULT : SECONDS_DEFAULT));
     if (time.isNegative() || time.isZero() || clients < 1 || rate < 0) {
       throw usageError(
           "--duration, --seconds, --minutes and --clients: 1 or more; --rate: 0 or more");
@@ -322,6 +333,9 @@ final class TortureOptions {
   }
 
   private List<Nemesis> nemeses() {
+    if (hasNetwork) {
+      return List.of(Nemesis.PARTITION);
+    }
     if (upgradeFrom.isPresent()) {
       return List.of();
     }
@@ -400,7 +414,14 @@ final class TortureOptions {
     return hasGateways ? GatewayTarget.start(cluster, folder) : cluster;
   }
 
+  boolean hasNetwork() {
+    return hasNetwork;
+  }
+
   private ClusterUnderTest cluster(Path folder) throws IOException, InterruptedException {
+    if (hasNetwork) {
+      return NetworkTarget.start(folder);
+    }
     if (upgradeFrom.isPresent()) {
       return UpgradeTarget.start(folder, upgradeFrom.get());
     }
@@ -433,6 +454,22 @@ final class TortureOptions {
 
   /// Rejects invalid cluster options before any file is written.
   void checkCluster() {
+    for (String other :
+        List.of(
+            "--connect",
+            "--processes",
+            "--in-process",
+            "--federation",
+            "--one-region",
+            "--leaderless",
+            "--upgrade-from",
+            "--sql",
+            "--gateways",
+            "--nemesis")) {
+      if (hasNetwork && spec.commandLine().getParseResult().hasMatchedOption(other)) {
+        throw usageError("--network has its own cluster and faults: omit " + other);
+      }
+    }
     long ways =
         Stream.of(!connect.isEmpty(), processes.isPresent(), inProcess.isPresent())
             .filter(given -> given)

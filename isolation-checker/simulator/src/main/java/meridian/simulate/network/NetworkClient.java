@@ -36,20 +36,21 @@ import meridian.txn.Watcher;
 /// lease, as the holder of a lock does.
 final class NetworkClient implements Node {
   private static final long TIMEOUT_MICROS = 10_000_000;
-  private static final long REST_MICROS = 50_000;
+  private static final long REST_MICROS = 150_000;
   private static final long LEASE_MILLIS = 10_000;
 
-  /// Every so many commits also write a value that needs large packets.
-  private static final int LARGE_EVERY = 10;
+  /// Keeps the history of each key short, since the oracles read all of it again and again.
+private static final int COMMITS_PER_COUNTER = 5;
 
-  private static final Value LARGE = Value.utf8("x".repeat(2_000));
+  /// Written with each new counter, so that there are large packets.
+private static final Value LARGE = Value.utf8("x".repeat(2_000));
 
   private final NodeId id;
   private final List<NodeId> endpoints;
   private final World world;
   private final Connections connections;
   private final Session session;
-  private final List<Key> keys;
+  
 
   /// The results of connection attempts, which the session gets in its next step.
   private final ArrayDeque<Runnable> dialled = new ArrayDeque<>();
@@ -62,6 +63,7 @@ final class NetworkClient implements Node {
   private long nextMicros = Long.MAX_VALUE;
   private long committed;
   private long unknown;
+  private long aborted;
 
   /// The count that the last attempt has read.
   private long counted;
@@ -75,7 +77,7 @@ final class NetworkClient implements Node {
     this.connections = connections;
     this.session =
         new Session(SessionConfig.of(endpoints.size()), id.number(), world.chance("session " + id));
-    this.keys = List.of(Key.utf8("a" + id.number()), Key.utf8("y" + id.number()));
+    
   }
 
   NodeId id() {
@@ -84,6 +86,18 @@ final class NetworkClient implements Node {
 
   List<NodeId> endpoints() {
     return endpoints;
+  }
+
+  long committed() {
+    return committed;
+  }
+
+  long unknown() {
+    return unknown;
+  }
+
+  long aborted() {
+    return aborted;
   }
 
   boolean holdsLease() {
@@ -145,6 +159,8 @@ final class NetworkClient implements Node {
   }
 
   private void increment(Attempt attempt) {
+    String name = id.number() + "/" + committed / COMMITS_PER_COUNTER;
+    List<Key> keys = List.of(Key.utf8("a" + name), Key.utf8("y" + name));
     attempt.getAll(
         keys,
         read -> {
@@ -153,8 +169,8 @@ final class NetworkClient implements Node {
               long count =
                   rows.getFirst().map(row -> row.value().asNumber().orElseThrow()).orElse(0L);
               keys.forEach(key -> attempt.put(key, Value.number(count + 1)));
-              if (count % LARGE_EVERY == 0) {
-                attempt.put(Key.utf8("z" + id.number()), LARGE);
+              if (count == 0) {
+                attempt.put(Key.utf8("z" + name), LARGE);
               }
               counted = count;
               attempt.commit();
@@ -168,7 +184,7 @@ final class NetworkClient implements Node {
     nextMicros = world.nowMicros() + REST_MICROS;
     if (result.end() instanceof TxnEnd.Committed) {
       Invariant.check(
-          counted >= committed && counted <= committed + unknown,
+          counted >= committed % COMMITS_PER_COUNTER && counted <= committed % COMMITS_PER_COUNTER + unknown,
           "%s has read %s after %s commits",
           id,
           counted,
@@ -177,6 +193,8 @@ final class NetworkClient implements Node {
       commits.record(world.nowMicros());
     } else if (result.end() instanceof TxnEnd.Unknown) {
       unknown++;
+    } else {
+      aborted++;
     }
   }
 

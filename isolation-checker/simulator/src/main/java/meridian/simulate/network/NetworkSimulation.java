@@ -13,6 +13,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.paxos.PaxosMessage;
+import meridian.simulate.kernel.NetworkFault;
 import meridian.simulate.kernel.Observer;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.kernel.World;
@@ -32,7 +33,7 @@ public final class NetworkSimulation implements Observer {
   /// Longer than a leader rests before it follows its load or returns to its first replica.
   private static final long PARTIAL_MICROS = 40 * SECONDS;
 
-  private static final long RECOVERY_MICROS = 12 * SECONDS;
+  private static final long RECOVERY_MICROS = 8 * SECONDS;
 
   /// Leaves a gateway's probe a second, so that `/readyz` fails within three.
   private static final long CUT_OFF_MICROS_MAX = 2 * SECONDS;
@@ -58,7 +59,7 @@ public final class NetworkSimulation implements Observer {
     NetworkFault fault = faultOf(seed);
     try {
       new NetworkSimulation(cluster, fault).play();
-      return Summary.of(seed, fault.label(), cluster);
+      return summary(seed, fault, cluster);
     } catch (World.Failure | Invariant.Broken failure) {
       throw new SimulationFailed(
           seed,
@@ -68,6 +69,22 @@ public final class NetworkSimulation implements Observer {
     } finally {
       cluster.close();
     }
+  }
+
+  private static Summary summary(long seed, NetworkFault fault, NetworkCluster cluster) {
+    List<NetworkClient> clients = cluster.clients();
+    return new Summary(
+        seed,
+        fault.label(),
+        cluster.profile(),
+        cluster.world().nowMicros(),
+        clients.stream().mapToLong(NetworkClient::committed).sum(),
+        clients.stream().mapToLong(NetworkClient::aborted).sum(),
+        clients.stream().mapToLong(NetworkClient::unknown).sum(),
+        cluster.oracles().chosenLog().elections(),
+        cluster.oracles().outcomes().fast(),
+        cluster.world().tally().all(),
+        cluster.world().trace().hex());
   }
 
   static NetworkFault faultOf(long seed) {

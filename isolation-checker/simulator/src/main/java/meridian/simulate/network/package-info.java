@@ -1,6 +1,5 @@
 /// Runs in which the network fails as it does between regions, and clients must keep committing.
 ///
 /// [meridian.simulate.network.NetworkSimulation] applies one
-/// [meridian.simulate.network.NetworkFault] to TCP-like connections, and bounds the clients'
-/// pauses.
+/// [meridian.simulate.kernel.NetworkFault] to TCP-like connections, and bounds the clients' pauses.
 package meridian.simulate.network;

@@ -3,6 +3,7 @@ package meridian.simulate.network;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
+import meridian.simulate.kernel.NetworkFault;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,7 @@
-package meridian.simulate.network;
+package meridian.simulate.kernel;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 
 /// A fault at a server that leads a shard, and the longest pauses that it may cause.
@@ -19,15 +21,23 @@ public enum NetworkFault {
   /// All links between regions lose 5 % of their packets.
   LOSS(5_000, 5_000);
 
-  final long commitMicrosMax;
-  final long eventMicrosMax;
+  public final long commitMicrosMax;
+  public final long eventMicrosMax;
 
   NetworkFault(long commitMillisMax, long eventMillisMax) {
     this.commitMicrosMax = 1_000 * commitMillisMax;
     this.eventMicrosMax = 1_000 * eventMillisMax;
   }
 
-  String label() {
+  public Duration commitPauseMax() {
+    return Duration.of(commitMicrosMax, ChronoUnit.MICROS);
+  }
+
+  public Duration eventPauseMax() {
+    return Duration.of(eventMicrosMax, ChronoUnit.MICROS);
+  }
+
+  public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }
