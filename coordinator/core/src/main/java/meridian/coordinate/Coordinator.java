@@ -171,7 +171,7 @@ public final class Coordinator implements Node {
       servers.stream()
           .filter(server -> !before.contains(server))
           .forEach(server -> programs.takeBack(server, now, out));
-      watches.refuseUnreachable(now, out);
+      watches.onUnreachable(now, out);
     }
   }
 

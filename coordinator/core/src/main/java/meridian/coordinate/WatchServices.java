@@ -56,6 +56,11 @@ record WatchServices(
   }
 
   @Override
+  public boolean isUnreachable(NodeId server) {
+    return router.unreachable().contains(server);
+  }
+
+  @Override
   public long cluster() {
     return identity.getAsLong();
   }

@@ -238,6 +238,32 @@ class SqlActivityTest {
   }
 
   @Test
+  void aGatewayWhoseNodeIsCutOffIsNotReadyAndRefusesLogins() throws Exception {
+    Vertx vertx = NodeServer.vertx(1);
+    int port =
+        vertx
+            .createHttpServer()
+            .requestHandler(
+                request ->
+                    request
+                        .response()
+                        .setStatusCode(request.path().equals("/serving") ? 200 : 503)
+                        .end("{\"whyCutOff\": \"n1 is cut off\"}"))
+            .listen(0, "127.0.0.1")
+            .await()
+            .actualPort();
+    try (Gateway gateway = gateway("127.0.0.1:" + port)) {
+      eventually(() -> gateway.whyNotReady().equals(Optional.of("n1 is cut off")));
+      HostPort postgres = gateway.listenForPostgres(ANY);
+      var refusal = assertThrows(SQLException.class, () -> connect(postgres, "any"));
+      assertEquals("57P03", refusal.getSQLState());
+      assertTrue(refusal.getMessage().contains("n1 is cut off"), refusal.getMessage());
+    } finally {
+      vertx.close().await();
+    }
+  }
+
+  @Test
   void readinessFollowsTheCluster(@TempDir Path other) throws Exception {
     Vertx vertx = NodeServer.vertx(1);
     var doomed = new TestServer(other);

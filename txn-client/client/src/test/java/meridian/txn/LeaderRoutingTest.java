@@ -84,6 +84,7 @@ class LeaderRoutingTest {
       answerGreetings(0, HOME, own);
       timers.advance(timers.nowMicros() + 2_500_000);
       assertEquals(1, lastSent().endpoint());
+      answerGreetings(1, LEADER);
       waiting.close();
     }
   }
@@ -149,7 +150,11 @@ class LeaderRoutingTest {
 
   private SessionOutput.Send lastSent() {
     outputs.addAll(session.takeOutputs());
-    return (SessionOutput.Send) outputs.getLast();
+    return (SessionOutput.Send)
+        outputs.reversed().stream()
+            .filter(output -> !(output instanceof SessionOutput.Send(_, ClientMessage.Hello _)))
+            .findFirst()
+            .orElseThrow();
   }
 
   private RetryingRequest read(String key) {

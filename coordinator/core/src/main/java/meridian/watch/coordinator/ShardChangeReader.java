@@ -121,6 +121,13 @@ final class ShardChangeReader {
     return isFinal ? Optional.of(Collections.min(span.horizons.values())) : Optional.empty();
   }
 
+  /// Makes the requests to unreachable replicas time out now.
+  void leaveUnreachable(Now now) {
+    spans.values().stream()
+        .filter(span -> span.requested.isPresent() && host.isUnreachable(span.replica))
+        .forEach(span -> retries.set(span, now.monotonicMicros()));
+  }
+
   void tick(Now now, Effects out) {
     retries.expire(
         now,
@@ -148,7 +155,8 @@ final class ShardChangeReader {
   private void reroute(ShardSpan span, Now now) {
     if (host.map().find(span.shard).filter(shard -> shard.owns(span.range)).isPresent()) {
       List<NodeId> replicas = host.nearest(span.shard, now);
-      span.replica = replicas.get((replicas.indexOf(span.replica) + 1) % replicas.size());
+      NodeId next = replicas.get((replicas.indexOf(span.replica) + 1) % replicas.size());
+      span.replica = host.isUnreachable(next) ? replicas.getFirst() : next;
       span.reselectMicros = now.monotonicMicros() + RESELECT_MICROS;
       span.requested = Optional.empty();
       span.failures++;

@@ -22,6 +22,8 @@ public interface WatchHost {
   /// Returns a refusal if this node cannot reach a majority of a shard with any of these keys.
   Optional<Complaint> unreachable(KeyRange keys);
 
+  boolean isUnreachable(NodeId server);
+
   Timestamp clock(Now now);
 
   /// The cluster's identity.

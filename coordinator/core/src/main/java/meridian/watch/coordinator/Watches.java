@@ -128,8 +128,9 @@ public final class Watches {
     retention.tick(now, out);
   }
 
-  /// Ends the waiting polls of shards that have become unreachable.
-  public void refuseUnreachable(Now now, Effects out) {
+  /// Leaves the replicas that have become unreachable, and ends the polls of such shards.
+  public void onUnreachable(Now now, Effects out) {
+    reads.leaveUnreachable(now);
     for (WaitingPoll poll : List.copyOf(waiting.keySet())) {
       if (unreachable(poll).isPresent()) {
         answer(poll, streamOf(poll).buffer.page(poll.after()), now, out);

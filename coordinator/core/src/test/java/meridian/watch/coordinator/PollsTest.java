@@ -298,6 +298,11 @@ class PollsTest implements WatchHost {
   }
 
   @Override
+  public boolean isUnreachable(NodeId server) {
+    return false;
+  }
+
+  @Override
   public long cluster() {
     return identity;
   }

@@ -251,6 +251,11 @@ class WideBacklogTest implements WatchHost {
   }
 
   @Override
+  public boolean isUnreachable(NodeId server) {
+    return false;
+  }
+
+  @Override
   public long cluster() {
     return 7;
   }

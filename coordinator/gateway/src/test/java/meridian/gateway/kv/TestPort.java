@@ -18,6 +18,8 @@ final class TestPort implements AutoCloseable {
   final KeyValueServer server;
   final JsonClient client;
 
+  volatile Optional<String> whyCutOff = Optional.empty();
+
   TestPort(CallerConnectionPool callers) throws IOException {
     this(callers, MessageBudget.ofHeap(), PortLimits.DEFAULT);
   }
@@ -29,7 +31,7 @@ final class TestPort implements AutoCloseable {
         KeyValueServer.start(
             vertx,
             new KeyValueServer.Options(
-                new HostPort("127.0.0.1", 0), Optional.empty(), List.of(ORIGIN)),
+                new HostPort("127.0.0.1", 0), Optional.empty(), List.of(ORIGIN), () -> whyCutOff),
             callers,
             budget,
             limits);

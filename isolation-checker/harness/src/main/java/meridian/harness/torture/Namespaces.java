@@ -2,7 +2,6 @@ package meridian.harness.torture;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +80,7 @@ final class Namespaces {
 
   void create(List<Integer> servers) throws IOException, InterruptedException {
     // The steps below would damage a machine's own network.
-    if (ProcessHandle.current().pid() != 1 || hasLinks()) {
+    if (ProcessHandle.current().pid() != 1 || hasRoutes()) {
       throw new IOException("this process is not in namespaces of its own");
     }
     shell("mount -t tmpfs tmpfs /run; ip link set lo up; echo 1 >/proc/sys/net/ipv4/ip_forward");
@@ -107,8 +106,8 @@ final class Namespaces {
     forgetConnections();
   }
 
-  private static boolean hasLinks() throws IOException {
-    return NetworkInterface.networkInterfaces().anyMatch(link -> !link.getName().equals("lo"));
+  private static boolean hasRoutes() throws IOException {
+    return Files.readAllLines(Path.of("/proc/net/route")).size() > 1; // The first line is a header.
   }
 
   /// Connects a server's `eth0` to the router. Delays come from VDE, since many kernels lack netem.

@@ -159,7 +159,7 @@ final class NetworkTarget implements ClusterUnderTest {
 
   @Override
   public Options clientOptions(Options usual) {
-    return usual.withTls(tls);
+    return usual.withTls(tls).withConnectTimeout(START_TIMEOUT);
   }
 
   /// Returns once the fault has lasted long enough to be measured.

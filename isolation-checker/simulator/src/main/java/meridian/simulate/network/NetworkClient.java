@@ -40,17 +40,16 @@ final class NetworkClient implements Node {
   private static final long LEASE_MILLIS = 10_000;
 
   /// Keeps the history of each key short, since the oracles read all of it again and again.
-private static final int COMMITS_PER_COUNTER = 5;
+  private static final int COMMITS_PER_COUNTER = 5;
 
   /// Written with each new counter, so that there are large packets.
-private static final Value LARGE = Value.utf8("x".repeat(2_000));
+  private static final Value LARGE = Value.utf8("x".repeat(2_000));
 
   private final NodeId id;
   private final List<NodeId> endpoints;
   private final World world;
   private final Connections connections;
   private final Session session;
-  
 
   /// The results of connection attempts, which the session gets in its next step.
   private final ArrayDeque<Runnable> dialled = new ArrayDeque<>();
@@ -77,7 +76,6 @@ private static final Value LARGE = Value.utf8("x".repeat(2_000));
     this.connections = connections;
     this.session =
         new Session(SessionConfig.of(endpoints.size()), id.number(), world.chance("session " + id));
-    
   }
 
   NodeId id() {
@@ -184,7 +182,8 @@ private static final Value LARGE = Value.utf8("x".repeat(2_000));
     nextMicros = world.nowMicros() + REST_MICROS;
     if (result.end() instanceof TxnEnd.Committed) {
       Invariant.check(
-          counted >= committed % COMMITS_PER_COUNTER && counted <= committed % COMMITS_PER_COUNTER + unknown,
+          counted >= committed % COMMITS_PER_COUNTER
+              && counted <= committed % COMMITS_PER_COUNTER + unknown,
           "%s has read %s after %s commits",
           id,
           counted,
