@@ -20,4 +20,9 @@ public final class RedialTimer {
     silentChecks = silenceMicros < CHECK_MICROS ? 0 : silentChecks + 1;
     return silentChecks >= SILENT_CHECKS;
   }
+
+  /// Whether nothing has arrived since [#isDue] returned true.
+  public boolean isConfirmed(long silenceMicros) {
+    return silenceMicros >= SILENT_CHECKS * CHECK_MICROS;
+  }
 }

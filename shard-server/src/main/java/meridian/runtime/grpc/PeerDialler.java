@@ -1,5 +1,7 @@
 package meridian.runtime.grpc;
 
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
@@ -38,6 +40,10 @@ final class PeerDialler {
 
   private Optional<Dial> last = Optional.empty();
   private Optional<Attempt> attempt = Optional.empty();
+
+  /// A second connection that is being opened because the first is silent (rule C24).
+  private Optional<Dial> standby = Optional.empty();
+
   private boolean closed;
 
   /// The unexpected server that has answered the current attempt.
@@ -73,17 +79,9 @@ final class PeerDialler {
       return;
     }
     found = Optional.empty();
-    Dial dial =
-        new Dial(
-            loop.owner(),
-            GrpcServices.grpcClientOptions(),
-            GrpcServices.clientOptions(),
-            certificates.map(Certificates::current));
+    Dial dial = newDial();
     last = Optional.of(dial);
-    dial.client()
-        .request(
-            SocketAddress.inetSocketAddress(member.port(), member.host()), GrpcServices.PEER_CALLED)
-        .timeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+    connect(dial)
         .onSuccess(this::reached)
         .onFailure(
             failure -> {
@@ -95,6 +93,21 @@ final class PeerDialler {
                       ? "it does not answer"
                       : dial.whyNotReached(failure));
             });
+  }
+
+  private Dial newDial() {
+    return new Dial(
+        loop.owner(),
+        GrpcServices.grpcClientOptions(),
+        GrpcServices.clientOptions(),
+        certificates.map(Certificates::current));
+  }
+
+  private Future<GrpcClientRequest<Buffer, Buffer>> connect(Dial dial) {
+    return dial.client()
+        .request(
+            SocketAddress.inetSocketAddress(member.port(), member.host()), GrpcServices.PEER_CALLED)
+        .timeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
   }
 
   /// Replaces a connection that has fallen silent. Called every [RedialTimer#CHECK_MICROS].
@@ -110,6 +123,7 @@ final class PeerDialler {
   void close() {
     closed = true;
     attempt.ifPresent(a -> a.stream.cancel());
+    standby.ifPresent(Dial::close);
     last.ifPresent(Dial::close);
   }
 
@@ -161,12 +175,32 @@ final class PeerDialler {
     }
 
     void checkSilence() {
-      link.ifPresent(
-          open -> {
-            if (redial.isDue((arrivals.silenceNanos() - open.emulatedDelayNanos()) / 1_000)) {
-              open.abort("it does not answer");
-            }
-          });
+      if (link.isPresent() && redial.isDue(silenceMicros()) && standby.isEmpty()) {
+        Dial dial = newDial();
+        standby = Optional.of(dial);
+        connect(dial).onComplete(result -> onStandby(dial, result));
+      }
+    }
+
+    private long silenceMicros() {
+      return (arrivals.silenceNanos() - link.orElseThrow().emulatedDelayNanos()) / 1_000;
+    }
+
+    /// Gives up this stream only if the server answers on a new connection, and still not on this
+    /// one. A server that is merely slow resumes here first, and so loses no message.
+    private void onStandby(Dial dial, AsyncResult<GrpcClientRequest<Buffer, Buffer>> result) {
+      standby = Optional.empty();
+      boolean isStillSilent =
+          !closed && attempt.equals(Optional.of(this)) && redial.isConfirmed(silenceMicros());
+      if (isStillSilent && result.succeeded()) {
+        peers.closedDialled(link.orElseThrow(), "its connection has fallen silent");
+        link.orElseThrow().cancel();
+        last.ifPresent(Dial::close);
+        last = Optional.of(dial);
+        reached(result.result());
+      } else {
+        dial.close();
+      }
     }
 
     private void read(byte[] bytes) throws BadMessage {

@@ -45,8 +45,8 @@ final class Peers {
   private static final System.Logger LOG = System.getLogger("meridian.peers");
   private static final long PING_MILLIS = 500;
 
-  /// Any stream is closed after this long without a frame. Its dialler usually replaces it much
-  /// sooner, but may have vanished.
+  /// Any stream is closed after this long without a frame. Its dialler replaces it much sooner if a
+  /// new connection works.
   private static final long SILENCE_NANOS_MAX = 10_000_000_000L;
 
   /// The limit on bytes queued for one slow node; one frame may exceed it.

@@ -1,5 +1,7 @@
 package meridian.simulate.kernel;
 
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
@@ -16,25 +18,31 @@ public enum NetworkFault {
   FORGOTTEN(3_000, 5_000),
   /// The server and one other cannot reach each other.
   PARTIAL(5_000, 5_000),
-  /// Large packets to and from the server's region are lost.
-  LARGE_PACKETS(15_000, 15_000),
+  /// Large packets to and from the server's region are lost, but pings pass.
+  LARGE_PACKETS(10_000),
   /// All links between regions lose 5 % of their packets.
   LOSS(5_000, 5_000);
 
-  public final long commitMicrosMax;
-  public final long eventMicrosMax;
+  private final int commitMillisMax;
+  private final OptionalInt eventMillisMax;
 
-  NetworkFault(long commitMillisMax, long eventMillisMax) {
-    this.commitMicrosMax = 1_000 * commitMillisMax;
-    this.eventMicrosMax = 1_000 * eventMillisMax;
+  NetworkFault(int commitMillisMax, int eventMillisMax) {
+    this.commitMillisMax = commitMillisMax;
+    this.eventMillisMax = OptionalInt.of(eventMillisMax);
+  }
+
+  NetworkFault(int commitMillisMax) {
+    this.commitMillisMax = commitMillisMax;
+    this.eventMillisMax = OptionalInt.empty();
   }
 
   public Duration commitPauseMax() {
-    return Duration.of(commitMicrosMax, ChronoUnit.MICROS);
+    return Duration.ofMillis(commitMillisMax);
   }
 
-  public Duration eventPauseMax() {
-    return Duration.of(eventMicrosMax, ChronoUnit.MICROS);
+  /// Empty if servers cannot detect the fault, so that watches may stall and leases expire.
+  public Optional<Duration> eventPauseMax() {
+    return eventMillisMax.stream().mapToObj(Duration::ofMillis).findFirst();
   }
 
   public String label() {

@@ -419,6 +419,33 @@ class NodeServerTest {
 
   /// B11: with less evidence, a broken stream or a one-way partition would depose a healthy leader.
   @Test
+  @Tag("slow")
+  void aForgottenConnectionIsReplacedButASlowOneIsKept() throws Exception {
+    NodeServer a = nodes.start(A, probeA);
+    NodeServer b = nodes.start(B, probeB);
+    try (Relay relay = new Relay(b.port())) {
+      var relayed = new Cluster.Member(B, Nodes.region(B), Nodes.HOST, relay.port());
+      a.join(new Cluster(List.of(relayed))).await(10, TimeUnit.SECONDS);
+      Nodes.await(() -> probeA.lastMeasured.isPresent());
+
+      relay.freeze();
+      probeA.say(B, message(1));
+      Thread.sleep(2_500);
+      relay.goOn();
+      probeB.hears(A, message(1));
+      Thread.sleep(1_000);
+      assertEquals(1, a.counters().get(Meter.STREAMS_OPENED));
+
+      long began = System.nanoTime();
+      relay.forget();
+      Nodes.await(() -> a.counters().get(Meter.STREAMS_OPENED) == 2);
+      assertTrue(System.nanoTime() - began < 8_000_000_000L, "before the limit of any stream");
+      probeA.say(B, message(2));
+      probeB.hears(A, message(2));
+    }
+  }
+
+  @Test
   void aServerIsDownOnlyIfItRefusesConnectionsAndHasNoStream() throws Exception {
     NodeServer a = nodes.start(A, probeA);
     NodeServer b = nodes.start(B, probeB);

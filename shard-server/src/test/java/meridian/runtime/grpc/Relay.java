@@ -1,5 +1,7 @@
 package meridian.runtime.grpc;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,7 +25,8 @@ final class Relay implements AutoCloseable {
 
   private final Queue<Socket> callers = new ConcurrentLinkedQueue<>();
 
-  private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
+  private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
 
   /// @param port the port to which connections are forwarded
   Relay(int port) throws IOException {
@@ -53,7 +56,12 @@ final class Relay implements AutoCloseable {
     moving.writeLock().unlock();
   }
 
-  /// Breaks the connections that are open.
+  /// Drops the data of the connections that are open, without an error.
+void forget() {
+forgotten.addAll(callers);
+}
+
+/// Breaks the connections that are open.
   void reset() throws IOException {
     for (Socket caller : callers) {
       caller.close();
@@ -83,7 +91,9 @@ final class Relay implements AutoCloseable {
       for (int size = 0; size >= 0; size = read(from, buffer)) {
         moving.readLock().lock();
         try {
-          to.getOutputStream().write(buffer, 0, size);
+          if (!forgotten.contains(from) && !forgotten.contains(to)) {
+to.getOutputStream().write(buffer, 0, size);
+}
         } finally {
           moving.readLock().unlock();
         }

@@ -138,8 +138,6 @@ final class CoordinatorStream {
       current.get().keep();
       return;
     }
-    current.ifPresent(ActiveStream::disconnect);
-    current = Optional.empty();
     if (isClosed) {
       return;
     }
@@ -156,6 +154,8 @@ final class CoordinatorStream {
         .onFailure(
             failure -> {
               dial.close();
+              current.ifPresent(ActiveStream::disconnect);
+              current = Optional.empty();
               events.onDown(index, endpoint + ": " + reason(dial, failure) + pin.advice());
             });
   }
@@ -169,6 +169,12 @@ final class CoordinatorStream {
   private void reached(Dial dial, GrpcClientRequest<Buffer, Buffer> request) {
     if (isClosed) {
       dial.close();
+      return;
+    }
+    // A coordinator that was merely slow has resumed on the old stream, which needs no new login.
+    if (current.isPresent() && current.get().isArriving()) {
+      dial.close();
+      current.get().keep();
       return;
     }
     request.headers().addAll(headers);

@@ -230,7 +230,7 @@ final class NetworkTarget implements ClusterUnderTest {
     }
     String name = fault.label();
     pauses.add(name, "commits", fault.commitPauseMax(), longest(region -> region.commits));
-    pauses.add(name, "watch events", fault.eventPauseMax(), longest(region -> region.events));
+    fault.eventPauseMax().ifPresent(limit -> pauses.add(name, "watch events", limit, longest(region -> region.events)));
     switch (fault) {
       case CUT_OFF, ONE_WAY -> pauses.add(name, "until /readyz fails", UNREADY_MAX, untilUnready);
       case PARTIAL, LOSS -> {
@@ -246,7 +246,7 @@ final class NetworkTarget implements ClusterUnderTest {
       case BLACK_HOLE, FORGOTTEN, LARGE_PACKETS -> {}
     }
     regions.stream()
-        .filter(RegionClients::takeLostLock)
+        .filter(region -> region.takeLostLock() && fault.eventPauseMax().isPresent())
         .forEach(
             region ->
                 troubles.add(name + ": the client of n" + region.server() + " lost its lock"));

@@ -143,7 +143,7 @@ final class Connections {
         pair.high,
         isOpen -> {
           if (!isOpen) {
-            world.after(SYN_MICROS, () -> redial(pair));
+            world.after(RedialTimer.CHECK_MICROS, () -> redial(pair));
           }
         });
   }

@@ -1,5 +1,6 @@
 package meridian.simulate.network;
 
+import java.time.Duration;
 import static meridian.simulate.network.NetworkCluster.home;
 
 import java.util.List;
@@ -155,38 +156,19 @@ public final class NetworkSimulation implements Observer {
   }
 
   private void checkPauses(NetworkClient client) {
-    long commitMicros = client.commits.take(world.nowMicros());
-    long eventMicros = client.events.take(world.nowMicros());
-    cluster.trace(
-        "pauses",
-        client.id(),
-        "commits %d ms, events %d ms".formatted(commitMicros / 1_000, eventMicros / 1_000));
-    if (Boolean.getBoolean("dbg")) {
-      System.out.println(
-          fault
-              + " "
-              + victim
-              + " "
-              + client.endpoints()
-              + " "
-              + commitMicros / 1000
-              + " "
-              + eventMicros / 1000
-              + " "
-              + client.holdsLease());
-      return;
-    }
-    Invariant.check(
-        commitMicros <= fault.commitMicrosMax,
-        "a client of %s has not committed for %s ms",
-        client.endpoints(),
-        commitMicros / 1_000);
-    Invariant.check(
-        eventMicros <= fault.eventMicrosMax,
-        "a client of %s has had no event for %s ms",
-        client.endpoints(),
-        eventMicros / 1_000);
-    Invariant.check(client.holdsLease(), "a client of %s has lost its lease", client.endpoints());
+    checkPause(client, "commit", client.commits, fault.commitPauseMax());
+    fault.eventPauseMax().ifPresent(limit -> {
+      checkPause(client, "event", client.events, limit);
+      Invariant.check(client.holdsLease(), "a client of %s has lost its lease", client.endpoints());
+    });
+  }
+
+  private void checkPause(NetworkClient client, String kind, Pauses pauses, Duration limit) {
+    long millis = pauses.take(world.nowMicros()) / 1_000;
+    String line = "a client of %s has had no %s for %d ms".formatted(client.endpoints(), kind, millis);
+    cluster.trace("pause", client.id(), line);
+    if (Boolean.getBoolean("dbg")) System.out.println("DBG " + fault + " " + line);
+    Invariant.check(millis <= limit.toMillis(), "%s", line);
   }
 
   private void checkServers(long beganMicros) {
@@ -199,7 +181,7 @@ public final class NetworkSimulation implements Observer {
       case PARTIAL -> {
         Invariant.check(firstCutOffMicros.isEmpty(), "a server with a majority is cut off");
         Invariant.check(
-            lastElectionMicros - beganMicros <= fault.commitMicrosMax,
+            lastElectionMicros - beganMicros <= 1_000 * fault.commitPauseMax().toMillis(),
             "a leader has moved %s ms after the fault began",
             (lastElectionMicros - beganMicros) / 1_000);
       }
