@@ -143,10 +143,21 @@ public final class Main implements Runnable {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
     err.println(withoutJdbcUrls(String.valueOf(wrong.getMessage()), args));
-    CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+    if (command.getParent() == null && args.length > 0 && isOnlyOfAdmin(args[0], command)) {
+      err.println("Did you mean: meridian admin " + args[0] + "?");
+    } else {
+      CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
+    }
     err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
     err.flush();
     return USAGE;
+  }
+
+  private static boolean isOnlyOfAdmin(String name, CommandLine root) {
+    CommandLine admin = root.getSubcommands().get("admin");
+    return admin != null
+        && admin.getSubcommands().containsKey(name)
+        && !root.getSubcommands().containsKey(name);
   }
 
   /// Redacts JDBC URLs: an error message quotes a misplaced argument, and a URL can contain a

@@ -25,6 +25,13 @@ class MainTest {
   }
 
   @Test
+  void pointsToAnAdminCommandOfThatName() {
+    Main.commandLine("status").setErr(new PrintWriter(out)).execute("status");
+
+    assertTrue(out.toString().contains("meridian admin status"), out.toString());
+  }
+
+  @Test
   void doesNotQuoteThePasswordOfAMisplacedUrl() {
     Main.commandLine("torture")
         .setErr(new PrintWriter(out))

@@ -1,10 +1,9 @@
 package meridian.simulate.kernel;
 
+import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 
 /// A fault at a server that leads a shard, and the longest pauses that it may cause.
 public enum NetworkFault {

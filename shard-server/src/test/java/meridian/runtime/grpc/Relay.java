@@ -1,13 +1,13 @@
 package meridian.runtime.grpc;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -26,7 +26,7 @@ final class Relay implements AutoCloseable {
   private final Queue<Socket> callers = new ConcurrentLinkedQueue<>();
 
   private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
-private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
+  private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
 
   /// @param port the port to which connections are forwarded
   Relay(int port) throws IOException {
@@ -57,11 +57,11 @@ private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
   }
 
   /// Drops the data of the connections that are open, without an error.
-void forget() {
-forgotten.addAll(callers);
-}
+  void forget() {
+    forgotten.addAll(callers);
+  }
 
-/// Breaks the connections that are open.
+  /// Breaks the connections that are open.
   void reset() throws IOException {
     for (Socket caller : callers) {
       caller.close();
@@ -92,8 +92,8 @@ forgotten.addAll(callers);
         moving.readLock().lock();
         try {
           if (!forgotten.contains(from) && !forgotten.contains(to)) {
-to.getOutputStream().write(buffer, 0, size);
-}
+            to.getOutputStream().write(buffer, 0, size);
+          }
         } finally {
           moving.readLock().unlock();
         }

@@ -42,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.wire.ClientFrame;
 
 /// The methods of the service.
 @SuppressWarnings("ImmutableEnumChecker") // messages and descriptors are immutable
@@ -121,6 +122,11 @@ enum Rpc {
   }
 
   static Rpc at(String path) {
+    if (path.startsWith("/" + ClientFrame.SERVICE + "/")) {
+      throw new CallFailure(
+          FailureReason.UNIMPLEMENTED,
+          "this is a gateway's HTTP port: connect the shell or Java client to a server's own port");
+    }
     return Optional.ofNullable(BY_PATH.get(path))
         .orElseThrow(
             () ->

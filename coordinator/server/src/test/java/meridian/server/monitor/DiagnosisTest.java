@@ -1,6 +1,7 @@
 package meridian.server.monitor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,31 @@ class DiagnosisTest {
     assertEquals(ClusterStatus.DEGRADED, verdict(3, "n1", "n4"));
     assertEquals(ClusterStatus.HEALTHY, verdict(3, "n1", "n4", "n5"));
     assertEquals(ClusterStatus.HEALTHY, verdict(0, "n1"));
+  }
+
+  @Test
+  void aSilentServerMayBeCutOffAndNeedsNoRestart() {
+    assertTrue(remedy(Optional.empty()).contains("restart it"));
+    String silent = remedy(Optional.of(true));
+    assertTrue(silent.contains("running but cut off") && !silent.contains("restart"), silent);
+  }
+
+  private static String remedy(Optional<Boolean> silent) {
+    var server =
+        new ClusterStatus.Server(
+            "n2",
+            "r",
+            "host:7101",
+            "in",
+            false,
+            Optional.empty(),
+            Optional.of("no response"),
+            true,
+            silent);
+    return Diagnosis.of("test", 0, List.of(server), List.of(), _ -> 0, List.of(), Optional.empty())
+        .problems()
+        .getFirst()
+        .remedy();
   }
 
   private static String verdict(int wanted, String... members) {

@@ -230,7 +230,10 @@ final class NetworkTarget implements ClusterUnderTest {
     }
     String name = fault.label();
     pauses.add(name, "commits", fault.commitPauseMax(), longest(region -> region.commits));
-    fault.eventPauseMax().ifPresent(limit -> pauses.add(name, "watch events", limit, longest(region -> region.events)));
+    fault
+        .eventPauseMax()
+        .ifPresent(
+            limit -> pauses.add(name, "watch events", limit, longest(region -> region.events)));
     switch (fault) {
       case CUT_OFF, ONE_WAY -> pauses.add(name, "until /readyz fails", UNREADY_MAX, untilUnready);
       case PARTIAL, LOSS -> {

@@ -1,8 +1,8 @@
 package meridian.simulate.network;
 
-import java.time.Duration;
 import static meridian.simulate.network.NetworkCluster.home;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -157,15 +157,20 @@ public final class NetworkSimulation implements Observer {
 
   private void checkPauses(NetworkClient client) {
     checkPause(client, "commit", client.commits, fault.commitPauseMax());
-    fault.eventPauseMax().ifPresent(limit -> {
-      checkPause(client, "event", client.events, limit);
-      Invariant.check(client.holdsLease(), "a client of %s has lost its lease", client.endpoints());
-    });
+    fault
+        .eventPauseMax()
+        .ifPresent(
+            limit -> {
+              checkPause(client, "event", client.events, limit);
+              Invariant.check(
+                  client.holdsLease(), "a client of %s has lost its lease", client.endpoints());
+            });
   }
 
   private void checkPause(NetworkClient client, String kind, Pauses pauses, Duration limit) {
     long millis = pauses.take(world.nowMicros()) / 1_000;
-    String line = "a client of %s has had no %s for %d ms".formatted(client.endpoints(), kind, millis);
+    String line =
+        "a client of %s has had no %s for %d ms".formatted(client.endpoints(), kind, millis);
     cluster.trace("pause", client.id(), line);
     if (Boolean.getBoolean("dbg")) System.out.println("DBG " + fault + " " + line);
     Invariant.check(millis <= limit.toMillis(), "%s", line);
