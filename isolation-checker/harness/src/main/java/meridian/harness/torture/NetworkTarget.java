@@ -168,6 +168,7 @@ final class NetworkTarget implements ClusterUnderTest {
       throws IOException, InterruptedException {
     NetworkFault fault = FAULTS.get(faults % FAULTS.size());
     Thread.sleep(REST);
+    await("grant locks", () -> regions.stream().allMatch(RegionClients::ensureLock));
     int victim = leader();
     int other = (victim + random.nextInt(SERVERS.size() - 1)) % SERVERS.size() + 1;
     regions.forEach(region -> region.probes().forEach(PauseProbe::take));
@@ -249,7 +250,7 @@ final class NetworkTarget implements ClusterUnderTest {
       case BLACK_HOLE, FORGOTTEN, LARGE_PACKETS -> {}
     }
     regions.stream()
-        .filter(region -> region.takeLostLock() && fault.eventPauseMax().isPresent())
+        .filter(region -> !region.holdsLock() && fault.eventPauseMax().isPresent())
         .forEach(
             region ->
                 troubles.add(name + ": the client of n" + region.server() + " lost its lock"));

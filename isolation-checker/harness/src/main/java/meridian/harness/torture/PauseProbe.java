@@ -6,7 +6,7 @@ import meridian.client.MeridianException;
 
 /// Repeats a step on its own thread, and measures the longest time between two successes.
 final class PauseProbe implements AutoCloseable {
-  private static final Duration REST = Duration.ofMillis(50);
+  private static final Duration REST = Duration.ofMillis(100);
 
   interface Step {
     boolean succeeds() throws IOException, InterruptedException;

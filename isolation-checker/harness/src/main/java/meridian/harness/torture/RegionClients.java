@@ -8,10 +8,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import meridian.client.Database;
 import meridian.client.From;
 import meridian.client.Lease;
+import meridian.client.MeridianException;
 import meridian.client.Watch;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -29,7 +31,7 @@ final class RegionClients implements AutoCloseable {
   private final Database db;
   private final HttpClient http;
   private final int server;
-  private Lease lease;
+  private Optional<Lease> lease = Optional.empty();
 
   final PauseProbe commits;
   final PauseProbe events;
@@ -42,7 +44,7 @@ final class RegionClients implements AutoCloseable {
     this.server = server;
     this.db = db;
     this.http = http;
-    this.lease = lock(db);
+
     Key key = Key.utf8(PREFIX + server);
     Watch watch = db.watch(KeyRange.prefix(Key.utf8(PREFIX)), From.now());
     commits =
@@ -57,19 +59,22 @@ final class RegionClients implements AutoCloseable {
     probes().forEach(PauseProbe::start);
   }
 
-  private static Lease lock(Database db) {
-    Lease lease = db.leases().grant(LOCK_TTL);
-    var _ = db.lock(Key.utf8("0/locks/" + UUID.randomUUID()), lease);
-    return lease;
+  boolean holdsLock() {
+    return lease.filter(Lease::isAlive).isPresent();
   }
 
-  /// Returns whether the lock has been lost, and if so takes another.
-  boolean takeLostLock() {
-    boolean isLost = !lease.isAlive();
-    if (isLost) {
-      lease = lock(db);
+  /// Takes a lock unless it holds one, and returns whether it does now.
+  boolean ensureLock() {
+    try {
+      if (!holdsLock()) {
+        Lease granted = db.leases().grant(LOCK_TTL);
+        var _ = db.lock(Key.utf8("0/locks/" + UUID.randomUUID()), granted);
+        lease = Optional.of(granted);
+      }
+      return true;
+    } catch (MeridianException notYet) {
+      return false;
     }
-    return isLost;
   }
 
   private static boolean drain(Watch watch) {
