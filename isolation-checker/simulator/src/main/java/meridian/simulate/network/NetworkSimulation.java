@@ -172,7 +172,6 @@ public final class NetworkSimulation implements Observer {
     String line =
         "a client of %s has had no %s for %d ms".formatted(client.endpoints(), kind, millis);
     cluster.trace("pause", client.id(), line);
-    if (Boolean.getBoolean("dbg")) System.out.println("DBG " + fault + " " + line);
     Invariant.check(millis <= limit.toMillis(), "%s", line);
   }
 
