@@ -1,5 +1,6 @@
 package meridian.shard.placement;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +40,7 @@ public final class PartialPartitions {
     }
   }
 
-  private static final View UNKNOWN = new View(Set.of(), 0, -EXPIRY_MICROS);
+  private static final View UNKNOWN = new View(Collections.emptySortedSet(), 0, -EXPIRY_MICROS);
 
   private final NodeId self;
   private final Reachability reachability;
