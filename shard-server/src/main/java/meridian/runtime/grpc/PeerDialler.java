@@ -1,5 +1,7 @@
 package meridian.runtime.grpc;
 
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
@@ -12,6 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import meridian.client.grpc.Dial;
+import meridian.client.grpc.ReceiveTimeTracker;
+import meridian.node.RedialTimer;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meters;
 import meridian.tls.Certificates;
@@ -36,6 +40,10 @@ final class PeerDialler {
 
   private Optional<Dial> last = Optional.empty();
   private Optional<Attempt> attempt = Optional.empty();
+
+  /// A second connection that is being opened because the first is silent (rule C24).
+  private Optional<Dial> standby = Optional.empty();
+
   private boolean closed;
 
   /// The unexpected server that has answered the current attempt.
@@ -71,17 +79,9 @@ final class PeerDialler {
       return;
     }
     found = Optional.empty();
-    Dial dial =
-        new Dial(
-            loop.owner(),
-            GrpcServices.grpcClientOptions(),
-            GrpcServices.clientOptions(),
-            certificates.map(Certificates::current));
+    Dial dial = newDial();
     last = Optional.of(dial);
-    dial.client()
-        .request(
-            SocketAddress.inetSocketAddress(member.port(), member.host()), GrpcServices.PEER_CALLED)
-        .timeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS)
+    connect(dial)
         .onSuccess(this::reached)
         .onFailure(
             failure -> {
@@ -95,6 +95,26 @@ final class PeerDialler {
             });
   }
 
+  private Dial newDial() {
+    return new Dial(
+        loop.owner(),
+        GrpcServices.grpcClientOptions(),
+        GrpcServices.clientOptions(),
+        certificates.map(Certificates::current));
+  }
+
+  private Future<GrpcClientRequest<Buffer, Buffer>> connect(Dial dial) {
+    return dial.client()
+        .request(
+            SocketAddress.inetSocketAddress(member.port(), member.host()), GrpcServices.PEER_CALLED)
+        .timeout(ANSWER_MILLIS_MAX, TimeUnit.MILLISECONDS);
+  }
+
+  /// Replaces a connection that has fallen silent. Called every [RedialTimer#CHECK_MICROS].
+  void checkSilence() {
+    attempt.ifPresent(Attempt::checkSilence);
+  }
+
   /// Whether this dialler targets the given server at its current address.
   boolean isFor(Cluster.Member other) {
     return member.equals(other);
@@ -103,6 +123,7 @@ final class PeerDialler {
   void close() {
     closed = true;
     attempt.ifPresent(a -> a.stream.cancel());
+    standby.ifPresent(Dial::close);
     last.ifPresent(Dial::close);
   }
 
@@ -141,13 +162,45 @@ final class PeerDialler {
     private final long helloTimer;
     private final PeerFrame.Hello us = peers.hello(member.id());
     private Optional<PeerLink> link = Optional.empty();
+    private final ReceiveTimeTracker arrivals;
+    private final RedialTimer redial = new RedialTimer();
 
     Attempt(GrpcClientRequest<Buffer, Buffer> request) {
+      arrivals = ReceiveTimeTracker.of(request.connection());
       stream = FrameStream.clientEnd(request, Peers.backlog(), meters, this::read, this::over);
       helloTimer =
           loop.owner()
               .setTimer(ANSWER_MILLIS_MAX, id -> stream.abort("it did not identify itself"));
       stream.offer(PeerFrame.ofHello(us));
+    }
+
+    void checkSilence() {
+      if (link.isPresent() && redial.isDue(silenceMicros()) && standby.isEmpty()) {
+        Dial dial = newDial();
+        standby = Optional.of(dial);
+        connect(dial).onComplete(result -> onStandby(dial, result));
+      }
+    }
+
+    private long silenceMicros() {
+      return (arrivals.silenceNanos() - link.orElseThrow().emulatedDelayNanos()) / 1_000;
+    }
+
+    /// Gives up this stream only if the server answers on a new connection, and still not on this
+    /// one. A server that is merely slow resumes here first, and so loses no message.
+    private void onStandby(Dial dial, AsyncResult<GrpcClientRequest<Buffer, Buffer>> result) {
+      standby = Optional.empty();
+      boolean isStillSilent =
+          !closed && attempt.equals(Optional.of(this)) && redial.isConfirmed(silenceMicros());
+      if (isStillSilent && result.succeeded()) {
+        peers.closedDialled(link.orElseThrow(), "its connection has fallen silent");
+        link.orElseThrow().cancel();
+        last.ifPresent(Dial::close);
+        last = Optional.of(dial);
+        reached(result.result());
+      } else {
+        dial.close();
+      }
     }
 
     private void read(byte[] bytes) throws BadMessage {

@@ -6,6 +6,8 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -23,6 +25,7 @@ final class Relay implements AutoCloseable {
 
   private final Queue<Socket> callers = new ConcurrentLinkedQueue<>();
 
+  private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
   private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
 
   /// @param port the port to which connections are forwarded
@@ -51,6 +54,11 @@ final class Relay implements AutoCloseable {
 
   void goOn() {
     moving.writeLock().unlock();
+  }
+
+  /// Drops the data of the connections that are open, without an error.
+  void forget() {
+    forgotten.addAll(callers);
   }
 
   /// Breaks the connections that are open.
@@ -83,7 +91,9 @@ final class Relay implements AutoCloseable {
       for (int size = 0; size >= 0; size = read(from, buffer)) {
         moving.readLock().lock();
         try {
-          to.getOutputStream().write(buffer, 0, size);
+          if (!forgotten.contains(from) && !forgotten.contains(to)) {
+            to.getOutputStream().write(buffer, 0, size);
+          }
         } finally {
           moving.readLock().unlock();
         }

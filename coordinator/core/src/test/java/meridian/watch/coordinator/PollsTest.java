@@ -293,6 +293,16 @@ class PollsTest implements WatchHost {
   }
 
   @Override
+  public Optional<Complaint> unreachable(KeyRange keys) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isUnreachable(NodeId server) {
+    return false;
+  }
+
+  @Override
   public long cluster() {
     return identity;
   }

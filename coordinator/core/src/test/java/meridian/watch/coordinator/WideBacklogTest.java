@@ -246,6 +246,16 @@ class WideBacklogTest implements WatchHost {
   }
 
   @Override
+  public Optional<Complaint> unreachable(KeyRange keys) {
+    return Optional.empty();
+  }
+
+  @Override
+  public boolean isUnreachable(NodeId server) {
+    return false;
+  }
+
+  @Override
   public long cluster() {
     return 7;
   }

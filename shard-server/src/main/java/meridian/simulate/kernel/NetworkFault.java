@@ -1,0 +1,50 @@
+package meridian.simulate.kernel;
+
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/// A fault at a server that leads a shard, and the longest pauses that it may cause.
+public enum NetworkFault {
+  /// The server reaches its clients, but no other server.
+  CUT_OFF(3_000, 3_000),
+  /// The server's host drops all packets.
+  BLACK_HOLE(2_500, 3_000),
+  /// The server's packets to other regions are lost.
+  ONE_WAY(3_000, 3_000),
+  /// A firewall forgets all connections, and admits new ones.
+  FORGOTTEN(3_000, 5_000),
+  /// The server and one other cannot reach each other.
+  PARTIAL(5_000, 5_000),
+  /// Large packets to and from the server's region are lost, but pings pass.
+  LARGE_PACKETS(10_000),
+  /// All links between regions lose 5 % of their packets.
+  LOSS(5_000, 5_000);
+
+  private final int commitMillisMax;
+  private final OptionalInt eventMillisMax;
+
+  NetworkFault(int commitMillisMax, int eventMillisMax) {
+    this.commitMillisMax = commitMillisMax;
+    this.eventMillisMax = OptionalInt.of(eventMillisMax);
+  }
+
+  NetworkFault(int commitMillisMax) {
+    this.commitMillisMax = commitMillisMax;
+    this.eventMillisMax = OptionalInt.empty();
+  }
+
+  public Duration commitPauseMax() {
+    return Duration.ofMillis(commitMillisMax);
+  }
+
+  /// Empty if servers cannot detect the fault, so that watches may stall and leases expire.
+  public Optional<Duration> eventPauseMax() {
+    return eventMillisMax.stream().mapToObj(Duration::ofMillis).findFirst();
+  }
+
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}
