@@ -121,7 +121,7 @@ final class EndpointSelector {
   /// Returns the endpoint for a request, if one is usable. Opens streams to nearer endpoints whose
   /// backoff has ended.
   OptionalInt choose(long nowMicros) {
-    return choose(nowMicros, _ -> false);
+    return choose(nowMicros, endpoint -> false);
   }
 
   /// @param hasRefused the endpoints that could not serve this request, although they may serve

@@ -152,7 +152,10 @@ class LeaderRoutingTest {
     outputs.addAll(session.takeOutputs());
     return (SessionOutput.Send)
         outputs.reversed().stream()
-            .filter(output -> !(output instanceof SessionOutput.Send(_, ClientMessage.Hello _)))
+            .filter(
+                output ->
+                    !(output instanceof SessionOutput.Send send
+                        && send.request() instanceof ClientMessage.Hello))
             .findFirst()
             .orElseThrow();
   }
