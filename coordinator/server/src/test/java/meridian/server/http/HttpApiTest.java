@@ -154,9 +154,10 @@ class HttpApiTest {
       for (Route<?, ?> route : Routes.all()) {
         if (route.access() == RouteAccess.GATEWAY) {
           // Without TLS, only the port is checked; SecureGatewayTest covers certificates.
+          int admitted = route.equals(Routes.SERVING) ? 200 : 400;
           assertEquals(
-              port == health ? 403 : 400,
-              send(request(port, "POST", route.path(), "{}")).statusCode());
+              port == health ? 403 : admitted,
+              send(request(port, route.method(), route.path(), "{}")).statusCode());
         } else if (!route.access().isMonitoring()) {
           var request = request(port, route.method(), route.path().replace(":name", "root"), "{}");
           assertEquals(
