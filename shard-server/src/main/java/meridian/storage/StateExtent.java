@@ -1,9 +1,9 @@
 package meridian.storage;
 
 import java.util.Optional;
-/// A contiguous part of a shard's stored state: the unit of damage, of repair and of transfer.
 import meridian.model.TxnId;
 
+/// A contiguous part of a shard's stored state: the unit of damage, of repair and of transfer.
 public sealed interface StateExtent {
   record Versions(RowSpan span) implements StateExtent {
     @Override

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.model.TxnId;
+
 /// An atomic update that brings a shard's stored state up to a slot.
 ///
 /// @param rows the versions to add, each key once, in any order
@@ -14,8 +16,6 @@ import meridian.model.ShardMap;
 ///   and deletions may be dropped
 /// @param chain changes to the ledger archive, which an erasure may have too
 /// @param listsAllKeys whether [StateReader#listedKeys] must include every row
-import meridian.model.TxnId;
-
 public record StateFlush(
     ShardId shard,
     List<SnapshotRow> rows,

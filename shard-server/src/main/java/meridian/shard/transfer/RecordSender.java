@@ -12,12 +12,12 @@ import meridian.node.Effects;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
-/// Answers the requests of release 0.4.0, which repairs single records (rule M3).
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
 import meridian.storage.StateReader;
 import meridian.storage.TxnRecord;
 
+/// Answers the requests of release 0.4.0, which repairs single records (rule M3).
 public record RecordSender(ShardId shard, StateReader state, long chunkBytes) {
   /// The size limit of a reply, in chunks. If a key's versions exceed it, the newest are sent.
   private static final int CHUNKS_MAX = 4;

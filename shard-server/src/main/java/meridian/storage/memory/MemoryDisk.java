@@ -12,9 +12,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-/// The disk of a simulated node. It outlives the stores that are opened on it, and injects the
-/// faults of real disks: lack of space, damage and total loss. The log is in [MemoryLogFiles].
-/// Deterministic and single-threaded.
 import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
@@ -26,6 +23,9 @@ import meridian.storage.tables.BlockCodec;
 import meridian.storage.tables.TableOptions;
 import meridian.storage.tables.TableStore;
 
+/// The disk of a simulated node. It outlives the stores that are opened on it, and injects the
+/// faults of real disks: lack of space, damage and total loss. The log is in [MemoryLogFiles].
+/// Deterministic and single-threaded.
 public final class MemoryDisk {
   /// A block has one row, so that a test can damage a single record.
   private static final TableOptions SINGLE_ROWS =

@@ -1,7 +1,6 @@
 package meridian.storage.memory;
 
 import java.io.ByteArrayOutputStream;
-/// The table files of a simulated disk, with a cache of their blocks. Deterministic; one thread.
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -17,6 +16,7 @@ import meridian.storage.tables.Block;
 import meridian.storage.tables.BlockCache;
 import meridian.storage.tables.TableFiles;
 
+/// The table files of a simulated disk, with a cache of their blocks. Deterministic; one thread.
 final class MemoryTableFiles implements TableFiles, BlockCache {
   /// The contents are never modified, so copies of the disk share them.
   private final SortedMap<Long, byte[]> files = new TreeMap<>();

@@ -12,11 +12,11 @@ import meridian.storage.cells.RecordFormat;
 import meridian.storage.tables.BlockCodec;
 import meridian.storage.tables.Merge;
 import meridian.storage.tables.Scrub;
-/// A [TableStore] on a simulated disk. It merges after each flush, and scrubs when its replicas ask
-/// for damage.
 import meridian.storage.tables.TableOptions;
 import meridian.storage.tables.TableStore;
 
+/// A [TableStore] on a simulated disk. It merges after each flush, and scrubs when its replicas ask
+/// for damage.
 final class MemoryTableStore extends TableStore {
   /// Decides whether to leave a merge uncommitted until after the next flush.
   private final BooleanSupplier pauses;

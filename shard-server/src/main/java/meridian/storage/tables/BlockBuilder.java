@@ -2,10 +2,10 @@ package meridian.storage.tables;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-/// Collects sorted rows, and encodes them as a [Block].
 import java.util.Arrays;
 import java.util.List;
 
+/// Collects sorted rows, and encodes them as a [Block].
 final class BlockBuilder {
   private final List<Row> rows = new ArrayList<>();
   private ByteBuffer out = ByteBuffer.allocate(0);

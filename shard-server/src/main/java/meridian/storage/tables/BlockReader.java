@@ -1,11 +1,11 @@
 package meridian.storage.tables;
 
 import java.io.UncheckedIOException;
-/// Reads and verifies the blocks of tables (rule M28). Thread-safe.
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import meridian.storage.RowSpan;
 
+/// Reads and verifies the blocks of tables (rule M28). Thread-safe.
 record BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
   /// Returns a reader for background work, which must neither evict nor trust cached blocks.
   BlockReader uncached() {

@@ -3,6 +3,7 @@ package meridian.storage.tables;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -15,12 +16,12 @@ import meridian.model.ShardId;
 import meridian.storage.ChainIndex;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.Cells;
-/// The durable list of all shards' metadata and slices, in one transactional map. A root record
-/// holds the SHA-256 of all others. The map is read once, at startup, and is trusted only if it
-/// matches that hash (rule M28). One thread at a time may commit.
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.SingleWriterVariable;
 
+/// The durable list of all shards' metadata and slices, in one transactional map. A root record
+/// holds the SHA-256 of all others. The map is read once, at startup, and is trusted only if it
+/// matches that hash (rule M28). One thread at a time may commit.
 final class Catalog {
   private static final byte[] ROOT = {0};
   private static final byte METADATA = 1;
@@ -84,7 +85,9 @@ final class Catalog {
     return switch (kind) {
       case METADATA -> view.withMetadata(Optional.of(format.tables(record)));
       case CHAIN -> view.withChain(Decoder.decode(record, ChainIndex::read));
-      default -> view.with(Space.values()[kind - SPACES], Decoder.decode(record, RowSet::read));
+      default ->
+          view.with(
+              List.of(Space.values()).get(kind - SPACES), Decoder.decode(record, RowSet::read));
     };
   }
 

@@ -1,12 +1,12 @@
 package meridian.storage.tables;
 
 import java.nio.ByteBuffer;
-/// A Bloom filter of the keys of one data block. It follows the block's reference in the index, so
-/// a lookup seldom reads a block that lacks its key.
 import java.util.List;
 import java.util.zip.CRC32C;
 import meridian.model.Key;
 
+/// A Bloom filter of the keys of one data block. It follows the block's reference in the index, so
+/// a lookup seldom reads a block that lacks its key.
 final class KeyFilter {
   private static final int BITS_PER_KEY = 10;
   private static final int PROBES = 5;

@@ -8,11 +8,11 @@ import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
-/// One step of a [MergeJob]. It moves large slices that overlap nothing, or rewrites rows into one
-/// table. This is the only place where rows are garbage-collected (rule M29).
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
+/// One step of a [MergeJob]. It moves large slices that overlap nothing, or rewrites rows into one
+/// table. This is the only place where rows are garbage-collected (rule M29).
 public final class Merge {
   private static final long PACE_BYTES = 1 << 20;
 

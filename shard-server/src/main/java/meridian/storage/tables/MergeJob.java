@@ -1,17 +1,17 @@
 package meridian.storage.tables;
 
 import java.util.Comparator;
+import java.util.List;
+import meridian.model.Loops;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+
 /// The merge of some runs into the first of them. It advances through its span in steps, and
 /// commits after each, so it needs little free space.
 ///
 /// @param runs the ids of the runs
 /// @param rest the span that remains
 /// @param bytes the size of the runs at the start
-import java.util.List;
-import meridian.model.Loops;
-import meridian.storage.RowPosition;
-import meridian.storage.RowSpan;
-
 record MergeJob(Purpose purpose, List<Long> runs, RowSpan rest, long bytes) {
   enum Purpose {
     /// Reduces the number of runs or slices.

@@ -1,7 +1,6 @@
 package meridian.storage.tables;
 
 import java.util.ArrayList;
-/// Decides which runs to merge.
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +10,7 @@ import java.util.stream.IntStream;
 import meridian.model.Loops;
 import meridian.storage.RowSpan;
 
+/// Decides which runs to merge.
 record MergePolicy(TableOptions options) {
   /// This many runs of similar size merge into one.
   private static final int FAN_IN = 4;

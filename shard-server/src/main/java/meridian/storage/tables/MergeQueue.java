@@ -10,10 +10,10 @@ import meridian.model.Timestamp;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
-/// The merges in progress in one space of one shard. Volatile: after a restart, the policy chooses
-/// again among the partly merged runs.
 import meridian.storage.TxnRecord;
 
+/// The merges in progress in one space of one shard. Volatile: after a restart, the policy chooses
+/// again among the partly merged runs.
 final class MergeQueue {
   /// Each flush repays this fraction of a table's size of the debt.
   private static final int FLUSHES_PER_TABLE = 32;

@@ -1,13 +1,13 @@
 package meridian.storage.tables;
 
 import java.util.ArrayList;
-/// Merges the rows of several cursors, and omits duplicates. It advances a cursor only when the
-/// next row is requested.
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
 
+/// Merges the rows of several cursors, and omits duplicates. It advances a cursor only when the
+/// next row is requested.
 final class MergedCursor implements RowCursor {
   private record Head(Row row, RowCursor rest) {}
 

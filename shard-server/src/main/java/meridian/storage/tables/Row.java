@@ -5,7 +5,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Timestamp;
-/// One version of a key in a table. Its payload is a part of an array, which is never modified.
 import meridian.model.Value;
 import meridian.model.WriteBlock;
 import meridian.storage.RowPosition;
@@ -16,6 +15,7 @@ import meridian.wire.LifetimeCodec;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
+/// One version of a key in a table. Its payload is a part of an array, which is never modified.
 record Row(Key key, long ts, long slot, byte kind, byte[] bytes, int offset, int length) {
   static final byte DELETION = 0;
   static final byte VALUE = 1;

@@ -6,11 +6,11 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
-/// Encodes the keys of the spaces other than [Space#VERSIONS], so that they sort like their values.
 import meridian.model.TxnId;
 import meridian.storage.RowSpan;
 import meridian.storage.StateExtent;
 
+/// Encodes the keys of the spaces other than [Space#VERSIONS], so that they sort like their values.
 final class RowKeys {
   private static final int TXN_BYTES = 3 * Long.BYTES + Integer.BYTES;
 

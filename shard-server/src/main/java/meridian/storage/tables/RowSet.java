@@ -8,12 +8,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
+import meridian.storage.RowSpan;
+
 /// The union of the rows of some runs. A key and a timestamp identify a row, so the order of the
 /// runs has no meaning. Lookups end soonest if the newest come first.
 ///
 /// @param damaged the slices that could not be read. Reads still try them, but merges do not
-import meridian.storage.RowSpan;
-
 record RowSet(List<Run> runs, List<Slice> damaged) {
   static final RowSet EMPTY = new RowSet(List.of(), List.of());
 

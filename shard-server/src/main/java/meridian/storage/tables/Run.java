@@ -1,9 +1,6 @@
 package meridian.storage.tables;
 
 import java.util.ArrayList;
-/// Slices that do not overlap, in order.
-///
-/// @param id identifies the run while merges change its slices
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -14,6 +11,9 @@ import meridian.ledger.format.Encoder;
 import meridian.model.Loops;
 import meridian.storage.RowSpan;
 
+/// Slices that do not overlap, in order.
+///
+/// @param id identifies the run while merges change its slices
 record Run(long id, List<Slice> slices) {
   Run {
     slices = slices.stream().sorted(Comparator.comparing(slice -> slice.span().from())).toList();

@@ -8,10 +8,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.model.Timestamp;
-/// Searches the rows of runs. Thread-safe. Reads throw [DamagedBlock].
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
+/// Searches the rows of runs. Thread-safe. Reads throw [DamagedBlock].
 record RunReader(BlockReader blocks) {
   RunReader uncached() {
     return new RunReader(blocks.uncached());

@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import meridian.model.ShardId;
-/// Reads all tables in steps, to find damage while peers still have a copy (rule M27).
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
+/// Reads all tables in steps, to find damage while peers still have a copy (rule M27).
 public final class Scrub {
   /// The damage that a step has found, or the damaged slices that it could read again.
   public record Finding(

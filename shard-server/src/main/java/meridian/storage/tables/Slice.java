@@ -3,13 +3,13 @@ package meridian.storage.tables;
 import java.util.List;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
-/// The rows of a table within a span.
-///
-/// @param bytes an estimate of their size
 import meridian.model.Key;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
+/// The rows of a table within a span.
+///
+/// @param bytes an estimate of their size
 record Slice(Table table, RowSpan span, long bytes) {
   /// Returns this slice's share of one of the table's totals.
   double shareOf(long total) {

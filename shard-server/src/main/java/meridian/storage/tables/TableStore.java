@@ -22,10 +22,10 @@ import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 import meridian.storage.StateStore;
 import meridian.storage.cells.Cells;
-/// The state store of a node. Any thread may read. The caller serializes all other calls, and
-/// drives the merges and the scrub, whose slow parts need no lock.
 import meridian.storage.cells.RecordFormat;
 
+/// The state store of a node. Any thread may read. The caller serializes all other calls, and
+/// drives the merges and the scrub, whose slow parts need no lock.
 public class TableStore extends TableReader implements StateStore {
   /// With this many runs in a space, flushes should wait for merges (rule M7).
   private static final int RUNS_MAX = 30;

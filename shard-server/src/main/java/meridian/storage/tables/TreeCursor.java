@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import meridian.storage.RowPosition;
-/// Reads the rows of one tree of a slice within a span. It reads no block outside that span, so
-/// damage elsewhere does not affect it.
 import meridian.storage.RowSpan;
 
+/// Reads the rows of one tree of a slice within a span. It reads no block outside that span, so
+/// damage elsewhere does not affect it.
 final class TreeCursor implements RowCursor {
   private final BlockReader reader;
   private final Slice slice;

@@ -2,8 +2,6 @@ package meridian.storage.upgrade;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-/// Reads the state of release 0.4.0 and earlier, which is a map of cells. Its methods throw
-/// [CorruptCellIndex] if damage hides which records there are.
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +22,8 @@ import meridian.storage.cells.CellChecksums;
 import meridian.storage.cells.Cells;
 import meridian.storage.cells.RecordFormat;
 
+/// Reads the state of release 0.4.0 and earlier, which is a map of cells. Its methods throw
+/// [CorruptCellIndex] if damage hides which records there are.
 final class LegacyState {
   private static final int BODY_AT = CellChecksums.bytesBeforeBody(0);
 

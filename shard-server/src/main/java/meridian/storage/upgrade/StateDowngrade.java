@@ -11,10 +11,10 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.Version;
 import meridian.storage.cells.CellChecksums;
 import meridian.storage.cells.Cells;
-/// Copies tables into single cells, which every earlier release reads (rule M30).
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.tables.TableReader;
 
+/// Copies tables into single cells, which every earlier release reads (rule M30).
 public final class StateDowngrade {
   private final TableReader source;
   private final Cells target;

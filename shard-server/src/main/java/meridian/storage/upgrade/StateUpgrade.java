@@ -2,9 +2,6 @@ package meridian.storage.upgrade;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-/// Copies the state of release 0.4.0 or earlier into tables (rule M30). It changes nothing in its
-/// source, and a second run continues with the first unfinished shard. A damaged record becomes a
-/// damaged range, which peers repair.
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -31,6 +28,9 @@ import meridian.storage.cells.Cells;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.tables.TableStore;
 
+/// Copies the state of release 0.4.0 or earlier into tables (rule M30). It changes nothing in its
+/// source, and a second run continues with the first unfinished shard. A damaged record becomes a
+/// damaged range, which peers repair.
 public final class StateUpgrade {
   /// The metadata of a shard until it is copied and verified.
   private static final ShardMetadata UNFINISHED =

@@ -2,8 +2,6 @@ package meridian.storage.lmdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-/// Counts what the state store writes and occupies, with the options that ship. Flushes have 1,000
-/// puts, old versions are retained for nine flushes, and values compress by half.
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Counts what the state store writes and occupies, with the options that ship. Flushes have 1,000
+/// puts, old versions are retained for nine flushes, and values compress by half.
 @Tag("slow")
 class StateCostTest {
   private static final ShardId SHARD = Samples.shard(1);

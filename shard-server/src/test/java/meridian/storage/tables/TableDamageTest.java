@@ -2,7 +2,6 @@ package meridian.storage.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-/// Rules M27 and M28: a damaged table gives the right answer or none.
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
@@ -35,6 +34,7 @@ import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/// Rules M27 and M28: a damaged table gives the right answer or none.
 class TableDamageTest {
   private static final ShardId SHARD = Samples.shard(1);
   private static final int KEYS = 120;
@@ -86,7 +86,7 @@ class TableDamageTest {
       MemoryDisk disk = intact.copy();
       assertTrue(
           disk.damage(
-              MemoryDisk.Fault.values()[seed % MemoryDisk.Fault.values().length],
+              List.of(MemoryDisk.Fault.values()).get(seed % MemoryDisk.Fault.values().length),
               new SplittableRandom(seed)));
       TableStore store = disk.openState();
       List<CorruptRecord> met = compare(store);

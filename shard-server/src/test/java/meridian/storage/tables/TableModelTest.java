@@ -2,8 +2,6 @@ package meridian.storage.tables;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-/// Compares the store with a model while flushes, replacements, merges and restarts interleave
-/// (rules M5, M29).
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
@@ -33,6 +31,8 @@ import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/// Compares the store with a model while flushes, replacements, merges and restarts interleave
+/// (rules M5, M29).
 class TableModelTest {
   private static final ShardId SHARD = Samples.shard(1);
   private static final int KEYS = 40;

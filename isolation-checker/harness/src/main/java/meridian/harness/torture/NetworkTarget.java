@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,6 +25,7 @@ import meridian.harness.workload.Findings;
 import meridian.launch.ChildProcess;
 import meridian.launch.ProcessGroup;
 import meridian.net.HostPort;
+import meridian.simulate.kernel.Fault;
 import meridian.simulate.kernel.NetworkFault;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
@@ -53,7 +55,7 @@ final class NetworkTarget implements ClusterUnderTest {
   private final List<RegionClients> regions = new ArrayList<>();
   private final PauseTable pauses = new PauseTable();
   private final List<String> troubles = new CopyOnWriteArrayList<>();
-  private volatile int faults;
+  private final AtomicInteger faults = new AtomicInteger();
 
   private NetworkTarget(Path folder) {
     this.group = new ProcessGroup(folder);
@@ -166,7 +168,7 @@ final class NetworkTarget implements ClusterUnderTest {
   @Override
   public Fault injectFault(Nemesis nemesis, Random random)
       throws IOException, InterruptedException {
-    NetworkFault fault = FAULTS.get(faults % FAULTS.size());
+    NetworkFault fault = FAULTS.get(faults.get() % FAULTS.size());
     Thread.sleep(REST);
     await("grant locks", () -> regions.stream().allMatch(RegionClients::ensureLock));
     int victim = leader();
@@ -174,7 +176,7 @@ final class NetworkTarget implements ClusterUnderTest {
     regions.forEach(region -> region.probes().forEach(PauseProbe::take));
     inject(fault, Namespaces.host(victim), Namespaces.host(other));
     measure(fault, victim);
-    faults++;
+    faults.incrementAndGet();
     return new Fault(fault.label() + " at n" + victim, network::heal);
   }
 
@@ -269,10 +271,11 @@ final class NetworkTarget implements ClusterUnderTest {
     var done =
         new TortureResult.WorkloadResult("pause probes", new OutcomeCounters(), new Findings());
     regions.forEach(region -> done.tally().committed().addAndGet(region.commits.successes()));
-    if (faults < FAULTS.size()) {
+    if (faults.get() < FAULTS.size()) {
       done.findings()
           .unknown(
-              "only %d of %d kinds of faults fit into the run".formatted(faults, FAULTS.size()));
+              "only %d of %d kinds of faults fit into the run"
+                  .formatted(faults.get(), FAULTS.size()));
     }
     troubles.addAll(pauses.excesses());
     return Optional.of(done);

@@ -89,7 +89,7 @@ public final class NetworkSimulation implements Observer {
   }
 
   static NetworkFault faultOf(long seed) {
-    return NetworkFault.values()[Math.floorMod(seed, NetworkFault.values().length)];
+    return List.of(NetworkFault.values()).get(Math.floorMod(seed, NetworkFault.values().length));
   }
 
   private void play() {

@@ -2,6 +2,7 @@ package meridian.simulate.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.simulate.kernel.NetworkFault;
 import org.junit.jupiter.api.Tag;
@@ -46,7 +47,7 @@ class NetworkSimulationTest {
   }
 
   private static void run(NetworkFault fault) {
-    long seed = fault.ordinal();
+    long seed = List.of(NetworkFault.values()).indexOf(fault);
     assertEquals(fault, NetworkSimulation.faultOf(seed));
     NetworkSimulation.run(seed, Optional.empty());
   }
