@@ -459,7 +459,13 @@ public final class ShardReplica implements StateMachine {
     switch (flusher.complete(slot)) {
       case STATE -> flusher.stateStored(now, out);
       case CHUNK -> synchronizer.chunkStored(now, out);
-      case REPAIR -> repairer.repaired();
+      case REPAIR -> {
+        repairer.repaired();
+        // The request for the next chunk postpones flushes again, and a repair can have thousands.
+        if (flusher.isLarge()) {
+          flusher.flushIfDue(now, out);
+        }
+      }
     }
     synchronizer.flushed(now, out);
     synchronizer.repairIfDue(now, out);

@@ -130,8 +130,7 @@ final class StateFlusher {
   void flushIfDue(Now now, Effects out) {
     long behind = shardState().slot() - flushedMetadata.slot();
     boolean due =
-        versions().unflushedBytes() >= tuning.flushBytes()
-            || behind >= tuning.flushEntries()
+        isLarge()
             || chains.isFlushDue(owner.id(), tuning.flushBytes())
             // Flush as soon as the state in memory is complete while the stored one is partial.
             // Peers cannot copy a partial state, and after a restart this replica would again have
@@ -141,6 +140,12 @@ final class StateFlusher {
     if (due && mayFlush() && !owner.damage().isAwaitingChunk()) {
       flush(now, out);
     }
+  }
+
+  /// Whether the unflushed state calls for a flush by its size alone.
+  boolean isLarge() {
+    return versions().unflushedBytes() >= tuning.flushBytes()
+        || shardState().slot() - flushedMetadata.slot() >= tuning.flushEntries();
   }
 
   boolean mayFlush() {

@@ -22,19 +22,29 @@ import meridian.storage.StateReader;
 public final class StateRepairer {
   private static final long RETRY_MICROS = 1_000_000;
 
+  /// The most requests that are sent for one chunk before a flush may pass.
+  private static final int TRIES_MAX = 8;
+
   /// Damage that is being repaired.
   ///
   /// @param from the start of the part that remains
   private record Repair(StateExtent extent, Cursor from) {}
 
   /// A request for the rest of the repair, from a state that is no older than `slot`.
-  private record Request(long slot, long untilMicros) {}
+  ///
+  /// @param tries how often the chunk has been requested
+  private record Request(long slot, long untilMicros, int tries) {}
 
   private final ShardId shard;
   private final Supplier<List<NodeId>> peers;
   private final StateReader state;
   private Optional<Repair> repair = Optional.empty();
   private Optional<Request> request = Optional.empty();
+
+  /// How often to request a chunk. It doubles after each failure, since a flush makes the answer of
+  /// a slow peer too old, and starts again at one, since no peer may have the chunk.
+  private int triesMax = 1;
+
   private long pollAtMicros;
   private int polls;
   private long damageCount;
@@ -80,11 +90,14 @@ public final class StateRepairer {
 
   /// Asks all peers for the next chunk of a repair. No flush may be in progress.
   public void requestIfDue(ShardMetadata flushed, Ballot ballot, Now now, Effects out) {
-    if (request.isPresent()) {
+    if (request.filter(asked -> now.monotonicMicros() < asked.untilMicros()).isPresent()) {
+      return;
+    }
+    int tries = request.map(Request::tries).orElse(0);
+    if (tries == triesMax) {
       // Giving up lets a flush through, and other damage have its turn.
-      if (now.monotonicMicros() >= request.get().untilMicros()) {
-        abandon();
-      }
+      triesMax = triesMax < TRIES_MAX ? 2 * triesMax : 1;
+      abandon();
       return;
     }
     if (repair.isEmpty() && now.monotonicMicros() >= pollAtMicros) {
@@ -95,7 +108,9 @@ public final class StateRepairer {
       }
     }
     if (repair.isPresent() && !peers.get().isEmpty()) {
-      request = Optional.of(new Request(slotShown(flushed), now.monotonicMicros() + RETRY_MICROS));
+      request =
+          Optional.of(
+              new Request(slotShown(flushed), now.monotonicMicros() + RETRY_MICROS, tries + 1));
       var fetch =
           StateMessage.SnapshotFetch.ofRepair(
               shard, ballot, slotShown(flushed), repair.get().from());

@@ -76,13 +76,18 @@ public final class Merge {
       while (moved < movable.size() && movable.get(moved).equals(slices.get(moved))) {
         moved++;
       }
-      RowPosition end = moved < movable.size() ? movable.get(moved).span().from() : job.rest().to();
-      written =
-          Optional.of(
-              moved > 0
-                  ? new Written(movable.subList(0, moved), movable.get(moved - 1).span().to(), 0)
-                  : rewrite(new RowSpan(job.rest().from(), end), pace));
+      // A rewrite ends between keys, or the next step could not move the slice that follows.
+      RowPosition end =
+          moved < movable.size()
+              ? RowPosition.before(movable.get(moved).span().from().key())
+              : job.rest().to();
+      Written step =
+          moved > 0
+              ? new Written(movable.subList(0, moved), movable.get(moved - 1).span().to(), 0)
+              : rewrite(new RowSpan(job.rest().from(), end), pace);
+      // The store commits any result that is set, and a full disk may show only in the sync.
       out.finish();
+      written = Optional.of(step);
     } catch (DamagedBlock found) {
       damage = Optional.of(found);
     }
