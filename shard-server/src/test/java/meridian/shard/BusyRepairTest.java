@@ -21,9 +21,11 @@ import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.RowSpan;
 import meridian.storage.StateExtent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// C repairs its state while the shard takes writes (rule M3).
+@Tag("slow")
 class BusyRepairTest {
   private static final long TICK_MICROS = 50_000;
 
