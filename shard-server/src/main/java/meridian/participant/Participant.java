@@ -66,7 +66,6 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   private final GarbageCollector collector;
   private final ProgramInputPruner inputPruner;
 
-  /// It logs nothing, so followers run it too.
   private final LeaderTask inputPruning;
 
   private final TimestampCloser closer;
@@ -115,7 +114,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     this.horizon = new HorizonTracker(settings, shardState);
     this.collector = new GarbageCollector(shard, settings, group, shardState, horizon);
     this.inputPruner = new ProgramInputPruner(shard, shardState, group.settledShards());
-    this.inputPruning = (_, _, _) -> inputPruner.tick();
+    this.inputPruning = new InputPruning(inputPruner);
     this.watchCloser = new WatchTimestampCloser(shardState);
     this.closer = new TimestampCloser(group, shardState, leadership, reads, collector, watchCloser);
     this.leaderless = new LeaderlessParticipant(settings, group, shardState, tentatives, this);
@@ -518,5 +517,13 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   private Optional<KeyExpirer> expirer() {
     return leadership.term().map(LeaderTerm::expirer);
+  }
+
+  /// It logs nothing, so followers run it too.
+  private record InputPruning(ProgramInputPruner pruner) implements LeaderTask {
+    @Override
+    public void tick(Timestamp clock, Now now, Effects out) {
+      pruner.tick();
+    }
   }
 }

@@ -179,7 +179,7 @@ final class DiskTableFiles implements TableFiles {
       }
     } catch (IOException failure) {
       channels.invalidate(file);
-      throw new UncheckedIOException(String.valueOf(failure.getMessage()), failure);
+      throw new Unreadable(String.valueOf(failure.getMessage()));
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -217,9 +217,9 @@ final class DiskTableFiles implements TableFiles {
     try {
       return FileChannel.open(path(file));
     } catch (NoSuchFileException missing) {
-      throw new UncheckedIOException("the file is missing", missing);
+      throw new Unreadable("the file is missing");
     } catch (IOException failure) {
-      throw new UncheckedIOException(failure.toString(), failure);
+      throw new Unreadable(failure.toString());
     }
   }
 

@@ -160,6 +160,7 @@ public final class DiskTableStore extends TableStore {
     }
   }
 
+  @SuppressWarnings("WaitNotInLoop") // The thread's main loop checks for work after every wake-up.
   private void rest(long nanos) throws InterruptedException {
     isMerging = false;
     changed.signalAll();

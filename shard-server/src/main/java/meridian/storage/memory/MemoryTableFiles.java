@@ -1,8 +1,7 @@
 package meridian.storage.memory;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
@@ -11,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import meridian.model.Invariant;
+import meridian.model.Loops;
 import meridian.storage.LogStore;
 import meridian.storage.tables.Block;
 import meridian.storage.tables.BlockCache;
@@ -75,7 +75,7 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
   @Override
   public Output create(long file) {
     Invariant.check(!files.containsKey(file), "table file %s is written twice", file);
-    var content = new ByteArrayOutputStream();
+    List<byte[]> blocks = new ArrayList<>();
     overwrite(file, new byte[0]);
     return new Output() {
       @Override
@@ -83,12 +83,14 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
         if (isFull) {
           throw new LogStore.NoSpace("the simulated disk is full");
         }
-        content.write(bytes, 0, length);
+        blocks.add(Arrays.copyOf(bytes, length));
       }
 
       @Override
       public void finish() {
-        overwrite(file, content.toByteArray());
+        var content = ByteBuffer.allocate((int) Loops.sum(blocks, block -> block.length));
+        blocks.forEach(content::put);
+        overwrite(file, content.array());
       }
 
       @Override
@@ -99,7 +101,7 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
   @Override
   public byte[] read(long file, long position, int length) {
     if (unreadable.contains(file) || position + length > content(file).length) {
-      throw new UncheckedIOException(new IOException("the simulated disk cannot read it"));
+      throw new Unreadable("the simulated disk cannot read it");
     }
     lastRead = new Read(file, (int) position, length);
     return Arrays.copyOfRange(content(file), (int) position, (int) position + length);

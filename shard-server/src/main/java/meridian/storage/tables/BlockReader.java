@@ -1,6 +1,5 @@
 package meridian.storage.tables;
 
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import meridian.storage.RowSpan;
@@ -20,7 +19,7 @@ record BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
     long file = slice.table().file();
     try {
       return cache.get(file, ref.position(), () -> load(file, ref, bounds.get()));
-    } catch (UncheckedIOException | IllegalArgumentException failure) {
+    } catch (TableFiles.Unreadable | IllegalArgumentException failure) {
       throw new DamagedBlock(
           slice.table(),
           RowSpan.of(bounds.get().keys()).intersect(slice.span()),

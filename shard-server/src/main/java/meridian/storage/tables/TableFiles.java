@@ -8,6 +8,15 @@ import java.util.List;
 /// failure.
 
 public interface TableFiles extends AutoCloseable {
+  /// Thrown if a file is missing, is too short, or cannot be read.
+  final class Unreadable extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public Unreadable(String cause) {
+      super(cause);
+    }
+  }
+
   /// A file that is being written.
   interface Output extends AutoCloseable {
     /// Appends the start of an array.
@@ -26,7 +35,7 @@ public interface TableFiles extends AutoCloseable {
 
   /// Reads part of a file. Thread-safe.
   ///
-  /// @throws UncheckedIOException if the file is missing, too short or unreadable
+  /// @throws Unreadable if the bytes are not available
   byte[] read(long file, long position, int length);
 
   void delete(long file);

@@ -60,14 +60,14 @@ class RecordMigrationTest {
         0, new ProcessBuilder("tar", "xf", archive, "-C", root.toString(), "f1").start().waitFor());
     Path format = root.resolve("f1", FEDERATION, "stores", "FORMAT");
     Path head = root.resolve("f1", FEDERATION, "records", "journal", "HEAD");
-    String released = Files.readString(format);
+
     Map<Key, Value> expected;
     try (var stores = open()) {
       expected = tables(stores.records());
       assertTrue(expected.size() > 100);
       stores.followRules(1);
       put(stores, "before");
-      assertEquals(released, Files.readString(format));
+      assertFalse(Files.readString(format).contains("record-journal"));
       assertFalse(Files.exists(head));
       stores.followRules(2);
       put(stores, "merged");

@@ -36,8 +36,12 @@ class SigningQueueTest {
     leader.endTurn(now, new Effects());
     assertFalse(leader.signing().isEmpty());
 
+    // No peer answers, so the transfer stalls and the replica starts again from its disk.
     leader.damaged();
     leader.endTurn(now, new Effects());
+    for (int second = 1; second < 120 && !leader.isAvailable(); second++) {
+      leader.endTurn(new Now(second * 1_000_000L, SimClock.EPOCH_MICROS), new Effects());
+    }
     assertTrue(leader.isAvailable());
     assertEquals(1, leader.signing().takeDue(RoundPlan.EVERYTHING).size());
   }

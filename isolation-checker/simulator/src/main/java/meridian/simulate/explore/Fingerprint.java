@@ -48,7 +48,6 @@ record Fingerprint(long high, long low) {
           // Derived on demand from the log, the members or the map.
           "meridian.shard.transfer.StateRepairer.peers",
           "meridian.shard.transfer.SnapshotReceiver.nearest",
-          "meridian.participant.Participant.inputPruning",
           "meridian.coordinate.routing.Router.servers",
           "meridian.shard.ClusterLayoutView.replicaCounts",
           "meridian.shard.ClusterLayoutView.recordedWithKeys",
