@@ -216,9 +216,12 @@ class RebuildTest {
   @Test
   void aSurvivorTakesNoRepairFromAReplicaThatWasLeftOut() {
     Input.Deliver repair = leaveInPiecesWithLongLog();
-    announce(A, rebuilt(A));
+    announce(A, rebuilt(A, C));
     // Even a chunk that the survivor awaits again must be refused.
-    var _ = fixture.askForRepair(A, B, Key.utf8("k"));
+    var key = new StateExtent.Versions(RowSpan.of(KeyRange.point(Key.utf8("k"))));
+    replica(A).damage().found(new CorruptRecord(SHARD, key, "damaged"));
+    fixture.step(A, new Input.Tick());
+    assertTrue(replica(A).damage().awaits((StateMessage.SnapshotChunk) repair.message()));
     fixture.step(A, repair);
     assertTrue(replica(A).shardState().isComplete());
   }
