@@ -67,7 +67,8 @@ class LockMarksTest {
 
   @Test
   void aFullTransactionStillCommitsAndExcludes() {
-    List<Key> rows = IntStream.range(0, 200).mapToObj(n -> Key.utf8("row " + n)).toList();
+    // Each row has a block of its own, so only the deletion of the group fits.
+List<Key> rows = IntStream.range(0, 200).mapToObj(n -> Key.utf8(n + " row")).toList();
     SteppedTxn small = hold(rows.subList(7, 8));
     assertTrue(fill(hold(rows)).commits(OTHER));
     assertFalse(small.commits(OTHER));
