@@ -31,6 +31,7 @@ tls:
 server:
   storage: 100Gi
   storageClass: "" # default: the cluster's
+  downgradeWith: "" # during a rollback of `image`: the newer image, which converts each server's state back
   settings: {} # further keys of each server's file: {log-format: json, tuning: {snapshots: 10m}}
   resources: # the heap is half of the memory limit
     requests: {cpu: 1, memory: 4Gi}

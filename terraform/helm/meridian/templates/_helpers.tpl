@@ -72,10 +72,11 @@ volumes:
 {{- end }}
 
 {{/* The common fields of containers. It ends with `volumeMounts`, which the caller may continue.
-     Takes (list $ RESOURCES). */}}
+     Takes (list $ RESOURCES), or (list $ IMAGE RESOURCES). */}}
 {{- define "meridian.container" -}}
 {{- $root := first . -}}
-image: "{{ $root.Values.image.repository }}:{{ $root.Values.image.tag | default $root.Chart.AppVersion }}"
+{{- $image := print $root.Values.image.repository ":" ($root.Values.image.tag | default $root.Chart.AppVersion) -}}
+image: {{ eq (len .) 3 | ternary (index . 1) $image | quote }}
 resources: {{ toJson (last .) }}
 securityContext:
   allowPrivilegeEscalation: false

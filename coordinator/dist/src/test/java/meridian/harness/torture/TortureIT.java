@@ -87,6 +87,18 @@ class TortureIT {
     }
   }
 
+  @Test
+  @Tag("extended")
+  void aServerRepairsItsDamagedTables() throws Exception {
+    String said = torture(0, "--seconds=25", "--rate=50", "--clients=2", "--nemesis=damage");
+    assertTrue(said.contains("strict-serializable: holds"), said);
+    Path out = folder.resolve("out");
+    String server =
+        said(out, "workloads.json", "tables of (running|killed) (n\\d)").split(" ", -1)[1];
+    String log = Files.readString(out.resolve("cluster/" + server + ".log"));
+    assertTrue(log.contains("are damaged"), log);
+  }
+
   /// The groups of the first match in a file, with blanks between them.
   private static String said(Path folder, String file, String pattern) throws Exception {
     var found = Pattern.compile(pattern).matcher(Files.readString(folder.resolve(file)));
@@ -168,6 +180,7 @@ class TortureIT {
             .contains("expected kill, kill-all, partition, clock"));
     assertTrue(torture(64, "--in-process=3", "--nemesis=split").contains("use --processes"));
     assertTrue(torture(64, "--processes=2", "--nemesis=replace-disk").contains("only replica"));
+    assertTrue(torture(64, "--processes=2", "--nemesis=damage").contains("intact replicas"));
     assertTrue(torture(64, "--processes", "3", "--connect", "a:1").contains("one of"));
     assertTrue(torture(69, "--connect", "127.0.0.1:1").contains("127.0.0.1:1"));
   }

@@ -50,6 +50,9 @@ public final class ServerCluster implements AutoCloseable {
   private final ClusterLauncher launcher;
   private final Optional<PartitionProxy> links;
 
+  /// The health port of each slot; empty if the servers have none.
+  private final List<Integer> healthPorts;
+
   /// How the servers relate to each other.
   public enum Topology {
     DISTANT_REGIONS,
@@ -81,7 +84,11 @@ public final class ServerCluster implements AutoCloseable {
   }
 
   private ServerCluster(
-      ClusterLauncher launcher, List<Integer> ports, Optional<PartitionProxy> links) {
+      ClusterLauncher launcher,
+      List<Integer> ports,
+      Optional<PartitionProxy> links,
+      List<Integer> healthPorts) {
+    this.healthPorts = healthPorts;
     this.launcher = launcher;
     this.folder = launcher.processes().folder();
     this.processes = new Processes(launcher.processes());
@@ -135,6 +142,7 @@ public final class ServerCluster implements AutoCloseable {
       Topology topology,
       boolean withLinks,
       boolean withSpareSlot,
+      boolean withHealth,
       List<Key> splits)
       throws IOException, InterruptedException {
     return start(
@@ -142,6 +150,7 @@ public final class ServerCluster implements AutoCloseable {
         nodes,
         withSpareSlot ? Extra.SPARE_SLOT : Extra.NOTHING,
         withLinks,
+        withHealth,
         splits,
         topology);
   }
@@ -149,11 +158,17 @@ public final class ServerCluster implements AutoCloseable {
   private static ServerCluster start(
       Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits)
       throws IOException, InterruptedException {
-    return start(folder, nodes, extra, withLinks, splits, Topology.DISTANT_REGIONS);
+    return start(folder, nodes, extra, withLinks, false, splits, Topology.DISTANT_REGIONS);
   }
 
   private static ServerCluster start(
-      Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits, Topology topology)
+      Path folder,
+      int nodes,
+      Extra extra,
+      boolean withLinks,
+      boolean withHealth,
+      List<Key> splits,
+      Topology topology)
       throws IOException, InterruptedException {
     if (nodes < 1 || (nodes > NODES_MAX && !topology.isFederated())) {
       throw new IllegalArgumentException("expected 1 to " + NODES_MAX + " servers, not " + nodes);
@@ -180,7 +195,9 @@ public final class ServerCluster implements AutoCloseable {
             ? Optional.of(
                 PartitionProxy.open(ports.stream().map(port -> port + peerOffset).toList()))
             : Optional.empty();
-    ServerCluster cluster = new ServerCluster(launcher, ports, links);
+    ServerCluster cluster =
+        new ServerCluster(
+            launcher, ports, links, withHealth ? Processes.freePorts(ports.size()) : List.of());
     try {
       cluster.startAll(extra);
       return cluster;
@@ -276,9 +293,21 @@ public final class ServerCluster implements AutoCloseable {
                 "-Dvertx.disableDnsResolver=true -Djdk.net.hosts.file=" + hosts(slot))
             : Map.of();
     List<String> arguments = new ArrayList<>(List.of("--clock-fault", clock(node)));
-
+    if (!healthPorts.isEmpty()) {
+      arguments.addAll(List.of("--health", health(slot)));
+    }
     arguments.addAll(more);
     launcher.startWithOptions(node, processes.thisRelease(environment), arguments);
+  }
+
+  /// The health address of a slot, if the cluster was started with them.
+  public String health(int slot) {
+    return ClusterSpec.LOOPBACK + ":" + healthPorts.get(slot - 1);
+  }
+
+  /// The data directory of a server.
+  public Path data(int node) {
+    return launcher.data(node);
   }
 
   /// Deletes the data directory of a server that is not running.

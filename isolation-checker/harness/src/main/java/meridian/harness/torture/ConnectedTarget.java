@@ -54,6 +54,7 @@ final class ConnectedTarget implements ClusterUnderTest {
         String clock = "\\clock " + node + " ";
         yield fault("clock of " + node + " wrong by " + wrong, clock + wrong, clock + "0ms");
       }
+      case DAMAGE -> throw new IllegalArgumentException("the servers' files are out of reach");
       case KILL_ALL ->
           throw new IllegalArgumentException("no node would be left to accept the restart command");
     };

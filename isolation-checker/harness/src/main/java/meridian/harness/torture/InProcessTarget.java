@@ -47,6 +47,7 @@ record InProcessTarget(LocalCluster cluster) implements ClusterUnderTest {
       case KILL_ALL -> kill(cluster.nodes());
       case PARTITION -> partition(node);
       case CLOCK -> clock(node, Nemesis.clockMillis(random));
+      case DAMAGE -> throw new IllegalArgumentException("a node in this process has no files");
       case PAUSE -> throw new IllegalArgumentException("a node in this process cannot be stopped");
     };
   }

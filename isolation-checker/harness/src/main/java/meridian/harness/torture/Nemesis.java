@@ -21,7 +21,10 @@ enum Nemesis {
   PARTITION,
 
   /// A node's wall clock is skewed.
-  CLOCK;
+  CLOCK,
+
+  /// A server's table files are damaged, and it must repair them from its peers.
+  DAMAGE;
 
   private static final int CLOCK_MILLIS_MIN = 50;
   private static final int CLOCK_MILLIS_MAX = 500;

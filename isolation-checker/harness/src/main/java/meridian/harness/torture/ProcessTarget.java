@@ -15,8 +15,7 @@ import meridian.model.Key;
 /// A cluster of child server processes. Their data and logs are kept after the run.
 final class ProcessTarget implements ClusterUnderTest {
   /// The supported faults.
-  static final List<Nemesis> NEMESES =
-      List.of(Nemesis.KILL, Nemesis.KILL_ALL, Nemesis.PAUSE, Nemesis.PARTITION, Nemesis.CLOCK);
+  static final List<Nemesis> NEMESES = List.of(Nemesis.values());
 
   private final ServerCluster cluster;
   private final boolean awaitsRestarts;
@@ -32,20 +31,26 @@ final class ProcessTarget implements ClusterUnderTest {
     this.serverChanges = new ServerChanges(servers);
   }
 
-  /// @param withLinks whether to proxy traffic, so that servers can be partitioned
+  /// @param nemeses the faults that the run will inject
   /// @param changes the reconfigurations that the run will make
   static ProcessTarget start(
       Path folder,
       int nodes,
       ServerCluster.Topology topology,
-      boolean withLinks,
+      List<Nemesis> nemeses,
       List<Key> splits,
       List<ReconfigurationKind> changes)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
     var cluster =
         ServerCluster.start(
-            folder, nodes, topology, withLinks, changes.contains(ReconfigurationKind.JOIN), splits);
+            folder,
+            nodes,
+            topology,
+            nemeses.contains(Nemesis.PARTITION),
+            changes.contains(ReconfigurationKind.JOIN),
+            nemeses.contains(Nemesis.DAMAGE),
+            splits);
     return new ProcessTarget(cluster, splits, !changes.isEmpty() || topology.isFederated());
   }
 
@@ -74,6 +79,7 @@ final class ProcessTarget implements ClusterUnderTest {
       case PAUSE -> pause(server);
       case PARTITION -> partition(server);
       case CLOCK -> clock(server, Nemesis.clockMillis(random));
+      case DAMAGE -> new DamageNemesis(cluster, servers, server).inject(random);
     };
   }
 

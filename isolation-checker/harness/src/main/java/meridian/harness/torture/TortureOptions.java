@@ -133,6 +133,8 @@ final class TortureOptions {
         "partition: a node is isolated from the others; traffic between processes is"
             + " delayed until the partition heals. Processes need Linux for it.",
         "clock: a node's wall clock is skewed by up to half a second.",
+        "damage: a running or killed server's tables get flipped bits, zeroed sectors or misdirected"
+            + " blocks, or are truncated or deleted. It must repair them. Needs 3 or more processes.",
         "These change a cluster of processes while the others strike:",
         "split, merge: a shard is split at a key of the workloads; two neighbours are merged.",
         "join: a server joins; another is drained and retired.",
@@ -365,7 +367,18 @@ final class TortureOptions {
           "--nemesis: %s is not supported by this cluster; expected %s"
               .formatted(name, String.join(", ", able.stream().map(Nemesis::label).toList())));
     }
+    if (kind == Nemesis.DAMAGE && !canLoseAReplica()) {
+      throw usageError(
+          "--nemesis: damage needs intact replicas to repair from: use --processes %d or more, without replace-disk or --federation"
+              .formatted(NODES_TO_LOSE_A_DISK));
+    }
     return kind;
+  }
+
+  private boolean canLoseAReplica() {
+    return federation.isEmpty()
+        && processes.orElse(NODES_DEFAULT) >= NODES_TO_LOSE_A_DISK
+        && !nemeses.contains(ReconfigurationKind.REPLACE_DISK.label());
   }
 
   private ParameterException noNemesis(String name) {
@@ -439,7 +452,7 @@ final class TortureOptions {
             folder,
             federation.or(() -> processes).orElse(NODES_DEFAULT),
             topology(),
-            nemeses().contains(Nemesis.PARTITION),
+            nemeses(),
             splits.orElse(ServerCluster.DEFAULT_SPLITS),
             changes());
     return federation.isPresent() ? FederationTarget.start(servers) : servers;
