@@ -11,6 +11,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 
@@ -158,7 +159,12 @@ public sealed interface CoordinatorMessage extends Message {
   }
 
   /// Reports that this replica cannot serve a read now. Another replica may be able to.
-  record ReadRefused(ShardId shard, long id, String why) implements CoordinatorMessage {}
+  record ReadRefused(ShardId shard, long id, String why) implements CoordinatorMessage {
+    /// Whether the replica's copy of the keys is damaged.
+    public boolean isDamage() {
+      return why.equals(CorruptRecord.REFUSAL);
+    }
+  }
 
   /// Reports that a read waits for a turn, so that the coordinator need not resend it.
   record ReadQueued(ShardId shard, long id, Turns.Wait waiting) implements CoordinatorMessage {}

@@ -4,8 +4,11 @@ import meridian.model.ShardId;
 
 /// Thrown when stored data differs from what was written, or cannot be read. The data is never
 /// served, and must be repaired from a peer.
-
 public final class CorruptRecord extends RuntimeException {
+  /// The reason of a refusal because of damage. Do not reword it: coordinators recognize it by its
+  /// text. It names no key, since the client may lack the right to read the keys near its own.
+  public static final String REFUSAL = "a stored copy of these keys is damaged";
+
   private static final long serialVersionUID = 1;
 
   private final transient ShardId shard;
@@ -21,10 +24,9 @@ public final class CorruptRecord extends RuntimeException {
     return shard;
   }
 
-  /// Returns the reason that a client gets. It names no key, since the client may lack the right to
-  /// read the keys near its own.
+  /// Returns the reason that a coordinator gets.
   public String refusal() {
-    return "a stored copy of these keys is damaged; the server's log names the range, which is repaired once another replica has it";
+    return REFUSAL;
   }
 
   /// Returns the part of the state that cannot be read.

@@ -1,21 +1,29 @@
 package meridian.e2e;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.MeridianException;
 import meridian.client.Options;
+import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
 import meridian.harness.cluster.Processes;
 import meridian.harness.cluster.ServerCluster;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.sql.SqlErrorTranslator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +91,12 @@ class DamagedDiskIT {
     cluster.processes().kill(ServerCluster.name(node));
   }
 
+  /// Lets a flush finish. After a kill, its table might be missing from the catalog.
+  private void stop(int node) throws IOException, InterruptedException {
+    cluster.processes().terminate(ServerCluster.name(node));
+    cluster.processes().exitCode(ServerCluster.name(node));
+  }
+
   /// Restarts the damaged server with a health address, which serves its metrics.
   ///
   /// @param flushAfter the value of `tuning.flush-after`
@@ -123,11 +137,11 @@ class DamagedDiskIT {
   @Test
   void aBitThatFlipsInAStoredValueIsFoundCountedAndRepairedAndNeverShown() throws Exception {
     putValues();
-    Look.await(
-        "the values are in the state's file",
-        () -> !Damage.find(store("state"), text(KEYS - 1)).isEmpty());
-    kill(DAMAGED);
-    Damage.flipABit(store("state"), text(7));
+    // Tables this small are not compressed.
+    Path tables = store("state").resolve("tables");
+    Look.await("the values are in a table", () -> !Damage.find(tables, text(KEYS - 1)).isEmpty());
+    stop(DAMAGED);
+    Damage.flipABit(tables, text(7));
     restart("10s");
 
     everyValueIsRight();
@@ -137,6 +151,36 @@ class DamagedDiskIT {
     kill(1);
     kill(3);
     everyValueIsRight(); // only its own replica is left
+  }
+
+  @Test
+  void aRangeThatIsDamagedEverywhereFailsWithTheReason() throws Exception {
+    putValues();
+    List<Path> tables =
+        IntStream.rangeClosed(1, NODES)
+            .mapToObj(node -> cluster.data(node).resolve("state/tables"))
+            .toList();
+    for (Path each : tables) {
+      Look.await("the values are in a table", () -> !Damage.find(each, text(KEYS - 1)).isEmpty());
+    }
+    for (int node = 1; node <= NODES; node++) {
+      stop(node);
+      Damage.flipABit(tables.get(node - 1), text(7));
+    }
+    for (int node = 1; node <= NODES; node++) {
+      cluster.startNode(node);
+    }
+
+    cluster.processes().start("export", "export", "--connect", cluster.addresses(1), "--to", "out");
+    assertEquals(ExitCode.UNAVAILABLE, cluster.processes().exitCode("export", 60));
+    String said = cluster.processes().said("export");
+    assertTrue(said.contains("no replica has an intact copy"), said);
+    assertFalse(Files.exists(folder.resolve("out")));
+    try (Database db = connect(1)) {
+      var lost = assertThrows(PermanentException.class, () -> db.get(key(7), ReadOptions.NEAREST));
+      assertEquals("XX001", SqlErrorTranslator.translated(lost).getSQLState());
+      assertThrows(MeridianException.class, () -> db.get(key(7)));
+    }
   }
 
   @Test

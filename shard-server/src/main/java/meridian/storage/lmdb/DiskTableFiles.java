@@ -240,6 +240,12 @@ final class DiskTableFiles implements TableFiles {
     channels.invalidate(file);
   }
 
+  /// Makes later reads open their files again. An open file stays readable after it was deleted or
+  /// replaced, which would hide the loss until the next start.
+  void reopen() {
+    channels.invalidateAll();
+  }
+
   @Override
   public String describe(long file) {
     return path(file).toString();

@@ -132,6 +132,9 @@ public final class DiskTableStore extends TableStore {
       while (!isClosed) {
         try {
           if (System.nanoTime() - scrubAtNanos >= 0) {
+            if (scrub.isBetweenPasses()) {
+              files.reopen();
+            }
             unlocked(() -> scrub.step(SCRUB_BYTES, scrubbedBytes::addAndGet))
                 .filter(this::record)
                 .ifPresent(DiskTableStore::report);

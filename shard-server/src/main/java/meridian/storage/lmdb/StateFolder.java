@@ -33,6 +33,10 @@ public final class StateFolder {
   /// node's files, so it is no [Feature].
   static final String LABEL = "table-state";
 
+  /// Earlier releases print this text in their refusal, as the release to start.
+  private static final String LABEL_RELEASE =
+      Version.CURRENT + " (whose `meridian offline downgrade` permits a rollback)";
+
   private static final long FIRST_MAP_BYTES = 64 * 1024;
   private static final long BATCH_BYTES = 12 << 20;
   private static final long PROGRESS_NANOS = 5_000_000_000L;
@@ -101,7 +105,7 @@ public final class StateFolder {
       }
       DiskTableStore store = state.openTables(limits, cacheBytes);
       try {
-        directory.addLabel(LABEL, Version.CURRENT);
+        directory.addLabel(LABEL, LABEL_RELEASE);
         state.deleteLeftovers();
         return store;
       } catch (IOException | RuntimeException failure) {
@@ -171,7 +175,7 @@ public final class StateFolder {
               .formatted(folder, (bytes >> 20) + 1, DataDirectory.freeBytes(folder) >> 20),
           failure);
     }
-    directory.addLabel(LABEL, Version.CURRENT);
+    directory.addLabel(LABEL, LABEL_RELEASE);
     legacy.delete();
     DataDirectory.sync(folder);
   }

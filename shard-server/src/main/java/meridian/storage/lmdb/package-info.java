@@ -7,5 +7,5 @@
 /// - `LOCK`: locked while a process uses the directory
 /// - `log/HEAD` and `log/*.seg`: the log; see `meridian.storage.wal`
 /// - `log/data.mdb`: the log until the cluster enables segments
-/// - `state/data.mdb`: the state, with one durable commit per flush
+/// - `state/tables` and `state/catalog`: the state, with one durable commit per flush
 package meridian.storage.lmdb;

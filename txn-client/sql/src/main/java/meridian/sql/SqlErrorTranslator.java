@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.client.MeridianException;
+import meridian.client.PermanentException;
 import meridian.client.RetriableException;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
@@ -64,7 +65,9 @@ public final class SqlErrorTranslator {
       case NOT_FOUND -> "42704";
       case LIMIT_EXCEEDED -> "54000";
       case SNAPSHOT_TOO_OLD -> error instanceof RetriableException ? "40001" : "72000";
-      case CONFLICT, RESOURCE_EXHAUSTED, UNAVAILABLE -> "40001";
+      case CONFLICT, RESOURCE_EXHAUSTED -> "40001";
+      case UNAVAILABLE ->
+          error instanceof PermanentException && error.reason().isEmpty() ? "XX001" : "40001";
       // Avoid SQLSTATE class 40: frameworks retry such transactions, and this one may have
       // committed.
       case OUTCOME_UNKNOWN -> "08007";

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
@@ -28,6 +29,7 @@ import meridian.coordinate.routing.Router;
 import meridian.entry.Ballot;
 import meridian.model.Complaint;
 import meridian.model.Digest;
+import meridian.model.ErrorReason;
 import meridian.model.Hlc;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -46,6 +48,9 @@ public final class ReadHandler {
   private static final int DOUBLINGS_MAX = 4;
   private static final int WAITERS_SHOWN_MAX = 20;
 
+  /// How long a read waits for the repair of a damaged range.
+  private static final long REPAIR_MICROS = 3_000_000;
+
   /// Reduces the first request id to 31 bits, so that ids encode compactly.
   private static final int ID_SHIFT = 33;
 
@@ -61,6 +66,12 @@ public final class ReadHandler {
 
     /// The replicas that no longer have the snapshot.
     final TreeSet<NodeId> lackingHistory = new TreeSet<>();
+
+    /// The replicas whose copy of the keys is damaged.
+    final TreeSet<NodeId> damaged = new TreeSet<>();
+
+    /// When the first of those replied.
+    long damagedSinceMicros;
 
     /// Whether the request was refused during a failover, and should be resent without backoff.
     boolean awaitsLeader;
@@ -531,7 +542,48 @@ public final class ReadHandler {
         router.refusedDirectory(from, now.monotonicMicros());
       }
       askLater(ask, TICK_MICROS, now);
+      if (m.isDamage()) {
+        onDamage(ask, from, now, out);
+      }
     }
+  }
+
+  /// Fails a read whose keys stay damaged, early enough for the client to learn the reason before
+  /// its own timeout. The client retries unless no replica has a copy to repair from.
+  private void onDamage(PendingShardRead ask, NodeId from, Now now, Effects out) {
+    if (ask.damaged.isEmpty()) {
+      ask.damagedSinceMicros = now.monotonicMicros();
+    }
+    ask.damaged.add(from);
+    long waitedMicros = now.monotonicMicros() - ask.damagedSinceMicros;
+    if (waitedMicros < Math.min(REPAIR_MICROS, ask.fetch.dueMicros - now.monotonicMicros())) {
+      return;
+    }
+    asked.values().removeIf(other -> other.fetch == ask.fetch);
+    ShardId shard = ask.question.shard().id();
+    // The servers' own readers of the directory expect only failures that they can retry.
+    boolean isLost =
+        waitedMicros >= REPAIR_MICROS
+            && ask.damaged.containsAll(router.replicas(shard))
+            && !shard.equals(ShardId.DIRECTORY);
+    String why =
+        "stored keys of %s are damaged on %s, whose log names the range: %s"
+            .formatted(
+                shard,
+                ask.damaged.stream().map(NodeId::toString).collect(Collectors.joining(", ")),
+                isLost
+                    ? "no replica has an intact copy, so restore a backup"
+                    : "no other replica has repaired them yet");
+    out.send(
+        ask.fetch.client,
+        new ClientMessage.Refused(
+            ask.fetch.request.id(),
+            // No client resends a request that was refused as invalid.
+            isLost ? ClientMessage.Code.INVALID_ARGUMENT : ClientMessage.Code.UNAVAILABLE,
+            why,
+            0,
+            hlc.peek(now.wallMicros()),
+            ErrorReason.UNAVAILABLE));
   }
 
   /// Schedules a retry with exponential backoff, to avoid a retry storm while no replica can

@@ -559,11 +559,16 @@ public final class SimClient implements Node {
           record(trial, End.ABORTED, Optional.empty());
         }
         case TxnEnd.Unknown unknown -> record(trial, End.UNKNOWN, Optional.empty());
-        case TxnEnd.Failed failed when lacksBound(failed.error()) ->
+        case TxnEnd.Failed failed when lacksBound(failed.error()) || isDamaged(failed.error()) ->
             record(trial, End.ABORTED, Optional.empty());
         case TxnEnd.Failed failed ->
             throw new IllegalStateException("a script failed", failed.error());
       }
+    }
+
+    /// Whether a read met damage on all replicas, which faults can keep from repairing each other.
+    private static boolean isDamaged(Throwable error) {
+      return error instanceof InvalidRequest refused && refused.reason() == ErrorReason.UNAVAILABLE;
     }
 
     /// Whether a clock-based read was refused because the coordinator does not know the clock bound
