@@ -105,9 +105,18 @@ class StateFolderTest {
               .append('\n');
         }
       }
-      store
-          .outcomesAfter(shard, Optional.empty(), Integer.MAX_VALUE, Long.MAX_VALUE)
-          .forEach(outcome -> text.append(outcome.txn().sequence()).append('\n'));
+      // A list ends before damage, so only an empty one shows that there are no more.
+      for (var outcomes =
+              store.outcomesAfter(shard, Optional.empty(), Integer.MAX_VALUE, Long.MAX_VALUE);
+          !outcomes.isEmpty();
+          outcomes =
+              store.outcomesAfter(
+                  shard,
+                  Optional.of(outcomes.getLast().txn()),
+                  Integer.MAX_VALUE,
+                  Long.MAX_VALUE)) {
+        outcomes.forEach(outcome -> text.append(outcome.txn().sequence()).append('\n'));
+      }
     }
     return HexFormat.of()
         .formatHex(Sha256.start().digest(text.toString().getBytes(StandardCharsets.UTF_8)));
@@ -265,7 +274,7 @@ class StateFolderTest {
                 .anyMatch(shard -> store.tables(shard).filter(ShardMetadata::isComplete).isEmpty());
         assertTrue(
             isEarlier ? file.endsWith(LmdbFile.NAME) : CONTENTS.equals(digest(store)),
-            "seed " + seed);
+            "seed " + seed + " in " + file + (isEarlier ? ", with an incomplete shard" : ""));
       } catch (CorruptRecord | StoreUnusable refusal) {
         refused++;
       }
