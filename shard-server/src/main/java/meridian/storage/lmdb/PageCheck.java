@@ -22,11 +22,18 @@ final class PageCheck {
   private static final short FLAG_LEAF = 2;
   private static final short FLAG_OVERFLOW = 4;
 
+  /// The flags of pages with duplicate keys, which have another layout.
+  private static final short FLAGS_OF_DUPLICATES = 0x60;
+
   /// The size of a node's header: two halves of a size or page number, flags or the rest of that
   /// number, and the key size. The key follows, then the data or its overflow page number.
   private static final int NODE_BYTES = 8;
 
   private static final int NODE_OVERFLOW = 1;
+
+  /// Higher flags mark duplicate keys, for which LMDB uses a cursor that these stores lack.
+  private static final int NODE_FLAGS_MAX = 2;
+
   private static final int DEPTH_MAX = 32;
   private static final int PAGES_PER_READ = 256;
   private static final int NUMBERS_PER_READ = 8_192;
@@ -108,7 +115,8 @@ final class PageCheck {
   }
 
   private static int flags(ByteBuffer page) {
-    return page.getShort(FLAGS_AT) & (FLAG_BRANCH | FLAG_LEAF | FLAG_OVERFLOW);
+    return page.getShort(FLAGS_AT)
+        & (FLAG_BRANCH | FLAG_LEAF | FLAG_OVERFLOW | FLAGS_OF_DUPLICATES);
   }
 
   private static int nodes(ByteBuffer page) {
@@ -148,7 +156,8 @@ final class PageCheck {
       int nodeFlags = Short.toUnsignedInt(page.getShort(at + 4));
       int data = at + NODE_BYTES + Short.toUnsignedInt(page.getShort(at + 6));
       long dataBytes = flags == FLAG_BRANCH ? 0 : nodeFlags == NODE_OVERFLOW ? Long.BYTES : size;
-      if (data + dataBytes > meta.pageBytes()) {
+      if (data + dataBytes > meta.pageBytes()
+          || (flags == FLAG_LEAF && nodeFlags > NODE_FLAGS_MAX)) {
         throw damaged(number);
       }
       records += flags == FLAG_LEAF ? 1 : 0;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import meridian.storage.tables.TableFiles;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +21,7 @@ class DiskTableFilesTest {
 
       files.reopen();
 
-      var failure = assertThrows(UncheckedIOException.class, () -> files.read(1, 0, 1));
+      var failure = assertThrows(TableFiles.Unreadable.class, () -> files.read(1, 0, 1));
       assertEquals("the file is missing", failure.getMessage());
     }
   }
