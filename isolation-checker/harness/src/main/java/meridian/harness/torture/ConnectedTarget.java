@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import meridian.harness.cluster.RemoteCluster;
+import meridian.simulate.kernel.Fault;
 
 /// An externally managed cluster. Faults are injected only through its control commands, if it
 /// accepts them, never through its processes.
@@ -54,6 +55,7 @@ final class ConnectedTarget implements ClusterUnderTest {
         String clock = "\\clock " + node + " ";
         yield fault("clock of " + node + " wrong by " + wrong, clock + wrong, clock + "0ms");
       }
+      case DAMAGE -> throw new IllegalArgumentException("the servers' files are out of reach");
       case KILL_ALL ->
           throw new IllegalArgumentException("no node would be left to accept the restart command");
     };

@@ -12,6 +12,7 @@ import java.util.Random;
 import meridian.harness.cluster.LocalCluster;
 import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.simulate.kernel.Fault;
 
 /// An in-process cluster whose nodes can be crashed and partitioned, and their clocks skewed.
 ///
@@ -47,6 +48,7 @@ record InProcessTarget(LocalCluster cluster) implements ClusterUnderTest {
       case KILL_ALL -> kill(cluster.nodes());
       case PARTITION -> partition(node);
       case CLOCK -> clock(node, Nemesis.clockMillis(random));
+      case DAMAGE -> throw new IllegalArgumentException("a node in this process has no files");
       case PAUSE -> throw new IllegalArgumentException("a node in this process cannot be stopped");
     };
   }
