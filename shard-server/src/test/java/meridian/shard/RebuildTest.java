@@ -24,6 +24,7 @@ import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
@@ -92,6 +93,18 @@ class RebuildTest {
     assertTrue(replica(node).replica().isDamaged());
   }
 
+  /// Chunks replace the rows of their range, so only their absence shows whether B was erased.
+  private void assertErasedBeforeItCopies() {
+    fixture.lost = letter -> letter.message() instanceof StateMessage.SnapshotChunk;
+    tell(C, new PaxosMessage.ChangeMembers(SHARD, Configuration.REBUILD_STEP, List.of(C, B)));
+    fixture.run(2_000_000, B, C);
+    assertEquals(
+        Optional.empty(),
+        fixture.machines.get(B).state.version(SHARD, Key.utf8("lost"), Timestamp.MAX));
+    fixture.lost = _ -> false;
+    addB();
+  }
+
   private void addB() {
     tell(C, new PaxosMessage.ChangeMembers(SHARD, Configuration.REBUILD_STEP, List.of(C, B)));
     fixture.run(5_000_000, B, C);
@@ -122,7 +135,7 @@ class RebuildTest {
   void aReplicaFromBeforeTheRebuildIsErasedBeforeItCopies() {
     rebuildWithoutB();
     fixture.restart(B);
-    addB();
+    assertErasedBeforeItCopies();
   }
 
   @Test
@@ -133,7 +146,7 @@ class RebuildTest {
         B,
         new StateMessage.SnapshotOffer(
             SHARD, Ballot.ZERO, ShardMetadata.empty(), Optional.of(rebuilt(C))));
-    addB();
+    assertErasedBeforeItCopies();
   }
 
   /// The manual tells operators to stop such a server for the rebuild, and to restart it
@@ -478,6 +491,11 @@ class RebuildTest {
     }
     fixture.step(C, new Input.Tick());
     assertTrue(has(C, "old"));
+    // A repair also postpones flushes, but only until it gives up.
+    replica(C).damage().abandon();
+    var out = new Effects();
+    replica(C).flusher().flushIfDue(fixture.now(), out);
+    assertEquals(List.of(), out.flushes());
     assertTrue(replica(C).shardState().barrier().isBelow(replica(C).group().logBallot()));
     assertTrue(
         fixture.machines.get(C).state.version(SHARD, Key.utf8("old"), Timestamp.MAX).isEmpty());

@@ -41,7 +41,7 @@ class MigrationCopierTest {
   void aFlushThatCollectsADeletionDuringTheCopyDoesNotBringItsValueBack() {
     List<Row> live = List.of(row("kept", 10, "old"), row("rewritten", 30, "new"));
     for (int reads = 0; reads < 12; reads++) {
-      StateStore store = new MemoryDisk(new WireRecordFormat()).openState();
+      StateStore store = new MemoryDisk(new WireRecordFormat()).collectingEagerly().openState();
       RacingFlush racing = new RacingFlush(store);
       VersionStore versions = new VersionStore(SHARD, racing.reader());
       ShardState shardState = new ShardState(SHARD, versions, ShardMetadata.empty());
