@@ -47,9 +47,10 @@ class MigrationCopierTest {
       ShardState shardState = new ShardState(SHARD, versions, ShardMetadata.empty());
       write(shardState, row("deleted", 10, "old"), live.getFirst(), row("rewritten", 10, "old"));
       write(shardState, deletion("deleted", 20), deletion("rewritten", 20));
-      write(shardState, live.getLast());
+      // Only a run that is wholly behind the horizon is collected.
       store.flush(versions.flush(shardState.tables()));
       versions.flushed();
+      write(shardState, live.getLast());
       apply(shardState, new Command.Collect(Timestamp.ZERO, new TreeMap<>(), 2, new Timestamp(20)));
 
       racing.endAfter(reads, versions.flush(shardState.tables()));
