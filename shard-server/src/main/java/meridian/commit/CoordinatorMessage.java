@@ -11,7 +11,6 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 
@@ -160,9 +159,13 @@ public sealed interface CoordinatorMessage extends Message {
 
   /// Reports that this replica cannot serve a read now. Another replica may be able to.
   record ReadRefused(ShardId shard, long id, String why) implements CoordinatorMessage {
-    /// Whether the replica's copy of the keys is damaged.
+    /// The reason of a refusal because of damage. Do not reword it: coordinators recognize it by
+    /// its text. It names no key, since the client may lack the right to read the keys near its
+    /// own.
+    public static final String DAMAGED = "a stored copy of these keys is damaged";
+
     public boolean isDamage() {
-      return why.equals(CorruptRecord.REFUSAL);
+      return why.equals(DAMAGED);
     }
   }
 

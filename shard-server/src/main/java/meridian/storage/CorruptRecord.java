@@ -5,10 +5,6 @@ import meridian.model.ShardId;
 /// Thrown when stored data differs from what was written, or cannot be read. The data is never
 /// served, and must be repaired from a peer.
 public final class CorruptRecord extends RuntimeException {
-  /// The reason of a refusal because of damage. Do not reword it: coordinators recognize it by its
-  /// text. It names no key, since the client may lack the right to read the keys near its own.
-  public static final String REFUSAL = "a stored copy of these keys is damaged";
-
   private static final long serialVersionUID = 1;
 
   private final transient ShardId shard;
@@ -22,11 +18,6 @@ public final class CorruptRecord extends RuntimeException {
 
   public ShardId shard() {
     return shard;
-  }
-
-  /// Returns the reason that a coordinator gets.
-  public String refusal() {
-    return REFUSAL;
   }
 
   /// Returns the part of the state that cannot be read.

@@ -207,7 +207,7 @@ public final class SnapshotReads {
       }
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
-      refuse(request, from, damaged.refusal(), out);
+      refuse(request, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
       return;
     }
     host.served(pages);

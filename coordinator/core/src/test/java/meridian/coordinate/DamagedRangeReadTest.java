@@ -16,7 +16,6 @@ import meridian.entry.Ballot;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
-import meridian.storage.CorruptRecord;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Code;
 import meridian.txn.Reading;
@@ -71,7 +70,9 @@ class DamagedRangeReadTest {
       for (NodeId replica : fixture.receivers(ReadRequest.class)) {
         long id = fixture.takeOne(ReadRequest.class).id();
         if (damaged.contains(replica)) {
-          fixture.from(replica, new CoordinatorMessage.ReadRefused(LOW, id, CorruptRecord.REFUSAL));
+          fixture.from(
+              replica,
+              new CoordinatorMessage.ReadRefused(LOW, id, CoordinatorMessage.ReadRefused.DAMAGED));
         } else if (serving.contains(replica)) {
           var pages = List.of(CoordinatorFixture.page("a"));
           fixture.from(

@@ -393,7 +393,7 @@ public final class ReadHandler {
       found = LatestReadResult.read(shardState, request, settings.budgets(), slot);
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
-      refuse(request, from, damaged.refusal(), out);
+      refuse(request, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
       return Timestamp.ZERO;
     }
     Timestamp newest = found.newest();

@@ -216,7 +216,7 @@ public final class VoteRequestHandler {
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
       leading.wakeBehind(part);
-      busy(part, from, damaged.refusal(), out);
+      busy(part, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
     }
   }
 
