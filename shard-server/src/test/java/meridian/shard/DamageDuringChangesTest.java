@@ -16,7 +16,6 @@ import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.simulate.kernel.Machine;
-import meridian.storage.StateFlush;
 import org.junit.jupiter.api.Test;
 
 /// Damage to the state while a replica joins, catches up or leaves (rules M3, M15).
@@ -52,10 +51,6 @@ class DamageDuringChangesTest {
     assertTrue(
         replica(A).shardState().latest(Key.utf8("new")).isPresent(), "the shard has stalled");
     fixture.catchUp(A);
-  }
-
-  private boolean isLastPiece(StateFlush flush) {
-    return flush.tables().slot() > fixture.slot(C);
   }
 
   private void tell(NodeId to, Message message) {

@@ -47,7 +47,7 @@ class ShardStateTest {
   private static final ShardId SHARD = new ShardId(1);
   private static final ShardId ELSEWHERE = new ShardId(2);
   private static final Ballot BALLOT = new Ballot(1, new NodeId(1));
-  private static final long SECOND = 1_000_000;
+
   private static final Key A = Key.utf8("a");
   private static final Key B = Key.utf8("b");
 

@@ -74,7 +74,8 @@ public final class LmdbStores {
 
   private static Opened open(DataDirectory directory, MapLimits limits) {
     var stateBytes = new AtomicReference<LongSupplier>(() -> 0);
-    LogStore log = openLog(directory, limits, () -> stateBytes.get().getAsLong());
+    LogStore log =
+        openLog(directory, limits, () -> Objects.requireNonNull(stateBytes.get()).getAsLong());
     Optional<DiskTableStore> state = Optional.empty();
     try {
       state = Optional.of(StateFolder.open(directory, limits, BLOCK_CACHE_BYTES));

@@ -1,7 +1,10 @@
 package meridian.storage.tables;
 
+import java.util.List;
+
 /// A kind of rows that a shard stores. Outside [#VERSIONS], a row's timestamp is the generation of
 /// the catalog at its flush, and its slot is zero: only the newest row of a key is retained.
+
 enum Space {
   VERSIONS,
 
@@ -12,5 +15,8 @@ enum Space {
   JOURNAL,
 
   /// Ledger blocks, by height.
-  ARCHIVE
+  ARCHIVE;
+
+  /// The spaces whose damage a peer repairs. Readers of the others treat damaged rows as absent.
+  static final List<Space> REPAIRED = List.of(VERSIONS, OUTCOMES);
 }

@@ -258,7 +258,7 @@ public class TableReader implements StateReader {
   public List<CorruptRecord> damage(ShardId shard) {
     ShardView view = catalog.view(shard);
     List<CorruptRecord> found = new ArrayList<>(0);
-    for (Space space : List.of(Space.VERSIONS, Space.OUTCOMES)) {
+    for (Space space : Space.REPAIRED) {
       for (Slice slice : view.rows(space).damaged()) {
         found.add(
             corrupt(
@@ -318,7 +318,7 @@ public class TableReader implements StateReader {
                 rest,
                 false,
                 span -> runs.newestRows(all, span, false).next(),
-                found -> found.map(Optional::of));
+                found -> Optional.of(found).filter(Optional::isPresent));
       } catch (DamagedBlock damage) {
         rest = new RowSpan(RowSpan.of(damage.span().keys()).to(), rest.to());
         continue;

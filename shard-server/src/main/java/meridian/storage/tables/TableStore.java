@@ -13,7 +13,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
-import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.storage.LogStore;
@@ -264,7 +263,7 @@ public class TableStore extends TableReader implements StateStore {
   /// Totals over all shards.
   ///
   /// @param runsMax the most runs that one read must search, which grows with the merge backlog
-  /// @param damagedRanges the ranges that the store cannot read
+  /// @param damagedRanges the ranges that await repair
   public record Usage(int runsMax, long damagedRanges) {}
 
   /// Thread-safe.
@@ -273,7 +272,10 @@ public class TableStore extends TableReader implements StateStore {
         catalog.views().values().stream().flatMap(view -> view.spaces().stream()).toList();
     return new Usage(
         all.stream().mapToInt(rows -> rows.runs().size()).max().orElse(0),
-        Loops.sum(all, rows -> rows.damaged().size()));
+        catalog.views().values().stream()
+            .flatMap(view -> Space.REPAIRED.stream().map(view::rows))
+            .mapToLong(rows -> rows.damaged().size())
+            .sum());
   }
 
   @Override

@@ -45,6 +45,8 @@ final class TableWriter implements AutoCloseable {
     output.ifPresent(TableFiles.Output::close);
   }
 
+  @SuppressWarnings(
+      "ByteBufferBackingArray") // A codec's buffers begin at the start of their array.
   private BlockRef append(ByteBuffer block, boolean compresses) {
     output = output.or(() -> Optional.of(files.create(file)));
     ByteBuffer stored = codec.encode(block, compresses);

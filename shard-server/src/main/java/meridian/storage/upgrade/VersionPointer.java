@@ -23,9 +23,6 @@ record VersionPointer(Timestamp ts, long position, int length) {
   private static final int KIND_BITS = 2;
   static final int KIND_MASK = (1 << KIND_BITS) - 1;
 
-  /// One version in eight reaches the next level of the skip list.
-  private static final int BITS_PER_LEVEL = 3;
-
   /// Returns the size of the pointers between head and body. The caller must verify the head.
   static int bytesIn(byte[] start) {
     return start.length < START ? 0 : bytesOf(count(start));

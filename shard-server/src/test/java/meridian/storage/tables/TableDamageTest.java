@@ -175,7 +175,8 @@ class TableDamageTest {
       builder.add(Row.of(key(number), number, number, Row.VALUE, new byte[number]));
     }
     ByteBuffer encoded = builder.finish();
-    byte[] valid = Arrays.copyOfRange(encoded.array(), 1, encoded.limit());
+    byte[] valid = new byte[encoded.limit() - 1];
+    encoded.get(1, valid);
     var random = new Random(1);
     int accepted = 0;
     for (int trial = 0; trial < 20_000; trial++) {
