@@ -135,6 +135,10 @@ public final class ChangeJournal {
     while (!earlier.isEmpty() && earlier.getFirst().slot <= flush.tables().horizonSlot()) {
       completeAfter = Timestamp.max(completeAfter, earlier.removeFirst().newest);
     }
+    // Lists are stored by slot, so the empty one of a repeated flush would replace the first.
+    if (!earlier.isEmpty() && earlier.getLast().slot == ended.slot) {
+      return flush;
+    }
     earlier.add(ended);
     return flush.listingAllKeys();
   }

@@ -97,8 +97,7 @@ class BulkDataTest {
 
     void advanceFlush() {
       if (flushing.isEmpty()) {
-        StateFlush flush = versions.flush(state.tables());
-        flushing = Optional.of(flush);
+        flushing = Optional.of(versions.flush(state.tables()));
       } else {
         flushedBlocks += flushing.get().bulkRows().size();
         store.flush(flushing.get());
@@ -156,7 +155,9 @@ class BulkDataTest {
                     .anyMatch(
                         pages ->
                             IntStream.range(0, 3)
-                                .anyMatch(page -> pages.get(page).orElseThrow().contains(key))),
+                                .mapToObj(page -> pages.get(page).orElseThrow())
+                                .takeWhile(keys -> !keys.isEmpty())
+                                .anyMatch(keys -> keys.contains(key))),
                 key::toString);
             return true;
           });

@@ -108,7 +108,9 @@ class ChangeJournalTest {
           case 1 -> versions.tombstones().stream().findFirst().ifPresent(this::finishSweep);
           case 2 -> closingSlots.put(state.ctsMax(), state.slot());
           case 3 -> collect();
-          case 4, 5, 6 -> continueFlush();
+          case 4, 5 -> continueFlush();
+          // A ledger's blocks cause flushes although no entry was applied.
+          case 6 -> IntStream.range(0, 5).forEach(_ -> continueFlush());
           default -> write();
         }
         if (step % 500 > 150) {
