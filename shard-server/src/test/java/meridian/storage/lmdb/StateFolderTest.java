@@ -68,7 +68,8 @@ class StateFolderTest {
         var in =
             new DataInputStream(
                 new GZIPInputStream(
-                    getClass().getResourceAsStream("../upgrade/state-0.4.0.cells.gz")))) {
+                    getClass()
+                        .getResourceAsStream("/meridian/storage/upgrade/state-0.4.0.cells.gz")))) {
       List<byte[]> fields = new ArrayList<>();
       for (int left = 2 * in.readInt(); left > 0; left--) {
         fields.add(in.readNBytes(in.readInt()));
