@@ -89,6 +89,8 @@ public final class PortGuard {
         .setMaxConcurrentStreams(STREAMS_MAX)
         .setMaxHeaderListSize(HEADER_BYTES_MAX);
     options
+        // HTTP/2 counts the path as a header, so both versions accept the same queries.
+        .setMaxInitialLineLength(HEADER_BYTES_MAX)
         .setMaxHeaderSize(HEADER_BYTES_MAX)
         .setHttp2RstFloodMaxRstFramePerWindow(RESETS_MAX)
         .setHttp2RstFloodWindowDuration(RESETS_SECONDS)

@@ -69,6 +69,21 @@ class SessionDoubtTest extends SessionFixture {
     }
   }
 
+  /// C13: probes do not reveal a coordinator that answers nothing else.
+  @Test
+  void triesAnotherCoordinatorIfOnlyProbesAreAnswered() {
+    session.connect(SECOND, () -> {});
+    world.run(SECOND);
+    world.coordinator(0).busy(true);
+    int committed = 0;
+    for (int i = 0; i < 30; i++) {
+      transact(TxnOptions.within(SECOND), attempt -> attempt.get(A, row -> attempt.commit()));
+      world.run(2 * SECOND);
+      committed += result().end() instanceof TxnEnd.Committed ? 1 : 0;
+    }
+    assertTrue(committed > 0, "the client never tried the other coordinator");
+  }
+
   /// C6: if the deadline passes before anything was sent, the transaction is certainly aborted.
   @Test
   void saysAbortedWhereNobodyCouldEvenBeAsked() {
