@@ -44,7 +44,8 @@ class HolderAliasTest {
     fixture.logins.put(CoordinatorFixture.CLIENT, "ada");
     var own = new TxnId(fixture.clock(), 0x4321_0000_0000_0001L, 1, 0);
 
-    assertEquals(List.of(ALIAS, own), shownTo(own, HOLDER, HolderAlias.of(own, HOLDER)));
+    var seenByHolder = HolderAlias.of(/* other= */ own, /* own= */ HOLDER);
+    assertEquals(List.of(ALIAS, own), shownTo(own, HOLDER, seenByHolder));
   }
 
   @Test
