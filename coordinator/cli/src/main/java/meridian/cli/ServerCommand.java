@@ -21,6 +21,7 @@ import meridian.server.DataVolume;
 import meridian.server.Logging;
 import meridian.server.ProcessFailure;
 import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.StorageKeys;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -61,6 +62,13 @@ public final class ServerCommand implements Callable<Integer> {
 
   @Option(names = "--data", paramLabel = "DIR", description = "The node's data directory.")
   private Optional<String> data = Optional.empty();
+
+  @Option(
+      names = "--" + StorageKeys.OPTION,
+      paramLabel = "FILE",
+      description =
+          "Encrypt a new data directory with the first key in this file, or open an encrypted one.")
+  private Optional<String> storageKeyFile = Optional.empty();
 
   @Option(
       names = "--join",
@@ -146,6 +154,7 @@ public final class ServerCommand implements Callable<Integer> {
               Map.ofEntries(
                   Map.entry("node", node),
                   Map.entry("data", data),
+                  Map.entry(StorageKeys.OPTION, storageKeyFile),
                   Map.entry(NodeCount.KEY, nodeCount),
                   Map.entry("clock-fault", clockFault),
                   Map.entry(FederationFormat.FIRST_CLUSTER, firstCluster),

@@ -150,6 +150,7 @@ public final class DevCluster implements AutoCloseable {
             Optional.of(member.id()),
             member.region(),
             Optional.of(folder(plan.data(), member.id())),
+            Optional.empty(),
             new HostPort(host(member), member.port()),
             Optional.empty(),
             DevCredentials.of(plan.data()).map(own -> own.tls(member.id())).orElse(TlsConfig.NONE),

@@ -4,9 +4,12 @@ import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import meridian.storage.StoreUnusable;
+import meridian.storage.cells.StorageCipher;
 import meridian.storage.lmdb.DataDirectory;
 
 /// The format of a data directory's JSON files: an object whose first member is the CRC-32C of the
@@ -29,15 +32,47 @@ public final class ChecksummedJson {
   ///
   /// @throws StoreUnusable if the file is damaged
   public static Optional<JsonObject> read(Path data, String name) {
+    return read(data, name, () -> StorageCipher.NONE);
+  }
+
+  /// Reads a file that [#write] has written.
+  ///
+  /// @param cipher asked only if the file exists
+  public static Optional<JsonObject> read(Path data, String name, Supplier<StorageCipher> cipher) {
     return DataDirectory.readFile(data, name)
         .map(
             text ->
-                parse(text)
+                decrypt(text, cipher.get())
+                    .flatMap(ChecksummedJson::parse)
                     .orElseThrow(
                         () ->
                             new StoreUnusable(
                                 data.resolve(name)
                                     + " is damaged. Check its disk, and replace the server.")));
+  }
+
+  /// Writes an object with its checksum. Encrypted text is stored in Base64.
+  public static void write(Path data, String name, String object, StorageCipher cipher) {
+    String text = withChecksum(object);
+    DataDirectory.writeFile(
+        data,
+        name,
+        cipher.equals(StorageCipher.NONE)
+            ? text
+            : Base64.getEncoder()
+                .encodeToString(cipher.encrypt(text.getBytes(StandardCharsets.UTF_8))));
+  }
+
+  private static Optional<String> decrypt(String text, StorageCipher cipher) {
+    try {
+      return Optional.of(
+          cipher.equals(StorageCipher.NONE)
+              ? text
+              : new String(
+                  cipher.decrypt(Base64.getDecoder().decode(text)), StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<JsonObject> parse(String text) {

@@ -16,6 +16,7 @@ import meridian.runtime.NodeAdmission.Replaces;
 import meridian.runtime.RegionMatrix;
 import meridian.shard.Tuning;
 import meridian.storage.lmdb.DataDirectory;
+import meridian.storage.lmdb.StorageKeys;
 
 /// The configuration of a server or a stand-alone coordinator.
 ///
@@ -48,6 +49,7 @@ import meridian.storage.lmdb.DataDirectory;
 ///
 /// @param node empty for a stand-alone coordinator
 /// @param data empty for a stand-alone coordinator
+/// @param storageKeys the keys that encrypt the data directory
 /// @param tls the TLS settings of its ports
 /// @param rights its authentication and audit settings
 /// @param delays round-trip times to emulate
@@ -58,6 +60,7 @@ public record NodeConfig(
     Optional<NodeId> node,
     RegionId region,
     Optional<Path> data,
+    Optional<StorageKeys> storageKeys,
     HostPort listen,
     Optional<HostPort> health,
     TlsConfig tls,
@@ -130,6 +133,7 @@ public record NodeConfig(
             ? List.of(
                 "node",
                 "data",
+                StorageKeys.OPTION,
                 CLOCK_FAULT,
                 NodeCount.KEY,
                 EnrollmentConfig.ADVERTISE,
@@ -182,6 +186,7 @@ public record NodeConfig(
     Optional<NodeConfig> config(boolean isServer, boolean isJoining) {
       Optional<Path> data =
           isServer ? top.path("data", "a server requires a data directory") : Optional.empty();
+      Optional<StorageKeys> storageKeys = isServer ? storageKeys() : Optional.empty();
       Optional<JoinRecord> joined = data.flatMap(JoinRecord::of);
       if (isJoining) {
         skipJoiningKeys();
@@ -241,6 +246,7 @@ public record NodeConfig(
               self.map(Cluster.Member::id),
               new RegionId(region.get()),
               data,
+              storageKeys,
               listen,
               health,
               tls,
@@ -256,6 +262,17 @@ public record NodeConfig(
               nodeCount,
               enrollment,
               effective.toString()));
+    }
+
+    private Optional<StorageKeys> storageKeys() {
+      try {
+        return top.has(StorageKeys.OPTION)
+            ? top.path(StorageKeys.OPTION, "expected a file").map(StorageKeys::read)
+            : Optional.empty();
+      } catch (IllegalArgumentException unusable) {
+        top.addError(StorageKeys.OPTION, String.valueOf(unusable.getMessage()));
+        return Optional.empty();
+      }
     }
 
     private Optional<FederationFormat.Settings> federation(
@@ -517,6 +534,7 @@ public record NodeConfig(
         Optional.of(id),
         region,
         Optional.of(directory),
+        storageKeys,
         listen,
         health,
         tls,

@@ -20,11 +20,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.client.Version;
 import meridian.files.FileTrees;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
+import meridian.storage.cells.StorageCipher;
 
 /// The directory that holds all of a node's data. It belongs permanently to one node of one
 /// cluster. One process at a time locks it, until that process closes it or exits.
@@ -83,6 +85,8 @@ public final class DataDirectory implements AutoCloseable {
           "LEDGER_KEY" + UNFINISHED,
           "PROGRESS",
           "PROGRESS" + UNFINISHED,
+          DataKey.FILE,
+          DataKey.FILE + UNFINISHED,
           LOCK_FILE,
           IDENTITY_FILE,
           IDENTITY_FILE + UNFINISHED,
@@ -103,25 +107,44 @@ public final class DataDirectory implements AutoCloseable {
   /// The subset of `features` that is durably recorded in the `FORMAT` file.
   private volatile Set<Feature> recorded;
 
-  private DataDirectory(Path path, FileChannel lock, SortedMap<String, String> features) {
+  /// Empty if the directory is encrypted, and was opened without its key.
+  private final Optional<StorageCipher> cipher;
+
+  private DataDirectory(
+      Path path,
+      FileChannel lock,
+      SortedMap<String, String> features,
+      Optional<StorageCipher> cipher) {
+    this.cipher = cipher;
     this.path = path;
     this.lock = lock;
     this.features = features;
     this.recorded = Set.copyOf(Feature.listedIn(features.keySet()));
   }
 
+  /// Opens and locks a data directory without encryption.
+  public static DataDirectory open(Path where, Identity identity) {
+    return open(where, identity, Optional.empty());
+  }
+
   /// Opens and locks a data directory, initializing it if it is missing or empty.
   ///
-  /// @throws StoreUnusable if it belongs to another node, is in use, has an unknown format or is
-  ///   not writable; the message gives the remedy
-  public static DataDirectory open(Path where, Identity identity) {
+  /// @param keys if present, a new directory is encrypted, and an existing one must be
+  /// @throws StoreUnusable if it belongs to another node, is in use, has an unknown format, needs
+  ///   other keys or is not writable; the message gives the remedy
+  public static DataDirectory open(Path where, Identity identity, Optional<StorageKeys> keys) {
+    return open(where, identity, keys, /* needsCipher= */ true);
+  }
+
+  private static DataDirectory open(
+      Path where, Identity identity, Optional<StorageKeys> keys, boolean needsCipher) {
     try {
       Path path = ensureDirectory(where);
       if (!IN_USE.add(path)) {
         throw inUse(path, "this process");
       }
       try {
-        return open(path, identity, lock(path));
+        return open(path, identity, keys, needsCipher, lock(path));
       } catch (IOException | RuntimeException refused) {
         IN_USE.remove(path);
         throw refused;
@@ -139,15 +162,17 @@ public final class DataDirectory implements AutoCloseable {
 
   /// Opens and locks the directory of a stopped server, whichever that is.
   ///
+  /// @param keys needed only to open the stores of an encrypted directory
   /// @throws StoreUnusable if it is no data directory, or is in use
-  public static DataDirectory openExisting(Path where) {
+  public static DataDirectory openExisting(Path where, Optional<StorageKeys> keys) {
     Matcher owner =
         Pattern.compile("cluster (.*)\nnode (\\d{1,9})\n")
             .matcher(readFile(where, IDENTITY_FILE).orElse(""));
     if (!owner.matches() || Files.notExists(where.resolve(FORMAT_FILE))) {
       throw new StoreUnusable(where + " is not the data directory of a server.");
     }
-    return open(where, new Identity(owner.group(1), new NodeId(Long.parseLong(owner.group(2)))));
+    var identity = new Identity(owner.group(1), new NodeId(Long.parseLong(owner.group(2))));
+    return open(where, identity, keys, /* needsCipher= */ keys.isPresent());
   }
 
   /// Deletes a small file next to the stores, durably.
@@ -301,18 +326,43 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private void writeFormat() {
+  private static String formatText(SortedMap<String, String> labels) {
     StringBuilder text =
-        new StringBuilder(features.isEmpty() ? FORMAT : FORMAT_WITH_FEATURES).append('\n');
-    features.forEach((each, since) -> text.append(each).append(' ').append(since).append('\n'));
+        new StringBuilder(labels.isEmpty() ? FORMAT : FORMAT_WITH_FEATURES).append('\n');
+    labels.forEach((each, since) -> text.append(each).append(' ').append(since).append('\n'));
+    return text.toString();
+  }
+
+  private void writeFormat() {
     try {
-      TextFiles.write(path, FORMAT_FILE, text.toString());
+      TextFiles.write(path, FORMAT_FILE, formatText(features));
       TextFiles.addChecksums(path);
       recorded = Set.copyOf(Feature.listedIn(features.keySet()));
     } catch (IOException failure) {
       throw new StoreUnusable(
           path.resolve(FORMAT_FILE) + " cannot be written (" + failure + "). Check its disk.",
           failure);
+    }
+  }
+
+  /// Returns the cipher of the stores.
+  ///
+  /// @throws StoreUnusable if they are encrypted, and the directory was opened without its key
+  StorageCipher cipher() {
+    return cipher.orElseThrow(() -> DataKey.keyRequired(path));
+  }
+
+  /// Returns the cipher of a directory that need not be open, for a small file with users' data.
+  ///
+  /// @throws StoreUnusable if the keys do not fit the directory
+  public static StorageCipher cipher(Path where, Optional<StorageKeys> keys) {
+    try {
+      return DataKey.read(where, features(where).containsKey(DataKey.LABEL), keys)
+          .map(DataKey::cipher)
+          .orElse(StorageCipher.NONE);
+    } catch (IOException failure) {
+      throw new StoreUnusable(
+          where + " cannot be read (" + failure + "). Check its disk.", failure);
     }
   }
 
@@ -458,15 +508,26 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static DataDirectory open(Path path, Identity identity, FileChannel lock)
+  private static DataDirectory open(
+      Path path,
+      Identity identity,
+      Optional<StorageKeys> keys,
+      boolean needsCipher,
+      FileChannel lock)
       throws IOException {
     try {
       if (!Files.exists(path.resolve(FORMAT_FILE))) {
-        initialize(path, identity);
+        initialize(path, identity, keys);
       }
       sync(path); // A process that was killed may have left a rename unsynced.
       SortedMap<String, String> features = features(path);
       check(path, identity);
+      boolean isEncrypted = features.containsKey(DataKey.LABEL);
+      Optional<DataKey> key =
+          needsCipher ? DataKey.read(path, isEncrypted, keys) : Optional.empty();
+      if (key.isPresent()) {
+        key.get().rotateIfDue();
+      }
       TextFiles.addChecksums(path);
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {
         replaceStores(path);
@@ -474,7 +535,11 @@ public final class DataDirectory implements AutoCloseable {
       if (Files.exists(path.resolve(RETURNING_FOLDER))) {
         returnStores(path);
       }
-      return new DataDirectory(path, lock, features);
+      return new DataDirectory(
+          path,
+          lock,
+          features,
+          isEncrypted ? key.map(DataKey::cipher) : Optional.of(StorageCipher.NONE));
     } catch (IOException | RuntimeException refused) {
       lock.close();
       throw refused;
@@ -526,7 +591,8 @@ public final class DataDirectory implements AutoCloseable {
 
   /// Initializes a directory. `FORMAT` is written last and marks it as complete, so that a log that
   /// is missing later counts as lost rather than new.
-  private static void initialize(Path path, Identity identity) throws IOException {
+  private static void initialize(Path path, Identity identity, Optional<StorageKeys> keys)
+      throws IOException {
     List<String> strange = unexpectedFiles(path);
     if (!strange.isEmpty()) {
       throw notEmpty(path, strange);
@@ -540,7 +606,13 @@ public final class DataDirectory implements AutoCloseable {
     }
     TextFiles.write(path, IDENTITY_FILE, identityText(identity));
     makeStores(path);
-    TextFiles.write(path, FORMAT_FILE, FORMAT + "\n");
+    SortedMap<String, String> labels = new TreeMap<>();
+    TextFiles.delete(path, DataKey.FILE);
+    if (keys.isPresent()) {
+      DataKey.create(path, keys.get());
+      labels.put(DataKey.LABEL, Version.CURRENT);
+    }
+    TextFiles.write(path, FORMAT_FILE, formatText(labels));
   }
 
   /// Returns the files that a first start does not create, ignoring `lost+found`.
@@ -595,7 +667,8 @@ public final class DataDirectory implements AutoCloseable {
     for (String line : lines.subList(1, lines.size())) {
       String[] words = line.strip().split(" ", 2);
       String release = words.length > 1 ? words[1] : "that wrote it";
-      if (!Feature.isKnown(words[0]) && !words[0].equals(StateFolder.LABEL)) {
+      if (!Feature.isKnown(words[0])
+          && !List.of(StateFolder.LABEL, DataKey.LABEL).contains(words[0])) {
         throw new StoreUnusable(
             path
                 + " uses '"

@@ -16,8 +16,10 @@ import java.util.function.Supplier;
 import meridian.storage.LogStore;
 import meridian.storage.StateFlush;
 import meridian.storage.cells.Cells;
+import meridian.storage.cells.StorageCipher;
 import meridian.storage.tables.Block;
 import meridian.storage.tables.BlockCache;
+import meridian.storage.tables.EncryptingCodec;
 import meridian.storage.tables.Merge;
 import meridian.storage.tables.Scrub;
 import meridian.storage.tables.TableOptions;
@@ -57,8 +59,19 @@ public final class DiskTableStore extends TableStore {
   private long pacedAtNanos;
 
   DiskTableStore(
-      Cells catalog, DiskTableFiles files, ZstdCodec codec, long cacheBytes, TableOptions options) {
-    super(catalog, files, codec, cache(cacheBytes), new WireRecordFormat(), options);
+      Cells catalog,
+      DiskTableFiles files,
+      ZstdCodec codec,
+      StorageCipher cipher,
+      long cacheBytes,
+      TableOptions options) {
+    super(
+        catalog,
+        files,
+        EncryptingCodec.of(codec, cipher),
+        cache(cacheBytes),
+        new WireRecordFormat(),
+        options);
     this.files = files;
     this.codec = codec;
   }

@@ -5,18 +5,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.function.BooleanSupplier;
 import meridian.files.DirectorySync;
+import meridian.storage.Feature;
 import meridian.storage.LogStore;
-import meridian.storage.cells.CellRecordStore;
 import meridian.storage.records.RecordStore;
+import meridian.storage.tables.TableRecordStore;
 import meridian.storage.wal.JournaledRecords;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
 
-/// Creates and opens a [RecordStore] in its own LMDB environment.
+/// Creates and opens a [RecordStore] in a folder of tables.
 public final class LmdbRecords {
-  private static final long FIRST_MAP_BYTES = 64 * 1024;
+  private static final long BLOCK_CACHE_BYTES = 8 << 20;
   private static final String JOURNAL = "journal";
   private static final int SEGMENT_BYTES = 4 << 20;
   private static final long UNMERGED_BYTES_MAX = 2 << 20;
@@ -25,22 +25,24 @@ public final class LmdbRecords {
 
   /// Creates an empty store, replacing any that the directory has.
   public static void create(Path folder) throws IOException {
-    LmdbCells.create(folder, FIRST_MAP_BYTES);
+    StateFolder.ofRecords(Files.createDirectories(folder)).create();
   }
 
-  /// Opens an existing store.
+  /// Opens an existing store, after converting that of an earlier release.
   ///
   /// @throws meridian.storage.StoreUnusable if the store is missing or damaged
-  public static RecordStore open(Path folder) {
-    return new CellRecordStore(LmdbCells.open(folder, MapLimits.DEFAULT));
+  public static RecordStore open(Path folder, DataDirectory directory) {
+    return new TableRecordStore(
+        StateFolder.ofRecords(folder)
+            .openIn(directory, MapLimits.DEFAULT, BLOCK_CACHE_BYTES)
+            .start());
   }
 
-  /// Opens an existing store with its journal, which it creates once `isEnabled` holds.
+  /// Opens an existing store with its journal, which it creates once the directory has that
+  /// feature.
   ///
-  /// @param isEnabled whether the data directory is durably marked, so that earlier releases refuse
-  ///   it
   /// @throws meridian.storage.StoreUnusable if the store or its journal is missing or damaged
-  public static RecordStore openWithJournal(Path folder, BooleanSupplier isEnabled)
+  public static RecordStore openWithJournal(Path folder, DataDirectory directory)
       throws IOException {
     var files =
         new DiskLogFiles(
@@ -48,14 +50,22 @@ public final class LmdbRecords {
     DirectorySync.sync(folder);
     var log =
         new LogOptions(
-            new WireRecordFormat(), SEGMENT_BYTES, SEGMENT_BYTES, () -> 0, new SecureRandom());
-    RecordStore indexed = open(folder);
+            new WireRecordFormat(),
+            SEGMENT_BYTES,
+            SEGMENT_BYTES,
+            () -> 0,
+            new SecureRandom(),
+            directory.cipher());
+    RecordStore indexed = open(folder, directory);
     try {
       return new JournaledRecords(
           indexed,
           files,
           new JournaledRecords.Options(
-              log, UNMERGED_BYTES_MAX, isEnabled, ConcurrentSkipListMap::new));
+              log,
+              UNMERGED_BYTES_MAX,
+              () -> directory.uses(Feature.RECORD_JOURNAL),
+              ConcurrentSkipListMap::new));
     } catch (RuntimeException failure) {
       indexed.close();
       files.close();

@@ -17,6 +17,7 @@ import meridian.storage.LogStore;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateReader;
 import meridian.storage.StoreUnusable;
+import meridian.storage.cells.StorageCipher;
 import meridian.storage.upgrade.LogUpgrade;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
@@ -141,8 +142,9 @@ public final class LmdbStores {
 
   private static LogStore openLog(
       DataDirectory directory, MapLimits limits, LongSupplier stateBytes) {
+    LogOptions options =
+        logOptions(() -> archiveBytesMax(directory, stateBytes), directory.cipher());
     var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
-    LogOptions options = logOptions(() -> archiveBytesMax(directory, stateBytes));
     try {
       if (Files.notExists(directory.log())
           || !(SegmentLog.hasFiles(files) || LogUpgrade.hasLegacyLog(files))) {
@@ -156,6 +158,9 @@ public final class LmdbStores {
       SegmentLog log = LogUpgrade.open(files, options, () -> readLegacyLog(directory, limits));
       recordVersion(directory);
       return log;
+    } catch (StorageCipher.Undecryptable failure) {
+      files.close();
+      throw DataKey.mismatch(directory.log(), failure);
     } catch (RuntimeException failure) {
       files.close();
       throw failure instanceof LogStore.NoSpace || failure instanceof LogFiles.Failure
@@ -170,7 +175,7 @@ public final class LmdbStores {
         new DiskLogFiles(Files.createDirectories(folder), DiskLogFiles.Channels.REAL)) {
       files.delete(SegmentLog.HEAD_FILE);
       LogUpgrade.deleteLegacy(files);
-      SegmentLog.create(files, logOptions(() -> 0));
+      SegmentLog.create(files, logOptions(() -> 0, StorageCipher.NONE));
     } catch (LogStore.NoSpace | LogFiles.Failure failure) {
       throw new IOException("cannot create " + folder + ": " + failure.getMessage(), failure);
     }
@@ -191,13 +196,14 @@ public final class LmdbStores {
     }
   }
 
-  private static LogOptions logOptions(LongSupplier archiveBytesMax) {
+  private static LogOptions logOptions(LongSupplier archiveBytesMax, StorageCipher cipher) {
     return new LogOptions(
         new WireRecordFormat(),
         SEGMENT_BYTES_MIN,
         SEGMENT_BYTES_MAX,
         archiveBytesMax,
-        new SecureRandom());
+        new SecureRandom(),
+        cipher);
   }
 
   /// Explains an I/O error during recovery.

@@ -8,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -17,12 +20,12 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
+import meridian.storage.cells.StorageCipher;
 import meridian.storage.tables.TableOptions;
-import meridian.storage.upgrade.StateDowngrade;
-import meridian.storage.upgrade.StateUpgrade;
+import meridian.storage.upgrade.Conversion;
 
-/// The folder of a node's state: the catalog, the tables, and the conversion from and to the single
-/// LMDB file of release 0.4.0 and earlier.
+/// The folder of a node's state, or of a federated server's records: the catalog, the tables, and
+/// the conversion from and to the single LMDB file of release 0.4.0 and earlier.
 ///
 /// While that file exists, it is the state, and any tables are an unfinished copy. Deleting it
 /// commits an upgrade, and renaming it into place commits a downgrade (rule M30).
@@ -52,7 +55,18 @@ public final class StateFolder {
   /// The folder in which a downgrade writes its file.
   private final Path downgrading;
 
+  private final Conversion conversion;
+
   StateFolder(Path folder) {
+    this(folder, Conversion.ofState(new WireRecordFormat(), BATCH_BYTES));
+  }
+
+  static StateFolder ofRecords(Path folder) {
+    return new StateFolder(folder, Conversion.ofRecords(BATCH_BYTES));
+  }
+
+  private StateFolder(Path folder, Conversion conversion) {
+    this.conversion = conversion;
     this.folder = folder;
     this.catalog = folder.resolve("catalog");
     this.tables = folder.resolve("tables");
@@ -94,33 +108,39 @@ public final class StateFolder {
     }
   }
 
+  static DiskTableStore open(DataDirectory directory, MapLimits limits, long cacheBytes) {
+    return new StateFolder(directory.state()).openIn(directory, limits, cacheBytes);
+  }
+
   /// Opens the store, after converting that of an earlier release. The caller starts it.
   ///
   /// @throws StoreUnusable if it is missing or damaged, or cannot be converted
-  static DiskTableStore open(DataDirectory directory, MapLimits limits, long cacheBytes) {
-    var state = new StateFolder(directory.state());
+  DiskTableStore openIn(DataDirectory directory, MapLimits limits, long cacheBytes) {
     try {
-      if (state.legacy.exists()) {
-        state.upgrade(directory, limits);
+      if (legacy.exists()) {
+        upgrade(directory, limits);
       }
-      DiskTableStore store = state.openTables(limits, cacheBytes);
+      DiskTableStore store = openTables(limits, directory.cipher(), cacheBytes);
       try {
         directory.addLabel(LABEL, LABEL_RELEASE);
-        state.deleteLeftovers();
+        deleteLeftovers();
         return store;
       } catch (IOException | RuntimeException failure) {
         store.close();
         throw failure;
       }
+    } catch (StorageCipher.Undecryptable failure) {
+      throw DataKey.mismatch(folder, failure);
     } catch (IOException | UncheckedIOException failure) {
       throw new StoreUnusable(
           "Cannot open the state in %s (%s). Check that the disk is mounted for writing, has free space, and that this user owns the directory."
-              .formatted(state.folder, failure.getMessage()),
+              .formatted(folder, failure.getMessage()),
           failure);
     }
   }
 
-  private DiskTableStore openTables(MapLimits limits, long cacheBytes) throws IOException {
+  private DiskTableStore openTables(MapLimits limits, StorageCipher cipher, long cacheBytes)
+      throws IOException {
     NativeLibraries.load(folder);
     LmdbCells cells = LmdbCells.openChecked(catalog, limits);
     try {
@@ -129,6 +149,7 @@ public final class StateFolder {
           cells,
           new DiskTableFiles(Files.createDirectories(tables)),
           new ZstdCodec(),
+          cipher,
           cacheBytes,
           TableOptions.DEFAULT);
     } catch (IOException | RuntimeException failure) {
@@ -149,21 +170,16 @@ public final class StateFolder {
     LOG.log(Level.INFO, "Converting the state in {0} ({1} MiB) to tables.", folder, bytes >> 20);
     try (LmdbCells source = LmdbCells.openChecked(folder, limits)) {
       String commit = legacy.check().txn() + "\n";
-      if (!canResume(commit, limits)) {
+      if (!canResume(commit, limits, directory.cipher())) {
         Files.deleteIfExists(converting);
         DataDirectory.sync(folder);
         createTables();
         Files.writeString(
             converting, commit, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
       }
-      try (DiskTableStore target = openTables(limits, BATCH_BYTES)) {
+      try (DiskTableStore target = openTables(limits, directory.cipher(), BATCH_BYTES)) {
         target.deleteUnlistedFiles();
-        StateUpgrade.run(
-            source,
-            target,
-            new WireRecordFormat(),
-            BATCH_BYTES,
-            progress(line -> LOG.log(Level.INFO, line)));
+        conversion.upgrade(source, target, progress(line -> LOG.log(Level.INFO, line)));
       }
     } catch (LogStore.NoSpace | IOException failure) {
       if (failure instanceof IOException other && !DiskLogFiles.isOutOfSpace(folder, other)) {
@@ -180,12 +196,12 @@ public final class StateFolder {
     DataDirectory.sync(folder);
   }
 
-  private boolean canResume(String commit, MapLimits limits) {
+  private boolean canResume(String commit, MapLimits limits, StorageCipher cipher) {
     try {
       if (!Files.readString(converting, StandardCharsets.ISO_8859_1).equals(commit)) {
         return false;
       }
-      openTables(limits, 0).close();
+      openTables(limits, cipher, 0).close();
       return true;
     } catch (IOException | StoreUnusable incomplete) {
       return false;
@@ -200,23 +216,34 @@ public final class StateFolder {
 
   /// Converts the state back to the format of release 0.4.0. An interrupted run can be repeated.
   ///
+  /// @param records the folder of a federated server's records, which are converted too
   /// @param report receives lines of progress
   /// @throws StoreUnusable if the upgrade is finished, the state is damaged or the disk is too
-  ///   full; the state is then unchanged
-  public static void downgrade(DataDirectory directory, Consumer<String> report)
-      throws IOException {
+  ///   full; this release can then still open the directory
+  public static void downgrade(
+      DataDirectory directory, Optional<Path> records, Consumer<String> report) throws IOException {
     requireDowngradable(directory);
-    var state = new StateFolder(directory.state());
-    if (!state.legacy.exists()) {
-      state.writeLegacyFile(report);
+    List<StateFolder> stores = new ArrayList<>(List.of(new StateFolder(directory.state())));
+    records.map(StateFolder::ofRecords).ifPresent(stores::add);
+    for (StateFolder store : stores) {
+      if (!store.legacy.exists()) {
+        store.writeLegacyFile(report);
+      }
     }
     directory.removeLabel(LABEL);
-    state.deleteTables();
-    FileTrees.delete(state.downgrading);
+    for (StateFolder store : stores) {
+      store.deleteTables();
+      FileTrees.delete(store.downgrading);
+    }
   }
 
   /// @throws StoreUnusable if the previous release can no longer run the directory's cluster
   public static void requireDowngradable(DataDirectory directory) {
+    if (directory.lists(DataKey.LABEL)) {
+      throw new StoreUnusable(
+          "%s is encrypted, which the previous release does not support. Replace this server by one with an empty data directory."
+              .formatted(directory.state()));
+    }
     if (directory.uses(Feature.NEWEST_VERSION)) {
       throw new StoreUnusable(
           "The cluster of %s has finished its upgrade, or was created by this release, so the previous release cannot run it. Restore a backup into a new cluster instead."
@@ -227,9 +254,15 @@ public final class StateFolder {
   private void writeLegacyFile(Consumer<String> report) throws IOException {
     deleteLeftovers();
     LmdbCells.create(downgrading, FIRST_MAP_BYTES);
-    try (DiskTableStore source = openTables(MapLimits.DEFAULT, BATCH_BYTES);
+    try (DiskTableStore source = openTables(MapLimits.DEFAULT, StorageCipher.NONE, BATCH_BYTES);
         LmdbCells target = LmdbCells.open(downgrading, MapLimits.DEFAULT)) {
-      StateDowngrade.run(source, target, new WireRecordFormat(), BATCH_BYTES, progress(report));
+      conversion.downgrade(source, target, progress(report));
+    } catch (StoreUnusable failure) {
+      FileTrees.delete(downgrading);
+      throw failure.isDamage()
+          ? new StoreUnusable(
+              "Cannot downgrade: " + failure.damage() + ". Replace this server's disk.", failure)
+          : failure;
     } catch (CorruptRecord | LogStore.NoSpace failure) {
       FileTrees.delete(downgrading);
       String remedy =

@@ -52,7 +52,8 @@ public final class TextFiles {
   ///
   /// @throws StoreUnusable if the checksum is wrong, or is required and missing
   public static String read(Path folder, String name) throws IOException {
-    boolean isRequired = CHECKED.contains(name) && isConverted(folder);
+    boolean isRequired =
+        name.equals(DataKey.FILE) || (CHECKED.contains(name) && isConverted(folder));
     String stored = Files.readString(folder.resolve(name));
     if (name.equals("LEDGER_KEY") && stored.matches("[0-9a-f]{64}\\s*")) {
       return stored; // A copy from before the upgrade. Its length shows that it is complete.
@@ -70,6 +71,7 @@ public final class TextFiles {
   private static String remedy(String name) {
     return switch (name) {
       case "LEDGER_KEY" -> "restore the file, or delete it to give this server a new key.";
+      case DataKey.FILE -> "restore the file, or replace the server.";
       case "REVOKED" -> "delete the file if the revocation list is complete.";
       case "PASSWORD_RESET" -> "repeat the reset.";
       default -> "replace the server.";
@@ -80,7 +82,8 @@ public final class TextFiles {
   public static void write(Path folder, String name, String text) throws IOException {
     CONVERSION.readLock().lock();
     try {
-      boolean isChecked = CHECKED.contains(name) && allowsChecksums(folder);
+      boolean isChecked =
+          name.equals(DataKey.FILE) || (CHECKED.contains(name) && allowsChecksums(folder));
       ByteBuffer bytes = StandardCharsets.UTF_8.encode(isChecked ? withChecksum(text) : text);
       Path unfinished = folder.resolve(name + UNFINISHED);
       try (var file =

@@ -6,9 +6,10 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
-import meridian.storage.cells.CellRecordStore;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.records.RecordStore;
+import meridian.storage.tables.TableOptions;
+import meridian.storage.tables.TableRecordStore;
 import meridian.storage.wal.JournaledRecords;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
@@ -20,7 +21,15 @@ public final class MemoryRecordDisk {
 
   private record Journal(MemoryLogFiles files, LogOptions options) {}
 
-  private final MemoryCells cells;
+  /// Small tables, so that short runs merge them.
+  private static final TableOptions TABLES =
+      new TableOptions(1 << 10, 256 << 10, TableOptions.DEFAULT.garbageShare());
+
+  private final MemoryDisk tables;
+
+  /// The open store of the tables. Observers share it, since opening another would close it.
+  private Optional<RecordStore> indexed = Optional.empty();
+
   private Optional<Journal> journal = Optional.empty();
 
   /// The store that has the journal open. Observers share it, since recovery writes to the disk.
@@ -28,12 +37,13 @@ public final class MemoryRecordDisk {
 
   private boolean isFull;
 
-  public MemoryRecordDisk() {
-    this(new MemoryCells());
+  public MemoryRecordDisk(RecordFormat format) {
+    this(new MemoryDisk(format));
+    tables.configure(TABLES, () -> false);
   }
 
-  private MemoryRecordDisk(MemoryCells cells) {
-    this.cells = cells;
+  private MemoryRecordDisk(MemoryDisk tables) {
+    this.tables = tables;
   }
 
   /// Gives a journal to the stores that are opened from now on.
@@ -45,16 +55,17 @@ public final class MemoryRecordDisk {
   }
 
   public RecordStore open() {
-    var indexed = new CellRecordStore(cells.new Handle(true));
-    journaled = journaled.or(() -> journal.map(found -> recover(indexed, found)));
-    return journaled.orElse(indexed);
+    RecordStore store = indexed.orElseGet(() -> new TableRecordStore(tables.openState()));
+    indexed = Optional.of(store);
+    journaled = journaled.or(() -> journal.map(found -> recover(store, found)));
+    return journaled.orElse(store);
   }
 
-  private RecordStore recover(RecordStore indexed, Journal found) {
+  private RecordStore recover(RecordStore merged, Journal found) {
     setJournalFull(false); // A real server would not start until it has space.
     var store =
         new JournaledRecords(
-            indexed,
+            merged,
             found.files,
             new JournaledRecords.Options(
                 found.options, UNMERGED_BYTES_MAX, () -> true, TreeMap::new));
@@ -65,25 +76,26 @@ public final class MemoryRecordDisk {
   /// Simulates a power failure, after which the next store recovers the journal.
   public void losePower() {
     journal.ifPresent(found -> found.files.losePower());
+    indexed = Optional.empty();
     journaled = Optional.empty();
   }
 
   /// Simulates a power failure during a commit, which does not become durable.
   public void tear(List<LogWrite> batch) {
     journal.ifPresent(found -> found.files.failAfter(0));
-    cells.setFull(true);
+    tables.setFull(true);
     try {
       journaled.ifPresent(store -> store.commit(batch));
     } catch (LogFiles.Failure | LogStore.NoSpace torn) {
       losePower();
     }
     journal.ifPresent(found -> found.files.restart());
-    cells.setFull(isFull);
+    tables.setFull(isFull);
   }
 
   /// An independent disk with the same content.
   public MemoryRecordDisk copy() {
-    var copy = new MemoryRecordDisk(cells.copy());
+    var copy = new MemoryRecordDisk(tables.copy());
     copy.journal = journal.map(found -> new Journal(found.files.copy(), found.options));
     copy.isFull = isFull;
     return copy;
@@ -91,7 +103,7 @@ public final class MemoryRecordDisk {
 
   public void setFull(boolean full) {
     isFull = full;
-    cells.setFull(full);
+    tables.setFull(full);
     setJournalFull(full);
   }
 
@@ -104,7 +116,8 @@ public final class MemoryRecordDisk {
   }
 
   public void wipe() {
-    cells.wipe();
+    tables.wipe();
+    indexed = Optional.empty();
     journal = Optional.empty();
     journaled = Optional.empty();
   }

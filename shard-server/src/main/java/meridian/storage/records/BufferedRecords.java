@@ -19,10 +19,14 @@ public final class BufferedRecords {
   /// tables.
   private static final Key BATCH = Key.wrap(new byte[1]);
 
+  /// Sorts after all tables, whose names begin with a non-negative shard number.
+  private static final Key AFTER_ALL = Key.wrap(new byte[] {(byte) 0x80});
+
   private record Pending(Optional<byte[]> content, long batch) {}
 
   private final RecordStore store;
   private final NavigableMap<Key, Pending> pending = new TreeMap<>();
+  private final EmptySpans empty = new EmptySpans();
 
   /// The number of the current turn's batch.
   private long batch;
@@ -70,6 +74,9 @@ public final class BufferedRecords {
   void write(Key name, Optional<byte[]> content) {
     pending.put(name, new Pending(content, batch));
     hasWrites = true;
+    if (content.isPresent()) {
+      empty.written(name);
+    }
   }
 
   Optional<byte[]> get(Key name) {
@@ -78,6 +85,12 @@ public final class BufferedRecords {
   }
 
   Optional<Key> ceiling(Key name) {
+    Optional<Key> found = searchForward(empty.skipForward(name));
+    empty.add(name, found.orElse(AFTER_ALL));
+    return found;
+  }
+
+  private Optional<Key> searchForward(Key name) {
     Optional<Key> stored = store.ceiling(name);
     while (stored.filter(this::isDeleted).isPresent()) {
       stored = store.ceiling(stored.orElseThrow().next());
@@ -87,6 +100,12 @@ public final class BufferedRecords {
   }
 
   Optional<Key> lower(Key name) {
+    Optional<Key> found = searchBackward(empty.skipBackward(name));
+    empty.add(found.map(Key::next).orElse(Key.EMPTY), name);
+    return found;
+  }
+
+  private Optional<Key> searchBackward(Key name) {
     Optional<Key> stored = store.lower(name);
     while (stored.filter(this::isDeleted).isPresent()) {
       stored = store.lower(stored.orElseThrow());

@@ -37,7 +37,7 @@ final class Appender implements AutoCloseable {
     this.index = index;
     this.head = head;
     this.isActive = head.isPresent();
-    this.archive = new SegmentArchive(files, options.format());
+    this.archive = new SegmentArchive(files, options.codec());
     this.pool = new SpareSegmentPool(files, index.segments.values(), smallestBytes());
     this.compaction = new Compaction(files, options);
   }

@@ -11,7 +11,6 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.storage.LogWrite;
-import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.ShardLogMetadata;
 
 /// One atomic write under construction: records (entries and votes), and the operations that change
@@ -50,19 +49,18 @@ final class Batch {
   private long previousAddress;
   private boolean removesReplica;
 
-  static Batch of(List<LogWrite> writes, RecordFormat format) {
+  static Batch of(List<LogWrite> writes, LogRecordCodec codec) {
     Batch batch = new Batch();
     for (LogWrite write : writes) {
-      batch.add(write, format);
+      batch.add(write, codec);
     }
     return batch;
   }
 
-  private void add(LogWrite write, RecordFormat format) {
+  private void add(LogWrite write, LogRecordCodec codec) {
     switch (write) {
-      case LogWrite.Append(var shard, var entry) -> entry(shard, format.encode(entry));
-      case LogWrite.Vote(var shard, var vote) ->
-          vote(shard, vote.part().txn(), format.encode(vote));
+      case LogWrite.Append(var shard, var entry) -> entry(shard, codec.encode(entry));
+      case LogWrite.Vote(var shard, var vote) -> vote(shard, vote.part().txn(), codec.encode(vote));
       case LogWrite.VoteDropped(var shard, var txn) -> put(begin(VOTE_DROPPED, shard), txn);
       case LogWrite.Truncate(var shard, long slot) -> begin(TRUNCATE, shard).put(slot);
       case LogWrite.Cut cut -> cut(cut);

@@ -11,7 +11,6 @@ import meridian.entry.LogEntry;
 import meridian.entry.Tentative;
 import meridian.model.ShardId;
 import meridian.storage.RecoveredLog;
-import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.ShardLogMetadata;
 
 /// Loads the live records at startup. A shard that lacks one is marked as damaged, and its log ends
@@ -20,15 +19,15 @@ final class LiveRecordLoader {
   final SortedMap<ShardId, RecoveredLog> logs = new TreeMap<>();
   final List<String> damage = new ArrayList<>();
 
-  private final RecordFormat format;
+  private final LogRecordCodec codec;
   private final long[] addresses;
 
   /// The body of the record at each index of `addresses`; empty if the record is damaged or already
   /// decoded.
   private final List<Optional<byte[]>> bodies = new ArrayList<>();
 
-  LiveRecordLoader(LogFiles files, SegmentIndex index, RecordFormat format) {
-    this.format = format;
+  LiveRecordLoader(LogFiles files, SegmentIndex index, LogRecordCodec codec) {
+    this.codec = codec;
     LongStream.Builder all = LongStream.builder();
     index.forEachAddress(all);
     // Read the records in file order. Shards are interleaved, so reading them one by one would scan
@@ -60,7 +59,7 @@ final class LiveRecordLoader {
     while (entries.size() < log.entries.size()) {
       Optional<byte[]> body = take(log.entries.get(entries.size()));
       if (body.isPresent()) {
-        entries.add(format.entry(body.get()));
+        entries.add(codec.entry(body.get()));
       } else {
         long slot = log.group.cutThrough() + entries.size() + 1;
         log.truncate(slot);
@@ -75,7 +74,7 @@ final class LiveRecordLoader {
     for (var vote : new TreeMap<>(log.votes).entrySet()) {
       Optional<byte[]> body = take(vote.getValue());
       if (body.isPresent()) {
-        votes.add(format.tentative(body.get()));
+        votes.add(codec.tentative(body.get()));
       } else {
         log.votes.remove(vote.getKey());
         report(log, "a vote of " + shard);

@@ -8,7 +8,6 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.storage.LogStore;
 import meridian.storage.RecoveredLog;
-import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.ShardLogMetadata;
 
 /// Writes the first segments of a log, in batches of bounded size.
@@ -33,7 +32,7 @@ public final class LogImport {
             sink -> {
               sink.isUnused = logs.isEmpty() && clockBound.equals(Timestamp.ZERO);
               sink.batch.clockBound(clockBound);
-              logs.forEach((shard, log) -> sink.add(shard, log, options.format()));
+              logs.forEach((shard, log) -> sink.add(shard, log, options.codec()));
             },
             files,
             options)
@@ -50,7 +49,7 @@ public final class LogImport {
       content.accept(sink);
       appender.append(sink.batch);
       appender.activate(sink.isUnused);
-      return new SegmentLog(files, options.format(), index, appender);
+      return new SegmentLog(files, options.codec(), index, appender);
     } catch (RuntimeException failure) {
       appender.close();
       if (failure instanceof LogStore.NoSpace) {
@@ -67,7 +66,7 @@ public final class LogImport {
     return found;
   }
 
-  private void add(ShardId shard, RecoveredLog log, RecordFormat format) {
+  private void add(ShardId shard, RecoveredLog log, LogRecordCodec codec) {
     batchWithSpace()
         .group(
             shard,
@@ -77,9 +76,9 @@ public final class LogImport {
                 log.slotLast() - log.entries().size(),
                 log.damaged(),
                 log.configuration()));
-    log.entries().forEach(entry -> batchWithSpace().entry(shard, format.encode(entry)));
+    log.entries().forEach(entry -> batchWithSpace().entry(shard, codec.encode(entry)));
     log.tentatives()
-        .forEach(vote -> batchWithSpace().vote(shard, vote.part().txn(), format.encode(vote)));
+        .forEach(vote -> batchWithSpace().vote(shard, vote.part().txn(), codec.encode(vote)));
   }
 
   private Batch batchWithSpace() {

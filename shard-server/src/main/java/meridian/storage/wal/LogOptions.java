@@ -3,6 +3,7 @@ package meridian.storage.wal;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import meridian.storage.cells.RecordFormat;
+import meridian.storage.cells.StorageCipher;
 
 /// The parameters of a segment log.
 ///
@@ -16,4 +17,19 @@ public record LogOptions(
     int segmentBytesMin,
     int segmentBytesMax,
     LongSupplier budgetBytes,
-    RandomGenerator salts) {}
+    RandomGenerator salts,
+    StorageCipher cipher) {
+  /// Creates the options of a log without encryption.
+  public LogOptions(
+      RecordFormat format,
+      int segmentBytesMin,
+      int segmentBytesMax,
+      LongSupplier budgetBytes,
+      RandomGenerator salts) {
+    this(format, segmentBytesMin, segmentBytesMax, budgetBytes, salts, StorageCipher.NONE);
+  }
+
+  LogRecordCodec codec() {
+    return new LogRecordCodec(format, cipher);
+  }
+}

@@ -8,22 +8,21 @@ import meridian.ledger.format.Encoder;
 import meridian.model.ShardId;
 import meridian.storage.LogWrite;
 import meridian.storage.StoreUnusable;
-import meridian.storage.cells.RecordFormat;
 
 /// A [SegmentLog] whose entries are batches of named records, numbered like the slots of one shard.
 final class RecordJournal implements AutoCloseable {
   private static final ShardId STREAM = ShardId.DIRECTORY;
 
   private final SegmentLog log;
-  private final RecordFormat format;
+  private final LogRecordCodec codec;
   private long last;
 
   /// The truncation that the next append carries, so that it needs no sync of its own.
   private List<LogWrite> cut = List.of();
 
-  private RecordJournal(SegmentLog log, RecordFormat format, long last) {
+  private RecordJournal(SegmentLog log, LogRecordCodec codec, long last) {
     this.log = log;
-    this.format = format;
+    this.codec = codec;
     this.last = last;
   }
 
@@ -33,7 +32,7 @@ final class RecordJournal implements AutoCloseable {
 
   /// Creates an empty journal atomically.
   static RecordJournal create(LogFiles files, LogOptions options) {
-    return new RecordJournal(LogImport.copy(_ -> {}, files, options), options.format(), 0);
+    return new RecordJournal(LogImport.copy(_ -> {}, files, options), options.codec(), 0);
   }
 
   /// Opens a journal, and replays the batches after number `merged`.
@@ -54,12 +53,14 @@ final class RecordJournal implements AutoCloseable {
           reader
               .record(batches.entries.get((int) (number - first)))
               .orElseThrow(() -> unusable(files, "a batch is damaged"));
-      Decoder.decode(body, in -> in.list(body.length, RecordJournal::read)).forEach(replay);
+      Decoder.decode(
+              options.cipher().decrypt(body), in -> in.list(body.length, RecordJournal::read))
+          .forEach(replay);
     }
     var log =
         new SegmentLog(
-            files, options.format(), index, new Appender(files, options, index, Optional.of(head)));
-    var journal = new RecordJournal(log, options.format(), batches.slotLast());
+            files, options.codec(), index, new Appender(files, options, index, Optional.of(head)));
+    var journal = new RecordJournal(log, options.codec(), batches.slotLast());
     journal.dropThrough(merged);
     return journal;
   }
@@ -74,8 +75,9 @@ final class RecordJournal implements AutoCloseable {
   }
 
   void append(List<LogWrite.Put> puts) {
-    Batch batch = Batch.of(cut, format);
-    batch.entry(STREAM, new Encoder().list(puts, RecordJournal::write).toBytes());
+    Batch batch = Batch.of(cut, codec);
+    batch.entry(
+        STREAM, codec.cipher().encrypt(new Encoder().list(puts, RecordJournal::write).toBytes()));
     log.append(batch);
     cut = List.of();
     last++;

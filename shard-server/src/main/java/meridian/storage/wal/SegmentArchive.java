@@ -9,7 +9,6 @@ import meridian.entry.EntryFormat;
 import meridian.entry.LogEntry;
 import meridian.model.ShardId;
 import meridian.storage.LogArchive;
-import meridian.storage.cells.RecordFormat;
 import meridian.storage.cells.SingleWriterVariable;
 
 /// Reads archived entries from the segments while another thread commits (rule M13).
@@ -21,12 +20,12 @@ final class SegmentArchive implements LogArchive {
   private record View(long version, ArchiveIndex archive, Map<Integer, Segment> segments) {}
 
   private final LogFiles files;
-  private final RecordFormat format;
+  private final LogRecordCodec codec;
   private final SingleWriterVariable<View> view;
 
-  SegmentArchive(LogFiles files, RecordFormat format) {
+  SegmentArchive(LogFiles files, LogRecordCodec codec) {
     this.files = files;
-    this.format = format;
+    this.codec = codec;
     this.view = files.publish(new View(0, ArchiveIndex.EMPTY, new LinkedHashMap<>()));
   }
 
@@ -42,7 +41,7 @@ final class SegmentArchive implements LogArchive {
 
   @Override
   public Optional<EntryFormat> format() {
-    return Optional.of(format);
+    return Optional.of(codec.format());
   }
 
   @Override
@@ -63,7 +62,7 @@ final class SegmentArchive implements LogArchive {
     List<LogEntry> entries = new ArrayList<>();
     long bytes = 0;
     for (long address : seen.archive.of(shard).cellsFrom(slot, entriesMax)) {
-      Optional<LogEntry> entry = reader.recordIfReadable(address).map(format::entry);
+      Optional<LogEntry> entry = reader.recordIfReadable(address).map(codec::entry);
       entry.ifPresent(entries::add);
       bytes += entry.isPresent() ? entry.get().sizeBytes() : 0;
       if (entry.isEmpty() || bytes >= bytesMax || reader.bytesRead() >= READ_BYTES_MAX) {

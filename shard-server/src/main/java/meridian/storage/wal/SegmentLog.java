@@ -11,7 +11,6 @@ import meridian.storage.LogArchive;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.RecoveredLog;
-import meridian.storage.cells.RecordFormat;
 
 /// The log of all shards of a node in segment files. A commit is one synchronous write.
 public final class SegmentLog implements LogStore {
@@ -24,7 +23,7 @@ public final class SegmentLog implements LogStore {
   private static final long BUSY_BYTES = 4L * IDLE_CALLS * LogFiles.BLOCK_BYTES;
 
   private final LogFiles files;
-  private final RecordFormat format;
+  private final LogRecordCodec codec;
   private final SegmentIndex index;
   private final Appender appender;
   private final Timestamp recoveredClockBound;
@@ -39,9 +38,9 @@ public final class SegmentLog implements LogStore {
   /// Set by `close`, and by a failure after which the durable content is unknown.
   private boolean isStopped;
 
-  SegmentLog(LogFiles files, RecordFormat format, SegmentIndex index, Appender appender) {
+  SegmentLog(LogFiles files, LogRecordCodec codec, SegmentIndex index, Appender appender) {
     this.files = files;
-    this.format = format;
+    this.codec = codec;
     this.index = index;
     this.appender = appender;
     this.recoveredClockBound = index.clockBound;
@@ -68,9 +67,9 @@ public final class SegmentLog implements LogStore {
   public static SegmentLog open(LogFiles files, LogOptions options) {
     SegmentIndex index = new SegmentIndex(options.budgetBytes());
     HeadFile head = SegmentRecovery.recover(files, index);
-    LiveRecordLoader records = new LiveRecordLoader(files, index, options.format());
+    LiveRecordLoader records = new LiveRecordLoader(files, index, options.codec());
     Appender appender = new Appender(files, options, index, Optional.of(head));
-    SegmentLog log = new SegmentLog(files, options.format(), index, appender);
+    SegmentLog log = new SegmentLog(files, options.codec(), index, appender);
     log.recovered = Optional.of(records.logs);
     log.damage = List.copyOf(records.damage);
     return log;
@@ -98,7 +97,7 @@ public final class SegmentLog implements LogStore {
       return;
     }
     writes.forEach(new LogWriteValidator(index)::check);
-    append(Batch.of(writes, format));
+    append(Batch.of(writes, codec));
   }
 
   void append(Batch batch) {

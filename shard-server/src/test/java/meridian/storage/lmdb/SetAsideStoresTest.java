@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import meridian.entry.Ballot;
 import meridian.model.NodeId;
@@ -38,7 +39,7 @@ class SetAsideStoresTest {
   @Test
   void theStoresReturnWithTheirPromises() throws IOException {
     withStoresAside().close();
-    try (DataDirectory data = DataDirectory.openExisting(folder)) {
+    try (DataDirectory data = DataDirectory.openExisting(folder, Optional.empty())) {
       LmdbStores.takeBack(data);
       assertThrows(StoreUnusable.class, () -> LmdbStores.takeBack(data));
       try (LogStore log = LmdbStores.openLog(data, MapLimits.DEFAULT)) {

@@ -144,8 +144,8 @@ class StateFolderTest {
     assertTrue(isLabelled());
     assertFalse(Files.exists(legacyFile()));
 
-    StateFolder.downgrade(directory, _ -> {});
-    StateFolder.downgrade(directory, _ -> {});
+    StateFolder.downgrade(directory, Optional.empty(), _ -> {});
+    StateFolder.downgrade(directory, Optional.empty(), _ -> {});
 
     assertFalse(isLabelled());
     assertTrue(Files.exists(legacyFile()));
@@ -157,7 +157,8 @@ class StateFolderTest {
     assertEquals(CONTENTS, contents());
     directory.use(Feature.NEWEST_VERSION, "0.5.0");
 
-    assertThrows(StoreUnusable.class, () -> StateFolder.downgrade(directory, _ -> {}));
+    assertThrows(
+        StoreUnusable.class, () -> StateFolder.downgrade(directory, Optional.empty(), _ -> {}));
     assertFalse(Files.exists(legacyFile()));
   }
 
@@ -222,7 +223,8 @@ class StateFolderTest {
       assertFalse(store.damage(SHARDS.getFirst()).isEmpty());
     }
     StoreUnusable refusal =
-        assertThrows(StoreUnusable.class, () -> StateFolder.downgrade(directory, _ -> {}));
+        assertThrows(
+            StoreUnusable.class, () -> StateFolder.downgrade(directory, Optional.empty(), _ -> {}));
     assertTrue(refusal.getMessage().startsWith("Nothing was changed"), refusal.getMessage());
     assertFalse(Files.exists(legacyFile()));
   }

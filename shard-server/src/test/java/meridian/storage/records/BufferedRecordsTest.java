@@ -1,15 +1,18 @@
 package meridian.storage.records;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.storage.LogWrite;
+import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryRecordDisk;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +22,7 @@ class BufferedRecordsTest {
   @Test
   void readsSeeAllWritesHoweverFarCommitsLag() {
     var random = new SplittableRandom(1);
-    RecordStore store = new MemoryRecordDisk().open();
+    RecordStore store = new MemoryRecordDisk(new WireRecordFormat()).open();
     var records = new BufferedRecords(store);
     records.table(SHARD, 'a').put(1, new byte[1]);
     records.table(SHARD, 'c').put(Key.EMPTY, new byte[1]);
@@ -48,5 +51,25 @@ class BufferedRecordsTest {
     batches.add(records.drain());
     batches.forEach(store::commit);
     assertEquals(List.copyOf(model.keySet()), new BufferedRecords(store).table(SHARD, 'b').names());
+  }
+
+  @Test
+  void aSearchPassesDeletedRecordsOnlyOnce() {
+    RecordStore store = new MemoryRecordDisk(new WireRecordFormat()).open();
+    var records = new BufferedRecords(store);
+    RecordTable table = records.table(SHARD, 'b');
+    LongStream.range(0, 100).forEach(number -> table.put(number, new byte[1]));
+    store.commit(records.drain());
+    assertTrue(table.deleteBelow(90, 100));
+    store.commit(records.drain());
+    assertEquals(Optional.empty(), table.lower(RecordTable.name(90)));
+    // A record from another writer shows whether the span is searched again.
+    var other = new BufferedRecords(store);
+    other.table(SHARD, 'b').put(5, new byte[1]);
+    store.commit(other.drain());
+    records.drain();
+
+    assertEquals(Optional.of(RecordTable.name(90)), table.ceiling(Key.EMPTY));
+    assertEquals(Optional.empty(), table.lower(RecordTable.name(90)));
   }
 }

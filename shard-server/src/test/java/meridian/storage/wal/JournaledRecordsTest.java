@@ -16,6 +16,7 @@ import meridian.model.Value;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryLogFiles;
 import meridian.storage.memory.MemoryRecordDisk;
 import meridian.storage.records.RecordStore;
@@ -29,7 +30,7 @@ class JournaledRecordsTest {
 
   private final SplittableRandom random = new SplittableRandom(1);
   private MemoryLogFiles files = new MemoryLogFiles(random);
-  private MemoryRecordDisk indexed = new MemoryRecordDisk();
+  private MemoryRecordDisk indexed = new MemoryRecordDisk(new WireRecordFormat());
   private NavigableMap<Key, Value> model = new TreeMap<>();
   private boolean isEnabled = true;
   private RecordStore store = open(files);
@@ -134,7 +135,7 @@ class JournaledRecordsTest {
   void aCrashAtAnyWriteFromTheMigrationOnKeepsWholeCommits(boolean losesPower) {
     for (int writes = 0; writes < 70; writes++) {
       files = new MemoryLogFiles(random);
-      indexed = new MemoryRecordDisk();
+      indexed = new MemoryRecordDisk(new WireRecordFormat());
       model.clear();
       isEnabled = false;
       store = open(files);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.exit.ExitCode;
+import meridian.federation.server.FederatedDataDirectory;
 import meridian.server.ProcessFailure;
 import meridian.server.auth.PasswordReset;
 import meridian.server.auth.Secrets;
@@ -17,6 +18,7 @@ import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.StateFolder;
+import meridian.storage.lmdb.StorageKeys;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -89,10 +91,16 @@ public final class OfflineCommand implements Runnable {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int restoreStores(
-      @Option(names = "--data", required = true, paramLabel = "DIR", description = DATA)
-          Path data) {
+      @Option(names = "--data", required = true, paramLabel = "DIR", description = DATA) Path data,
+      @Option(
+              names = "--" + StorageKeys.OPTION,
+              paramLabel = "FILE",
+              defaultValue = "${env:MERIDIAN_STORAGE_KEY_FILE}",
+              description = "The keys of an encrypted directory.")
+          Optional<Path> keyFile) {
     return repair(
         data,
+        keyFile,
         locked -> {
           LmdbStores.takeBack(locked);
           return "the stores are back: start the server";
@@ -155,13 +163,17 @@ public final class OfflineCommand implements Runnable {
           Path data) {
     List<DataDirectory> locked = new ArrayList<>();
     try {
-      for (Path folder : storeDirectories(data)) {
-        locked.add(DataDirectory.openExisting(folder));
+      List<Path> folders = storeDirectories(data);
+      for (Path folder : folders) {
+        locked.add(DataDirectory.openExisting(folder, Optional.empty()));
         requireOwner(locked.getLast().state());
         StateFolder.requireDowngradable(locked.getLast());
       }
-      for (DataDirectory directory : locked) {
-        StateFolder.downgrade(directory, spec.commandLine().getErr()::println);
+      for (int i = 0; i < folders.size(); i++) {
+        StateFolder.downgrade(
+            locked.get(i),
+            FederatedDataDirectory.recordsBeside(folders.get(i)),
+            spec.commandLine().getErr()::println);
       }
       spec.commandLine().getOut().println("the previous release can start with this directory");
       return ExitCode.OK;
@@ -193,7 +205,11 @@ public final class OfflineCommand implements Runnable {
   }
 
   private int repair(Path data, Repair repair) {
-    try (DataDirectory locked = DataDirectory.openExisting(data)) {
+    return repair(data, Optional.empty(), repair);
+  }
+
+  private int repair(Path data, Optional<Path> keyFile, Repair repair) {
+    try (DataDirectory locked = DataDirectory.openExisting(data, keyFile.map(StorageKeys::read))) {
       requireOwner(locked.state());
       spec.commandLine().getOut().println(repair.run(locked));
       return ExitCode.OK;

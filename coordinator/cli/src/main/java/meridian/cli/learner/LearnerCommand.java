@@ -1,5 +1,7 @@
 package meridian.cli.learner;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -20,6 +22,7 @@ import meridian.server.Logging;
 import meridian.server.ProcessFailure;
 import meridian.storage.CorruptRecord;
 import meridian.storage.LogStore;
+import meridian.storage.lmdb.StorageKeys;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Command;
@@ -74,6 +77,14 @@ public final class LearnerCommand implements Callable<Integer> {
       paramLabel = "DIR",
       description = "The data directory.")
   private Path data = Path.of("");
+
+  @Option(
+      names = "--" + StorageKeys.OPTION,
+      paramLabel = "FILE",
+      defaultValue = "${env:MERIDIAN_STORAGE_KEY_FILE}",
+      description =
+          "Encrypt a new data directory with the first key in this file, or open an encrypted one.")
+  private Optional<Path> storageKeyFile = Optional.empty();
 
   @Option(
       names = "--head",
@@ -148,6 +159,7 @@ public final class LearnerCommand implements Callable<Integer> {
   private LearnerConfig config() {
     return new LearnerConfig(
         data,
+        storageKeyFile.map(StorageKeys::read),
         seeds.stream().map(HostPort::parse).toList(),
         head,
         trust.accepted(),

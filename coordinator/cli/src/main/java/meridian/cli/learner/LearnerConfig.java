@@ -9,6 +9,7 @@ import meridian.client.Login;
 import meridian.ledger.format.Hash;
 import meridian.net.HostPort;
 import meridian.runtime.Authenticator;
+import meridian.storage.lmdb.StorageKeys;
 import meridian.tls.Certificates;
 import meridian.tls.Identity;
 
@@ -20,6 +21,7 @@ import meridian.tls.Identity;
 /// @param allowed the certificate identities that may connect, such as `client/ana`
 record LearnerConfig(
     Path data,
+    Optional<StorageKeys> storageKeys,
     List<HostPort> seeds,
     Optional<Path> head,
     Set<Hash> acceptedSigners,

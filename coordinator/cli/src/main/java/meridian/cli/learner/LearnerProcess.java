@@ -66,7 +66,8 @@ final class LearnerProcess {
     if (DataDirectory.isUnused(config.data())) {
       requireHead();
     }
-    try (DataDirectory directory = DataDirectory.open(config.data(), IDENTITY);
+    try (DataDirectory directory =
+            DataDirectory.open(config.data(), IDENTITY, config.storageKeys());
         StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
       var state = new LearnerState(disk, RETENTION.toMillis(), this::admitReads);
       if (!state.isInitialized()) {
@@ -96,7 +97,8 @@ final class LearnerProcess {
             : Optional.of(AuditFiles.readHeads(config.head().get(), first));
     var identity =
         new DataDirectory.Identity("learner-" + first.domain().federation(), NodeId.NONE);
-    try (DataDirectory directory = DataDirectory.open(config.data(), identity);
+    try (DataDirectory directory =
+            DataDirectory.open(config.data(), identity, config.storageKeys());
         StateStore disk = LmdbStores.openState(directory, MapLimits.DEFAULT)) {
       var copy = new LearnerCopy(disk, RETENTION.toMillis(), this::admitReads);
       var chains = new LearnedChains(copy, first, heads);

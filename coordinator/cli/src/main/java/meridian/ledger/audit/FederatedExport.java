@@ -160,7 +160,7 @@ public record FederatedExport(Export export, ConfigurationHistory trusted) {
             DataDirectory.open(
                 scratch.resolve("state"), new DataDirectory.Identity("audit", new NodeId(1)));
         StateStore state = LmdbStores.openState(directory, MapLimits.DEFAULT);
-        RecordStore records = LmdbRecords.open(index)) {
+        RecordStore records = LmdbRecords.open(index, directory)) {
       return new ChainAuditor(chains.heads().lineage(), shard, state, records)
           .verify(chains, verified);
     }

@@ -19,6 +19,7 @@ class LearnerConfigTest {
                 () ->
                     new LearnerConfig(
                         Path.of("copy"),
+                        Optional.empty(),
                         List.of(),
                         Optional.empty(),
                         Set.of(),

@@ -34,7 +34,8 @@ class RecordMigrationTest {
     return FederatedDataDirectory.open(
         root.resolve("f1"),
         new Hash(HexFormat.fromHexDigitsToLong(FEDERATION), 0, 0, 0),
-        new NodeId(1));
+        new NodeId(1),
+        Optional.empty());
   }
 
   private static Map<Key, Value> tables(RecordStore store) {

@@ -30,6 +30,7 @@ import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbRecords;
 import meridian.storage.lmdb.LmdbStores;
 import meridian.storage.lmdb.MapLimits;
+import meridian.storage.lmdb.StorageKeys;
 import meridian.storage.records.RecordStore;
 
 /// The open data directory of a federated server. Its key and its records belong together: a key
@@ -107,6 +108,13 @@ public record FederatedDataDirectory(
     }
   }
 
+  /// Returns the folder of the records that belong to a folder of stores, if that is a federated
+  /// server's.
+  public static Optional<Path> recordsBeside(Path stores) {
+    return Optional.of(stores.resolveSibling(RECORDS))
+        .filter(records -> stores.endsWith(STORES) && Files.isDirectory(records));
+  }
+
   /// Whether a directory was created for a federated server.
   public static boolean exists(Path data) {
     return Files.exists(data.resolve(KEY)) && Files.exists(data.resolve(FEDERATIONS));
@@ -122,11 +130,13 @@ public record FederatedDataDirectory(
     return KeyFile.read(data.resolve(KEY), scheme);
   }
 
-  static FederatedDataDirectory open(Path data, Hash federation, NodeId self) throws IOException {
+  static FederatedDataDirectory open(
+      Path data, Hash federation, NodeId self, Optional<StorageKeys> keys) throws IOException {
     String name = HexFormat.of().formatHex(federation.bytes(), 0, NAME_BYTES);
     checkFederations(data, name);
     DataDirectory directory =
-        DataDirectory.open(data.resolve(name, STORES), new DataDirectory.Identity(name, self));
+        DataDirectory.open(
+            data.resolve(name, STORES), new DataDirectory.Identity(name, self), keys);
     Optional<RecordStore> records = Optional.empty();
     try {
       records = Optional.of(openRecords(data, name, directory));
@@ -177,7 +187,7 @@ public record FederatedDataDirectory(
           StandardOpenOption.APPEND,
           StandardOpenOption.SYNC);
     }
-    return LmdbRecords.openWithJournal(folder, () -> directory.uses(Feature.RECORD_JOURNAL));
+    return LmdbRecords.openWithJournal(folder, directory);
   }
 
   /// Starts the journal once the members have left the rules of release 0.3.0, which then refuses

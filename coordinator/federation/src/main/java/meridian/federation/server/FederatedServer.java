@@ -136,7 +136,8 @@ public final class FederatedServer implements AutoCloseable {
     refuseKeyOfAnotherServer(own.seed(), data);
     Optional<Rekey> rekey = FederatedDataDirectory.rekey(data, identity);
     FederatedDataDirectory stores =
-        FederatedDataDirectory.open(data, own.first().hash(), identity.self());
+        FederatedDataDirectory.open(
+            data, own.first().hash(), identity.self(), config.storageKeys());
     closers.push(stores::close);
     config.tls().saveRevocationsIn(data);
 

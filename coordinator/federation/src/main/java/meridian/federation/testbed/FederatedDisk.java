@@ -10,7 +10,7 @@ import meridian.storage.records.RecordStore;
 /// The simulated disk of a federated server.
 public record FederatedDisk(MemoryRecordDisk records, MemoryDisk state) implements SimDisk.Stores {
   public FederatedDisk() {
-    this(new MemoryRecordDisk(), new MemoryDisk(new WireRecordFormat()));
+    this(new MemoryRecordDisk(new WireRecordFormat()), new MemoryDisk(new WireRecordFormat()));
   }
 
   @Override

@@ -41,6 +41,7 @@ import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.node.Now;
+import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryRecordDisk;
 import meridian.storage.records.BufferedRecords;
 import org.junit.jupiter.api.Test;
@@ -117,7 +118,9 @@ class FormatsTest {
   @Test
   void aCommittedBlockSupersedesOnlyTheBlocksUpToItsHeight() {
     var store =
-        new BlockStore(new BufferedRecords(new MemoryRecordDisk().open()), TestReplica.SHARD);
+        new BlockStore(
+            new BufferedRecords(new MemoryRecordDisk(new WireRecordFormat()).open()),
+            TestReplica.SHARD);
     var child = new Accepted(Script.block(Script.GENESIS.append(BLOCK), "child"));
     List.of(VOTING, new Accepted(BLOCK), new Accepted(Script.block(Script.GENESIS, "fork")), child)
         .forEach(store::persist);

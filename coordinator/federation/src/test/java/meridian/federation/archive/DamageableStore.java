@@ -7,12 +7,13 @@ import java.util.TreeSet;
 import meridian.model.Key;
 import meridian.storage.LogWrite;
 import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryRecordDisk;
 import meridian.storage.records.RecordStore;
 
 /// A store in which one record can fail its checksum until it is written again.
 final class DamageableStore implements RecordStore {
-  private final RecordStore store = new MemoryRecordDisk().open();
+  private final RecordStore store = new MemoryRecordDisk(new WireRecordFormat()).open();
   private final Set<Key> damaged = new TreeSet<>();
   private boolean damagesNextRead;
 

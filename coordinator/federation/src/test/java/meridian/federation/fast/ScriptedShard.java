@@ -66,7 +66,8 @@ final class ScriptedShard {
 
   View view = FIRST;
   long millis;
-  private final BufferedRecords records = new BufferedRecords(new MemoryRecordDisk().open());
+  private final BufferedRecords records =
+      new BufferedRecords(new MemoryRecordDisk(new WireRecordFormat()).open());
   private final Deque<Block> uncommitted = new ArrayDeque<>();
   private FederatedReplica replica = open();
   private Effects out = new Effects();

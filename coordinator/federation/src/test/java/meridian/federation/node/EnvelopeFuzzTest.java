@@ -80,7 +80,7 @@ class EnvelopeFuzzTest {
               FIRST.members().getFirst(),
               new NodeId(1),
               TestFederation.signer(1)),
-          new MemoryRecordDisk().open(),
+          new MemoryRecordDisk(new WireRecordFormat()).open(),
           new MemoryDisk(new WireRecordFormat()).openState(),
           CoordinatorLimits.DEFAULT,
           new SplittableRandom(1));

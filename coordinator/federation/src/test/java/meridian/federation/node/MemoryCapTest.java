@@ -205,7 +205,7 @@ class MemoryCapTest {
                 TestFederation.member(1),
                 SELF,
                 TestFederation.signer(1)),
-            new MemoryRecordDisk().open(),
+            new MemoryRecordDisk(new WireRecordFormat()).open(),
             new MemoryDisk(new WireRecordFormat()).openState(),
             CoordinatorLimits.DEFAULT,
             new SplittableRandom(1));

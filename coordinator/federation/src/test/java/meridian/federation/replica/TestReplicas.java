@@ -46,7 +46,7 @@ final class TestReplicas {
   /// One replica with its own disks.
   final class Site {
     final MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
-    final MemoryRecordDisk log = new MemoryRecordDisk();
+    final MemoryRecordDisk log = new MemoryRecordDisk(new WireRecordFormat());
     final MemoryBudget budget = new MemoryBudget();
     final int member;
     final ShardId shard;

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import meridian.federation.membership.SignatureScheme;
 import meridian.ledger.format.Hash;
 import meridian.model.NodeId;
@@ -26,7 +27,7 @@ class FederatedDataDirectoryTest {
     return String.valueOf(
         assertThrows(
                 StoreUnusable.class,
-                () -> FederatedDataDirectory.open(data, federation, SELF).close())
+                () -> FederatedDataDirectory.open(data, federation, SELF, Optional.empty()).close())
             .getMessage());
   }
 
@@ -36,7 +37,7 @@ class FederatedDataDirectoryTest {
         FederatedDataDirectory.create(data).publicKey(),
         FederatedDataDirectory.signer(data, SignatureScheme.ED25519).publicKey());
     assertThrows(StoreUnusable.class, () -> FederatedDataDirectory.create(data));
-    FederatedDataDirectory.open(data, Hash.ZERO, SELF).close();
+    FederatedDataDirectory.open(data, Hash.ZERO, SELF, Optional.empty()).close();
     Files.move(data.resolve("0".repeat(16)), data.resolve("gone"));
     assertTrue(refusal(Hash.ZERO).contains("rekey"));
   }
@@ -44,8 +45,8 @@ class FederatedDataDirectoryTest {
   @Test
   void theClusterFileCanBeCorrectedUntilThereIsState() throws IOException {
     FederatedDataDirectory.create(data);
-    FederatedDataDirectory.open(data, Hash.of(), SELF).close();
-    try (var open = FederatedDataDirectory.open(data, Hash.ZERO, SELF)) {
+    FederatedDataDirectory.open(data, Hash.of(), SELF, Optional.empty()).close();
+    try (var open = FederatedDataDirectory.open(data, Hash.ZERO, SELF, Optional.empty())) {
       open.state()
           .flush(
               new StateFlush(

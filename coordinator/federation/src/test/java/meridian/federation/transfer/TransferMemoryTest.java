@@ -17,6 +17,7 @@ import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.node.Now;
 import meridian.storage.StateFlush;
+import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryRecordDisk;
 import meridian.storage.records.BufferedRecords;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class TransferMemoryTest {
   private static final Query QUERY = new Query.ManifestBytes(CheckpointReader.unloggedId(0), 0);
 
   private final TransferMemoryBudget budget = new TransferMemoryBudget();
-  private final BufferedRecords records = new BufferedRecords(new MemoryRecordDisk().open());
+  private final BufferedRecords records =
+      new BufferedRecords(new MemoryRecordDisk(new WireRecordFormat()).open());
 
   private record Silence(TransferMemoryBudget receivedPieces) implements StateTransfer.Environment {
     @Override

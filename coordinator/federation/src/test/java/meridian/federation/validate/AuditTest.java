@@ -118,7 +118,7 @@ class AuditTest implements ChainSource {
             lineage,
             shard,
             new MemoryDisk(new WireRecordFormat()).openState(),
-            new MemoryRecordDisk().open())
+            new MemoryRecordDisk(new WireRecordFormat()).open())
         .verify(this, (_, records) -> replayed.addAll(records));
   }
 

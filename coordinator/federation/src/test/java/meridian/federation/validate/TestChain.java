@@ -70,7 +70,8 @@ public final class TestChain {
     return new Validator(
         domain,
         new ShardState(shard, versions, ShardMetadata.empty()),
-        new ChainIndex(new BufferedRecords(new MemoryRecordDisk().open()), shard),
+        new ChainIndex(
+            new BufferedRecords(new MemoryRecordDisk(new WireRecordFormat()).open()), shard),
         ValidatorState.genesis(first, shard));
   }
 

@@ -98,7 +98,10 @@ final class HostedNodeFactory {
   private HostedNode server(NodeId self) throws IOException {
     Path where = config.data().orElseThrow();
     DataDirectory data =
-        DataDirectory.open(where, new DataDirectory.Identity(config.cluster().identity(), self));
+        DataDirectory.open(
+            where,
+            new DataDirectory.Identity(config.cluster().identity(), self),
+            config.storageKeys());
     stores.add(data);
     RebuildPermit.revoke(where);
 

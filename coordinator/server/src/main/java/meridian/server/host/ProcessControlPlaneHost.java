@@ -118,7 +118,10 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
     ClusterMap ofFile = first(config.cluster());
     return config
         .data()
-        .flatMap(data -> ChecksummedJson.read(data, MAP_FILE))
+        .flatMap(
+            data ->
+                ChecksummedJson.read(
+                    data, MAP_FILE, () -> DataDirectory.cipher(data, config.storageKeys())))
         .map(json -> MapFile.read(json, ofFile))
         .orElse(ofFile);
   }
@@ -129,10 +132,11 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
         .data()
         .ifPresent(
             data ->
-                DataDirectory.writeFile(
+                ChecksummedJson.write(
                     data,
                     MAP_FILE,
-                    ChecksummedJson.withChecksum(MapFile.write(map).encodePrettily() + "\n")));
+                    MapFile.write(map).encodePrettily() + "\n",
+                    DataDirectory.cipher(data, config.storageKeys())));
   }
 
   @Override

@@ -1,0 +1,94 @@
+package meridian.storage.upgrade;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import meridian.model.Key;
+import meridian.model.Loops;
+import meridian.model.Value;
+import meridian.storage.LogWrite;
+import meridian.storage.StoreUnusable;
+import meridian.storage.cells.CellChecksums;
+import meridian.storage.cells.Cells;
+import meridian.storage.tables.TableRecordStore;
+import meridian.storage.tables.TableStore;
+
+/// Converts a federated server's records, each of which had a cell of the same name.
+record RecordConversion(long batchBytes) implements Conversion {
+  @Override
+  public void upgrade(Cells source, TableStore target, LongConsumer progress) {
+    var records = new TableRecordStore(target);
+    records.clear();
+    forEachBatch(
+        source,
+        batch -> {
+          records.commit(List.copyOf(batch));
+          batch.forEach(put -> verify(records, put));
+          progress.accept(Loops.sum(batch, LogWrite.Put::sizeBytes));
+        });
+  }
+
+  private static void verify(TableRecordStore records, LogWrite.Put put) {
+    if (!records.get(put.name()).map(Value::wrap).equals(put.content().map(Value::wrap))) {
+      throw new StoreUnusable(
+          "The converted records differ from the original ones, which are unchanged. Check the disk.");
+    }
+  }
+
+  private void forEachBatch(Cells source, Consumer<List<LogWrite.Put>> visitor) {
+    source.read(
+        reader -> {
+          List<LogWrite.Put> batch = new ArrayList<>();
+          long bytes = 0;
+          long count = 0;
+          Key last = Key.EMPTY;
+          for (boolean more = reader.first(); more; more = reader.next()) {
+            Key name = Key.wrap(reader.name());
+            Optional<byte[]> content = CellChecksums.body(name.unsafeBytes(), reader.content());
+            requireIntact(content.isPresent() && name.compareTo(last) > 0, source);
+            batch.add(new LogWrite.Put(name, content));
+            bytes += batch.getLast().sizeBytes();
+            if (bytes >= batchBytes) {
+              visitor.accept(batch);
+              batch.clear();
+              bytes = 0;
+            }
+            last = name;
+            count++;
+          }
+          requireIntact(count == reader.count(), source);
+          visitor.accept(batch);
+          return count;
+        });
+  }
+
+  /// The damage may be in a cell's name, so no range can be marked as damaged instead.
+  private static void requireIntact(boolean isIntact, Cells source) {
+    if (!isIntact) {
+      throw StoreUnusable.damaged("The records in " + source.location() + " are damaged");
+    }
+  }
+
+  @Override
+  public void downgrade(TableStore source, Cells target, LongConsumer progress) {
+    var records = new TableRecordStore(source);
+    Optional<Key> next = records.ceiling(Key.EMPTY);
+    while (next.isPresent()) {
+      List<LogWrite.Put> batch = new ArrayList<>();
+      long bytes = 0;
+      for (; next.isPresent() && bytes < batchBytes; next = records.ceiling(next.get().next())) {
+        batch.add(new LogWrite.Put(next.get(), records.get(next.get())));
+        bytes += batch.getLast().sizeBytes();
+      }
+      target.update(writer -> batch.forEach(put -> write(put, writer)));
+      progress.accept(bytes);
+    }
+  }
+
+  private static void write(LogWrite.Put put, Cells.Writer writer) {
+    byte[] name = put.name().unsafeBytes();
+    put.content().ifPresent(content -> writer.put(name, CellChecksums.seal(name, content)));
+  }
+}
