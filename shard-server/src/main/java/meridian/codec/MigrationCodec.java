@@ -6,8 +6,10 @@ import static meridian.wire.ModelCodec.ts;
 import static meridian.wire.ModelCodec.unknownCase;
 
 import java.util.Optional;
+import meridian.commit.ParticipantMessage.AttachKeys;
 import meridian.commit.ParticipantMessage.CopyKeys;
 import meridian.commit.ParticipantMessage.KeysMigrated;
+import meridian.commit.ParticipantMessage.ParcelStored;
 import meridian.commit.ParticipantMessage.TargetReply;
 import meridian.entry.Command;
 import meridian.entry.ImportBlock;
@@ -83,6 +85,36 @@ final class MigrationCodec {
         in.smallNatural(4),
         in.message(5, MigrationCodec::piece),
         in.optional(6, RecordCodec::ballot));
+  }
+
+  static void attachKeys(WireWriter out, AttachKeys attach) {
+    shard(out, 1, attach.shard());
+    shard(out, 2, attach.from());
+    out.number(3, attach.id());
+    out.number(4, attach.migrations());
+    out.number(5, attach.parcel());
+    ModelCodec.nodes(out, 6, attach.holders());
+    out.optional(7, attach.ballot(), RecordCodec::ballot);
+  }
+
+  static AttachKeys attachKeys(WireReader in) throws BadMessage {
+    return new AttachKeys(
+        shard(in, 1),
+        shard(in, 2),
+        in.number(3),
+        in.smallNatural(4),
+        in.number(5),
+        ModelCodec.nodes(in, 6),
+        in.optional(7, RecordCodec::ballot));
+  }
+
+  static void parcelStored(WireWriter out, ParcelStored stored) {
+    shard(out, 1, stored.shard());
+    out.number(2, stored.id());
+  }
+
+  static ParcelStored parcelStored(WireReader in) throws BadMessage {
+    return new ParcelStored(shard(in, 1), in.number(2));
   }
 
   static void keysMigrated(WireWriter out, KeysMigrated ceded) {

@@ -58,6 +58,8 @@ final class ParticipantCodec {
       case KeepPast keep -> out.message(46, keep, ParticipantCodec::keepPast);
       case ParticipantMessage.RenewTurns m -> out.message(75, m, ParticipantCodec::renewTurns);
       case CopyKeys copy -> out.message(47, copy, MigrationCodec::copyKeys);
+      case ParticipantMessage.AttachKeys m -> out.message(77, m, MigrationCodec::attachKeys);
+      case ParticipantMessage.ParcelStored m -> out.message(78, m, MigrationCodec::parcelStored);
       case KeysMigrated ceded -> out.message(48, ceded, MigrationCodec::keysMigrated);
       case TargetReply reply -> out.message(49, reply, MigrationCodec::targetReply);
     }
@@ -79,6 +81,8 @@ final class ParticipantCodec {
       case 47 -> in.message(47, MigrationCodec::copyKeys);
       case 48 -> in.message(48, MigrationCodec::keysMigrated);
       case 49 -> in.message(49, MigrationCodec::targetReply);
+      case 77 -> in.message(77, MigrationCodec::attachKeys);
+      case 78 -> in.message(78, MigrationCodec::parcelStored);
       case 70 -> in.message(70, ChangesCodec::request);
       case 71 -> in.message(71, ChangesCodec::closeWanted);
       case 75 -> in.message(75, ParticipantCodec::renewTurns);

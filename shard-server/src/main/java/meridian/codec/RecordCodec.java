@@ -18,6 +18,7 @@ import meridian.entry.Decision;
 import meridian.entry.Electorate;
 import meridian.entry.LeaderlessVote;
 import meridian.entry.LogEntry;
+import meridian.entry.Parcel;
 import meridian.entry.Tentative;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -179,6 +180,9 @@ public final class RecordCodec {
       case Command.Remap remap -> out.message(9, remap.map(), ModelCodec::shardMap);
       case Command.Import piece -> out.message(10, piece, MigrationCodec::piece);
       case Command.Sweep sweep -> out.message(20, sweep, TombstoneCodec::sweep);
+      case Command.Seal seal -> LedgerCodec.write(out, 23, body -> Parcel.writeSeal(seal, body));
+      case Command.Attach attach -> LedgerCodec.write(out, 24, attach.parcel()::write);
+      case Command.Trim trim -> out.message(25, trim.keys(), ModelCodec::range);
       case Command.OfLeaderless step -> out.message(22, step, LeaderlessRecordCodec::command);
       case Command.OfLedger step ->
           LedgerCodec.write(out, 21, body -> LedgerCodec.command(body, step));
@@ -200,6 +204,9 @@ public final class RecordCodec {
       case 20 -> in.message(20, TombstoneCodec::sweep);
       case 21 -> LedgerCodec.read(in, 21, LedgerCodec::command);
       case 22 -> in.message(22, LeaderlessRecordCodec::command);
+      case 23 -> LedgerCodec.read(in, 23, Parcel::readSeal);
+      case 24 -> new Command.Attach(LedgerCodec.read(in, 24, Parcel::read));
+      case 25 -> new Command.Trim(in.message(25, ModelCodec::range));
       default -> throw unknownCase(in);
     };
   }
@@ -403,7 +410,8 @@ public final class RecordCodec {
             tables.hasLifetimes(),
             tables.tombstones(),
             tables.chain(),
-            tables.leaderless())
+            tables.leaderless(),
+            tables.attachedSeal())
         .write(out);
   }
 
@@ -439,6 +447,7 @@ public final class RecordCodec {
         map,
         end.hasLifetimes(),
         end.tombstones(),
+        end.attachedSeal(),
         end.chain(),
         end.leaderless());
   }

@@ -19,9 +19,10 @@ record ShardMetadataTrailer(
     boolean hasLifetimes,
     List<RangeTombstone> tombstones,
     Optional<ChainState> chain,
-    Optional<LeaderlessState> leaderless) {
+    Optional<LeaderlessState> leaderless,
+    long attachedSeal) {
   void write(WireWriter out) {
-    if (tombstones.isEmpty() && chain.isEmpty() && leaderless.isEmpty()) {
+    if (tombstones.isEmpty() && chain.isEmpty() && leaderless.isEmpty() && attachedSeal == 0) {
       out.message(hasLifetimes ? 15 : 14, origin, RecordCodec::ballot);
     } else {
       out.message(20, this, ShardMetadataTrailer::fields);
@@ -35,7 +36,8 @@ record ShardMetadataTrailer(
           false,
           List.of(),
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          0);
     }
     return in.has(15)
         ? new ShardMetadataTrailer(
@@ -43,7 +45,8 @@ record ShardMetadataTrailer(
             true,
             List.of(),
             Optional.empty(),
-            Optional.empty())
+            Optional.empty(),
+            0)
         : in.message(20, ShardMetadataTrailer::fields);
   }
 
@@ -53,6 +56,7 @@ record ShardMetadataTrailer(
     out.list(3, end.tombstones, TombstoneCodec::tombstone);
     end.chain.ifPresent(chain -> LedgerCodec.write(out, 4, chain::write));
     out.optional(5, end.leaderless, LeaderlessRecordCodec::state);
+    out.number(6, end.attachedSeal);
   }
 
   private static ShardMetadataTrailer fields(WireReader in) throws BadMessage {
@@ -61,6 +65,7 @@ record ShardMetadataTrailer(
         in.flag(2),
         in.list(3, TombstoneCodec::tombstone),
         in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty(),
-        in.optional(5, LeaderlessRecordCodec::state));
+        in.optional(5, LeaderlessRecordCodec::state),
+        in.natural(6));
   }
 }

@@ -17,6 +17,7 @@ final class TombstoneCodec {
     out.number(3, tombstone.slot());
     out.message(4, tombstone.unswept(), ModelCodec::range);
     out.number(5, tombstone.sweptSlot());
+    out.number(6, tombstone.ordinal());
   }
 
   static RangeTombstone tombstone(WireReader in) throws BadMessage {
@@ -25,7 +26,8 @@ final class TombstoneCodec {
         ModelCodec.ts(in, 2),
         in.natural(3),
         in.message(4, ModelCodec::range),
-        in.natural(5));
+        in.natural(5),
+        in.smallNatural(6));
   }
 
   static void sweep(WireWriter out, Command.Sweep sweep) {
@@ -34,6 +36,7 @@ final class TombstoneCodec {
     out.list(3, sweep.keys(), (element, key) -> element.bytes(1, key.unsafeBytes()));
     out.message(4, sweep.unswept(), ModelCodec::range);
     out.flag(5, sweep.isComplete());
+    out.number(6, sweep.ordinal());
   }
 
   static Command.Sweep sweep(WireReader in) throws BadMessage {
@@ -42,6 +45,7 @@ final class TombstoneCodec {
         in.message(2, ModelCodec::range),
         in.list(3, element -> ModelCodec.key(element, 1)),
         in.message(4, ModelCodec::range),
-        in.flag(5));
+        in.flag(5),
+        in.smallNatural(6));
   }
 }

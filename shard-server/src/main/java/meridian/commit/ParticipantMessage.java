@@ -47,6 +47,8 @@ public sealed interface ParticipantMessage extends Message {
       case Resolved m -> false;
       case MapRequest m -> false;
       case CopyKeys m -> false;
+      case ParcelStored m -> false;
+      case AttachKeys m -> false;
       case KeysMigrated m -> false;
       case TargetReply m -> false;
     };
@@ -263,6 +265,27 @@ public sealed interface ParticipantMessage extends Message {
       implements ToTarget {
     public CopyKeys(ShardId shard, ShardId from, long id, int migrations, Command.Import piece) {
       this(shard, from, id, migrations, piece, Optional.empty());
+    }
+  }
+
+  /// Tells the source's leader that the sender's node has durably stored a parcel.
+  record ParcelStored(ShardId shard, long id) implements ParticipantMessage {}
+
+  /// Asks the target to take the migrating keys from a parcel (rule H16).
+  ///
+  /// @param migrations the number of migrations before this one
+  /// @param holders the nodes that have stored the parcel
+  record AttachKeys(
+      ShardId shard,
+      ShardId from,
+      long id,
+      int migrations,
+      long parcel,
+      List<NodeId> holders,
+      Optional<Ballot> ballot)
+      implements ToTarget {
+    public AttachKeys {
+      holders = List.copyOf(holders);
     }
   }
 

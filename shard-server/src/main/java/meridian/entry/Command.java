@@ -126,6 +126,22 @@ public sealed interface Command {
     }
   }
 
+  /// A step of a migration that moves references to stored versions, and no rows (rule H16).
+  sealed interface ByReference extends OfGroup {}
+
+  /// Makes each replica of a migration's source store the keys' current versions as a [Parcel].
+  ///
+  /// @param id a random number that identifies the parcel
+  /// @param migrations the number of migrations before this one
+  record Seal(long id, ShardId target, int migrations, KeyRange keys) implements ByReference {}
+
+  /// Replaces the versions of keys that are migrating to the shard with those of a parcel. They all
+  /// get this entry's slot.
+  record Attach(Parcel parcel) implements ByReference {}
+
+  /// Discards the versions of keys that the shard will never own.
+  record Trim(KeyRange keys) implements ByReference {}
+
   /// Stores the per-key deletions that a range tombstone implies. This changes no read's result
   /// (rule X13).
   ///
@@ -135,7 +151,9 @@ public sealed interface Command {
   /// @param isComplete whether a deletion is now stored for every deleted key in the part of the
   ///   range that this entry sweeps. Earlier releases skip keys that were written again after the
   ///   range deletion
-  record Sweep(long slot, KeyRange range, List<Key> keys, KeyRange unswept, boolean isComplete)
+  /// @param ordinal the tombstone's ordinal
+  record Sweep(
+      long slot, KeyRange range, List<Key> keys, KeyRange unswept, boolean isComplete, int ordinal)
       implements OfGroup {
     private static final int KEY_OVERHEAD_BYTES = 32;
 

@@ -1,5 +1,6 @@
 package meridian.entry;
 
+import java.util.Collection;
 import java.util.List;
 import meridian.model.NodeId;
 
@@ -85,5 +86,10 @@ public record Configuration(int number, List<NodeId> members, List<NodeId> befor
   /// Returns the size of a majority of the given nodes.
   public static int majority(List<NodeId> nodes) {
     return nodes.size() / 2 + 1;
+  }
+
+  /// Returns whether some nodes include a majority of the members.
+  public static boolean hasMajority(List<NodeId> members, Collection<NodeId> nodes) {
+    return members.stream().filter(nodes::contains).count() >= majority(members);
   }
 }

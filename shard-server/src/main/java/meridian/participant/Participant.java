@@ -147,6 +147,11 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     return expirer().map(KeyExpirer::deletions).orElse(0L);
   }
 
+  /// Whether this replica leads, and has logged an attachment that it has not applied.
+  public boolean isAttaching() {
+    return leadership.voter().filter(leading -> leading.tail().isAttaching()).isPresent();
+  }
+
   /// Whether the shard may be dissolved.
   public boolean mayDissolve() {
     return shardState.mayDissolve();
@@ -218,6 +223,8 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
         }
       }
       case ParticipantMessage.KeepPast m -> horizon.keep(m.at(), now);
+      case ParticipantMessage.ParcelStored m ->
+          resharding().ifPresent(leading -> leading.on(m, from));
       case ParticipantMessage.TargetReply m ->
           resharding().ifPresent(leading -> leading.on(m, now));
       case ParticipantMessage.ToTarget m -> {

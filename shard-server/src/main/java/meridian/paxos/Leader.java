@@ -74,6 +74,9 @@ public final class Leader {
     /// from another replica, and will need the log from the snapshot's slot on.
     boolean needsSnapshot;
 
+    /// The follower needs a snapshot for earlier slots, even if the log has them.
+    long slotMin;
+
     /// Whether damage has destroyed the follower's tentative votes. It then promises only to this
     /// leader, if at all (rule M2).
     boolean lacksVotes;
@@ -194,10 +197,13 @@ public final class Leader {
   }
 
   /// Starts replicating the log to a future member, which has no vote.
-  public void copyTo(NodeId node) {
+  ///
+  /// @param slotMin the first slot that it can apply without a snapshot
+  public void copyTo(NodeId node, long slotMin) {
     if (!replicatesTo(node) && !node.equals(ballot.leader())) {
       Progress copy = new Progress(false);
-      copy.wanted = acceptor.log().slotFirst();
+      copy.slotMin = slotMin;
+      copy.wanted = Math.max(slotMin, acceptor.log().slotFirst());
       copy.next = copy.wanted;
       followers.put(node, copy);
     }
@@ -426,7 +432,7 @@ public final class Leader {
     // A follower drops all entries that arrive during its state transfer, so none counts as in
     // flight (rule M12).
     boolean wasInTransfer = follower.needsSnapshot;
-    follower.needsSnapshot = wanted < slotFirst();
+    follower.needsSnapshot = wanted < slotFirst(follower);
     if (follower.needsSnapshot) {
       boolean due = now.monotonicMicros() - follower.resentMicros > timing.resendMicros();
       if (due) {
@@ -456,10 +462,14 @@ public final class Leader {
     return false;
   }
 
+  private long slotFirst(Progress follower) {
+    return Math.max(slotFirst(), follower.slotMin);
+  }
+
   private void sendAgain(Progress follower) {
     follower.receipt.cancel();
     follower.probeResent = ++probe;
-    follower.next = Math.max(slotFirst(), follower.wanted);
+    follower.next = Math.max(slotFirst(follower), follower.wanted);
     follower.wholeThrough = acceptor.log().slotLast();
   }
 
@@ -748,7 +758,7 @@ public final class Leader {
     // are chosen. It learns that from a heartbeat that names the start of the leader's log (rule
     // M5).
     boolean probesCut = entries.isEmpty() && follower.needsSnapshot;
-    long prev = (probesCut ? slotFirst() : Math.max(follower.next, slotFirst())) - 1;
+    long prev = Math.max(probesCut ? 0 : follower.next, slotFirst(follower)) - 1;
     List<Long> bare = prev < follower.wholeThrough ? List.of() : spread.bare(entries, to);
     follower.told = announceableSlot();
     follower.sentMicros = now.monotonicMicros();

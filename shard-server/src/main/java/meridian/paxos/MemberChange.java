@@ -115,6 +115,10 @@ final class MemberChange {
     return copies;
   }
 
+  boolean isIdle() {
+    return settled().isPresent() && wanted().isEmpty();
+  }
+
   /// Drops the request, because this replica no longer leads.
   void follow() {
     order = Optional.empty();
@@ -197,7 +201,7 @@ final class MemberChange {
   private void sendLogTo(List<NodeId> nodes, Leader leader, Effects out) {
     for (NodeId node : nodes) {
       if (!isSelf(node) && !leader.replicatesTo(node)) {
-        leader.copyTo(node);
+        leader.copyTo(node, machine.slotFirstForNewMembers());
         machine.sendMembers(node, out);
       }
     }

@@ -161,6 +161,11 @@ public final class Replica {
     return change.copies();
   }
 
+  /// Returns whether this replica leads the newest configuration, and no other is requested.
+  public boolean hasSettledMembers() {
+    return change.isIdle();
+  }
+
   /// Returns whether this replica must be erased, because the newest configuration excludes it and
   /// has chosen a barrier (rule N7).
   public boolean hasToLeave(PaxosMessage.Members m) {
@@ -574,8 +579,15 @@ public final class Replica {
       acceptor.takeChosen(running.chosenThrough(), out);
       applyChosen(now, out);
     }
+    long needed = machine.slotNeededToLead(acceptor.staged(applied));
+    if (needed > applied) {
+      acceptor.takeChosen(needed, out);
+      applyChosen(now, out);
+    }
     Optional<InitialLogBuilder.StartedBallot> reign =
-        machineReady() ? succession.adopt(running, applied, now, out) : Optional.empty();
+        machineReady() && applied >= needed
+            ? succession.adopt(running, applied, now, out)
+            : Optional.empty();
     if (reign.isEmpty()) {
       // Partial or damaged state prevents adoption. Another replica may succeed, or this one later.
       stepDown(now, out);
@@ -636,7 +648,8 @@ public final class Replica {
     applyChosen(now, out);
   }
 
-  private void applyChosen(Now now, Effects out) {
+  /// Applies the chosen entries, until the state machine declines one.
+  public void applyChosen(Now now, Effects out) {
     while (applied < acceptor.chosenThrough()
         && machine.apply(acceptor.log().get(applied + 1), now, out)) {
       applied++;
@@ -677,6 +690,7 @@ public final class Replica {
     if (!leads(m.ballot(), from)) {
       return;
     }
+
     if (leader.get().behind(from, m.slotWanted(), m.probe(), now)) {
       machine.offerSnapshot(from, m.ballot(), out);
     }

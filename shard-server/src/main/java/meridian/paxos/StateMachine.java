@@ -68,6 +68,18 @@ public interface StateMachine {
     return true;
   }
 
+  /// Returns the last of some unapplied entries that a candidate must apply before it can lead, or
+  /// 0. Those entries must prove that it is chosen (rule H18).
+  default long slotNeededToLead(List<LogEntry> suffix) {
+    return 0;
+  }
+
+  /// Returns the first slot that a future member can apply from the log alone. It needs a snapshot
+  /// for earlier ones (rule H18).
+  default long slotFirstForNewMembers() {
+    return 0;
+  }
+
   /// Returns the transactions that a new leader must add to its initial log, because the fast path
   /// may have committed them (rule B2).
   ///

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import meridian.entry.Parcel;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
@@ -115,7 +116,7 @@ public final class CachedStateStore implements StateStore {
   @Override
   public void flush(StateFlush flush) {
     flushes.incrementAndGet();
-    boolean discards = flush.erases() || flush.effect() instanceof StateFlush.Effect.Replaces;
+    boolean discards = flush.discardsVersions();
     if (discards || !flush.tables().isComplete()) {
       invalidateShard(flush.shard());
     }
@@ -128,7 +129,7 @@ public final class CachedStateStore implements StateStore {
         invalidateShard(flush.shard());
       }
       for (SnapshotRow row : flush.rows()) {
-        if (done) {
+        if (done && !discards) {
           renew(flush.shard(), row);
         } else {
           newest.invalidate(place(flush.shard(), row.key()));
@@ -225,5 +226,10 @@ public final class CachedStateStore implements StateStore {
   @Override
   public void close() {
     store.close();
+  }
+
+  @Override
+  public List<Parcel> parcels() {
+    return store.parcels();
   }
 }

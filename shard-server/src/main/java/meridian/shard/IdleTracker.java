@@ -10,7 +10,6 @@ import meridian.model.Timestamp;
 import meridian.node.DiskSpaceLevel;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
-import meridian.state.StateMessage;
 
 /// Tracks how long a replica has had only periodic work, such as closing timestamps. Work that this
 /// class misses is delayed until the next full tick, but never lost.
@@ -127,7 +126,9 @@ final class IdleTracker {
     return !replica.shardState().prepared().isEmpty()
         || replica.replica().applied() < replica.replica().acceptor().chosenThrough()
         || replica.replica().room() != DiskSpaceLevel.ENOUGH
-        || replica.condition() != StateMessage.Condition.WHOLE
+        || replica.replica().isNewcomer()
+        || replica.replica().isDamaged()
+        || !replica.shardState().isComplete()
         || replica.shard().range().isEmpty()
         || isMigrating(replica.id(), replica.shardState().ownership().migrations())
         || isMigrating(replica.id(), layout.present().map().migrations())

@@ -6,6 +6,7 @@ import meridian.commit.Participants;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
+import meridian.entry.Parcel;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -204,5 +205,15 @@ final class ReplicaGroup implements Group {
   @Override
   public void reportSettled(Effects out) {
     layout.settlements().report(here.shardState(), out);
+  }
+
+  @Override
+  public boolean hasSettledMembers() {
+    return here.replica().hasSettledMembers();
+  }
+
+  @Override
+  public List<Parcel> parcels() {
+    return here.parcels().stored();
   }
 }

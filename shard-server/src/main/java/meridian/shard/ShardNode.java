@@ -11,7 +11,9 @@ import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
+import meridian.entry.Command;
 import meridian.entry.Configuration;
+import meridian.entry.Parcel;
 import meridian.ledger.ChainArchives;
 import meridian.ledger.Ledger;
 import meridian.ledger.LedgerMessage;
@@ -258,6 +260,17 @@ public final class ShardNode implements Node {
         close(replica, Configuration.DISSOLVED, out);
       }
     }
+    for (Parcel parcel : state.parcels()) {
+      if (isUnwanted(parcel.seal(), map)) {
+        eraseIfUnheld(parcel.seal().target(), out);
+      }
+    }
+  }
+
+  /// Whether a parcel's migration has ended, and no replica of its target is about to open here.
+  private boolean isUnwanted(Command.Seal seal, ShardMap map) {
+    return map.migrations().count() > seal.migrations()
+        && map.find(seal.target()).filter(target -> target.replicas().contains(self)).isEmpty();
   }
 
   private void close(ShardReplica replica, Configuration without, Effects out) {
@@ -621,7 +634,7 @@ public final class ShardNode implements Node {
       case ParticipantMessage.QueryOrFence m -> layout.sendMap(from, out);
       case ParticipantMessage.ToTarget m ->
           out.send(from, new ParticipantMessage.TargetReply(m.from(), m.id(), false, NodeId.NONE));
-      case ParticipantMessage.TargetReply m -> {}
+      case ParticipantMessage.TargetReply _, ParticipantMessage.ParcelStored _ -> {}
       case ParticipantMessage.Decided m -> {}
       case ParticipantMessage.StatusReport m -> {}
       case ParticipantMessage.Resolved m -> {}

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 import meridian.commit.LeaderlessMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
@@ -28,6 +29,7 @@ import meridian.participant.group.Group;
 import meridian.participant.group.LeaderTask;
 import meridian.participant.vote.TentativeVotes;
 import meridian.paxos.Acceptor;
+import meridian.paxos.Log;
 import meridian.paxos.Membership;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.Replica;
@@ -82,6 +84,7 @@ public final class ShardReplica implements StateMachine {
 
   private final ApplyBacklog backlog = new ApplyBacklog();
   private final StateRepairer repairer;
+  private final ParcelHandler parcels;
 
   /// The highest slot that a leader has reported as chosen, which may be beyond the local log.
   private long chosenElsewhere;
@@ -126,6 +129,13 @@ public final class ShardReplica implements StateMachine {
             receiver,
             repairer,
             new RecordSender(owned.id(), state, chunkBytes));
+    this.parcels =
+        new ParcelHandler(
+            this,
+            state,
+            receiver,
+            repairer,
+            recovered.entries().stream().filter(entry -> entry.slot() <= stored.slot()));
     this.tentatives = new TentativeVotes(owned.id(), recovered.tentatives());
     this.participant = newParticipant(new VersionStore(owned.id(), state), stored);
     this.changes = newChangeReads();
@@ -233,6 +243,10 @@ public final class ShardReplica implements StateMachine {
     return flusher;
   }
 
+  ParcelHandler parcels() {
+    return parcels;
+  }
+
   LeaderMover mover() {
     return mover;
   }
@@ -283,7 +297,7 @@ public final class ShardReplica implements StateMachine {
       return; // Partial state may reflect entries that no survivor's log has.
     }
     receiver.abandon();
-    repairer.abandon();
+    repairer.cancelFetch();
     chosenElsewhere = 0;
     replica.on(rebuild, from, now, out);
     replica.acceptor().catchUpWith(shardState().barrier(), out);
@@ -409,9 +423,17 @@ public final class ShardReplica implements StateMachine {
     }
     // Report a partial state as such even if the log reaches the slot that would complete it. The
     // unapplied entries may come from a deposed leader, and differ from the chosen ones.
-    return shardState().isComplete()
+    return shardState().isComplete() && !parcels.lacksParcelOf(unapplied())
         ? StateMessage.Condition.WHOLE
         : StateMessage.Condition.IN_PIECES;
+  }
+
+  private List<LogEntry> unapplied() {
+    Log log = group.log();
+    return LongStream.rangeClosed(replica.applied() + 1, log.slotLast())
+        .filter(log::holds)
+        .mapToObj(log::get)
+        .toList();
   }
 
   /// Returns the nodes that are copying this shard to become members, with each one's lag in slots.
@@ -456,11 +478,20 @@ public final class ShardReplica implements StateMachine {
   ///
   /// @param slot the slot of the shard metadata now on disk
   void flushed(long slot, Now now, Effects out) {
-    switch (flusher.complete(slot)) {
+    StateFlusher.FlushKind kind = flusher.complete(slot);
+    if (kind == StateFlusher.FlushKind.SEAL) {
+      parcels.sealed(out);
+    }
+    parcels.storeNext(out);
+    switch (kind) {
       case STATE -> flusher.stateStored(now, out);
       case CHUNK -> synchronizer.chunkStored(now, out);
+      case SEAL -> {}
+      case ATTACH -> parcels.installed(now, out);
       case REPAIR -> {
-        repairer.repaired();
+        if (repairer.repaired()) {
+          parcels.installed(now, out);
+        }
         // The request for the next chunk postpones flushes again, and a repair can have thousands.
         if (flusher.isLarge()) {
           flusher.flushIfDue(now, out);
@@ -478,6 +509,7 @@ public final class ShardReplica implements StateMachine {
       return;
     }
     flusher.restored();
+    repairer.cancelFetch();
     participant = newParticipant(new VersionStore(owned.id(), state), metadata);
     changes.close();
     changes = newChangeReads();
@@ -494,7 +526,7 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public boolean apply(LogEntry entry, Now now, Effects out) {
-    if (receiver.isRewinding()) {
+    if (receiver.isRewinding() || !parcels.prepare(entry, now, out)) {
       return false;
     }
     try {
@@ -504,6 +536,7 @@ public final class ShardReplica implements StateMachine {
         shardState().chain().get().drainTo(chains::append);
       }
       flusher.applied(entry);
+      parcels.applied(entry, out);
       if (entry.command() instanceof Command.Remap) {
         shareMap();
       }
@@ -548,7 +581,17 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public boolean mayChangeMembers() {
-    return participant.leaderless().leadsWithoutPeriod();
+    return participant.leaderless().leadsWithoutPeriod() && !participant.isAttaching();
+  }
+
+  @Override
+  public long slotNeededToLead(List<LogEntry> suffix) {
+    return ParcelHandler.lastChosenAttachment(suffix);
+  }
+
+  @Override
+  public long slotFirstForNewMembers() {
+    return parcels.attachedSlot() + 1;
   }
 
   @Override
@@ -563,6 +606,10 @@ public final class ShardReplica implements StateMachine {
       SortedMap<NodeId, PaxosMessage.Promise> promises,
       Now now,
       Effects out) {
+    // Such a leader could not apply its log, and the members that hold the parcel might be removed.
+    if (parcels.lacksParcelOf(suffix)) {
+      return Optional.empty();
+    }
     try {
       return Optional.of(participant.adoptable(logBallot, suffix, promises));
     } catch (CorruptRecord damaged) {

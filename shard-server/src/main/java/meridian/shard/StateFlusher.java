@@ -1,6 +1,9 @@
 package meridian.shard;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import meridian.entry.Command;
 import meridian.entry.LogEntry;
 import meridian.ledger.ChainArchives;
 import meridian.model.Invariant;
@@ -40,7 +43,11 @@ final class StateFlusher {
     /// A chunk of an incoming snapshot.
     CHUNK,
     /// The replacement for damaged data.
-    REPAIR
+    REPAIR,
+    /// A parcel for a migration's target.
+    SEAL,
+    /// The versions of a parcel.
+    ATTACH
   }
 
   /// A flush in progress.
@@ -63,6 +70,12 @@ final class StateFlusher {
   private ShardMetadata flushedMetadata;
 
   private long flushBegunMicros;
+
+  /// The keys that the next flush of the state discards.
+  private final List<KeyRange> trimmed = new ArrayList<>(0);
+
+  /// Whether an entry that changes the keys' versions by reference awaits a flush.
+  private boolean hasMovedKeys;
 
   /// The size of the entries that were applied since the last flush of the state began, and of
   /// those that the flush under way covers. The log keeps both in memory (rule M1).
@@ -104,6 +117,11 @@ final class StateFlusher {
 
   void applied(LogEntry entry) {
     freshEntryBytes += entry.sizeBytes();
+    if (entry.command() instanceof Command.Trim trim) {
+      trimmed.add(trim.keys());
+    }
+    hasMovedKeys |=
+        entry.command() instanceof Command.Trim || entry.command() instanceof Command.Attach;
   }
 
   /// Called when a snapshot has replaced the state, so that no applied entry awaits a flush.
@@ -131,6 +149,7 @@ final class StateFlusher {
     long behind = shardState().slot() - flushedMetadata.slot();
     boolean due =
         isLarge()
+            || hasMovedKeys
             || chains.isFlushDue(owner.id(), tuning.flushBytes())
             // Flush as soon as the state in memory is complete while the stored one is partial.
             // Peers cannot copy a partial state, and after a restart this replica would again have
@@ -169,7 +188,9 @@ final class StateFlusher {
     StateFlush flush = chains.addTo(versions().flush(shardState().tables()));
     // Only regular flushes settle old outcomes. A received snapshot's metadata may mark outcomes as
     // obsolete that the state in use still needs.
-    begin(FlushKind.STATE, flush.settlingUnder(owner.group().map()), out);
+    begin(FlushKind.STATE, flush.settlingUnder(owner.group().map(), trimmed), out);
+    trimmed.clear();
+    hasMovedKeys = false;
   }
 
   /// Returns the flush interval, which is longer for a shard without writes.

@@ -111,6 +111,7 @@ public final class ChainRecorder {
           Command.Configure _,
           Command.Collect _,
           Command.Sweep _,
+          Command.ByReference _,
           Command.OfLeaderless _,
           Command.StartChain _ -> {}
     }

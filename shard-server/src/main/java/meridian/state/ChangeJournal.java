@@ -118,6 +118,11 @@ public final class ChangeJournal {
     completeAfter = Timestamp.MAX;
   }
 
+  /// Called when versions up to a timestamp are stored without their keys being recorded here.
+  void attached(Timestamp newest) {
+    completeAfter = Timestamp.max(completeAfter, newest);
+  }
+
   /// Begins the next generation, and returns the flush of the current one.
   ///
   /// @param tsMax the largest timestamp that is stored after the flush

@@ -9,6 +9,7 @@ import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.storage.RangeTombstone;
 import meridian.wire.BadMessage;
 import meridian.wire.ProgramCodec;
 
@@ -78,6 +79,13 @@ public record KeyOwnership(ShardId shard, Optional<KeyRange> keys, Optional<Shar
     boolean isTarget = migrations().plan().filter(plan -> plan.target().equals(shard)).isPresent();
     return keys.filter(own -> !isTarget && map.orElseThrow().mayHoldStaleCopies(shard))
         .map(own -> KeyRange.of(Key.EMPTY, own.start()));
+  }
+
+  /// Whether a tombstone came with a parcel whose keys the shard has not taken over.
+  public boolean isIncoming(RangeTombstone tombstone) {
+    return tombstone.ordinal() > 0
+        && keys.filter(own -> own.isEmpty() || tombstone.range().start().compareTo(own.start()) < 0)
+            .isPresent();
   }
 
   /// Whether a recent migration has brought some of the shard's keys.

@@ -1,11 +1,13 @@
 package meridian.state;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.entry.Command;
+import meridian.entry.Parcel;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -47,8 +49,7 @@ public final class RangeTombstones {
 
   /// The tombstone that a sweep belongs to.
   RangeTombstone of(Command.Sweep sweep) {
-    return Invariant.present(
-        all.get(new RangeTombstone.Id(sweep.slot(), sweep.range())), "no tombstone for %s", sweep);
+    return Invariant.present(all.get(RangeTombstone.Id.of(sweep)), "no tombstone for %s", sweep);
   }
 
   void swept(Command.Sweep sweep, long slot) {
@@ -60,7 +61,14 @@ public final class RangeTombstones {
         reindex();
       }
     } else {
-      add(new RangeTombstone(sweep.range(), before.ts(), sweep.slot(), sweep.unswept(), sweptSlot));
+      add(
+          new RangeTombstone(
+              sweep.range(),
+              before.ts(),
+              sweep.slot(),
+              sweep.unswept(),
+              sweptSlot,
+              sweep.ordinal()));
     }
   }
 
@@ -70,6 +78,32 @@ public final class RangeTombstones {
   /// writes (rule X13).
   void collect(long horizonSlot) {
     removeIf(tombstone -> tombstone.unswept().isEmpty() && tombstone.sweptSlot() <= horizonSlot);
+  }
+
+  /// Returns the parts of the tombstones that can still hide a stored value within some keys.
+  List<Parcel.Tombstone> within(KeyRange keys) {
+    return stream()
+        .filter(one -> one.range().overlaps(keys))
+        .filter(one -> one.unswept().overlaps(keys) || one.sweptSlot() > 0)
+        .map(
+            one ->
+                new Parcel.Tombstone(
+                    one.range().intersect(keys),
+                    one.ts(),
+                    one.unswept().overlaps(keys) ? one.unswept().intersect(keys) : KeyRange.NONE,
+                    one.sweptSlot() > 0))
+        .toList();
+  }
+
+  /// Replaces the tombstones within a parcel's keys with its own.
+  void attach(Parcel parcel, long slot) {
+    removeIf(earlier -> earlier.range().overlaps(parcel.keys()));
+    int ordinal = 0;
+    for (Parcel.Tombstone one : parcel.tombstones()) {
+      add(
+          new RangeTombstone(
+              one.range(), one.ts(), slot, one.unswept(), one.hasSkipped() ? slot : 0, ++ordinal));
+    }
   }
 
   public boolean isEmpty() {

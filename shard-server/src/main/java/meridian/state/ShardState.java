@@ -1,5 +1,6 @@
 package meridian.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import meridian.entry.Electorate;
 import meridian.entry.ImportBlock;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LogEntry;
+import meridian.entry.Parcel;
 import meridian.model.BatchedProgram;
 import meridian.model.Invariant;
 import meridian.model.Key;
@@ -33,6 +35,7 @@ import meridian.program.Inputs;
 import meridian.storage.CorruptRecord;
 import meridian.storage.RangeTombstone;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateFlush;
 import meridian.storage.TxnRecord;
 import meridian.storage.Version;
 import meridian.storage.VersionBlock;
@@ -82,6 +85,7 @@ public final class ShardState {
   private KeyOwnership ownership;
 
   private boolean hasLifetimes;
+  private long attachedSeal;
   private Optional<ChainRecorder> chain;
   private Optional<LeaderlessState> leaderless;
 
@@ -105,6 +109,7 @@ public final class ShardState {
     this.wholeFromSlot = tables.wholeFromSlot();
     this.ownership = KeyOwnership.of(shard, tables.map());
     this.hasLifetimes = tables.hasLifetimes();
+    this.attachedSeal = tables.attachedSeal();
     this.chain = tables.chain().map(ChainRecorder::new);
     this.leaderless = tables.leaderless();
   }
@@ -129,6 +134,7 @@ public final class ShardState {
         map(),
         hasLifetimes,
         versions.tombstones().stream().toList(),
+        attachedSeal,
         chain.map(ChainRecorder::state),
         leaderless);
   }
@@ -181,7 +187,18 @@ public final class ShardState {
         floors.dropThrough(closedTimestamp);
       }
       case Command.Collect c -> collect(c);
-      case Command.Remap r -> ownership = KeyOwnership.of(shard, Optional.of(r.map()));
+      case Command.Remap r -> {
+        attachedSeal =
+            r.map().migrations().count() == ownership.migrations().count() ? attachedSeal : 0;
+        ownership = KeyOwnership.of(shard, Optional.of(r.map()));
+      }
+      case Command.Seal _ -> {} // The replica stores the parcel.
+      case Command.Attach(Parcel parcel) -> attach(parcel);
+      // The replica's next flush discards the versions.
+      case Command.Trim(KeyRange keys) ->
+          versions
+              .tombstones()
+              .removeIf(one -> ownership.isIncoming(one) && keys.covers(one.range()));
       case Command.Import i -> {
         if (!(i.rows() instanceof ImportBlock block && tryInstall(block.timed()))) {
           versions.putAll(i.rows(), Command.Import.Row::key, this::versionOf);
@@ -190,6 +207,7 @@ public final class ShardState {
           i.rows().forEach(row -> extents.written(row.key()));
         }
         raiseHorizon(i.horizon());
+        attachedSeal = attachedSeal > 0 && !i.rows().isEmpty() ? Long.MAX_VALUE : attachedSeal;
       }
       case Command.StartChain start when chain.isEmpty() ->
           chain = Optional.of(ChainRecorder.start(shard, ownership.keys().orElse(start.keys())));
@@ -197,6 +215,39 @@ public final class ShardState {
       case Command.Sweep s -> sweep(s);
       case Command.Configure c -> {} // The Paxos replica stores the configuration with its ballots.
     }
+  }
+
+  /// Takes over a parcel, whose versions the replica has already put into its store.
+  private void attach(Parcel parcel) {
+    attachedSeal = parcel.slot();
+    versions.attached(parcel.newest());
+    versions.tombstones().attach(parcel, slot);
+    ctsMax = Timestamp.max(ctsMax, parcel.newest());
+    hasLifetimes |= parcel.hasLifetimes();
+    raiseHorizon(parcel.horizon());
+  }
+
+  /// Returns the parcel of a seal that has just been applied. It omits the memtable that is being
+  /// flushed, so the store must take it after that flush and before the next.
+  public StateFlush.Effect.Seals seal(Command.Seal seal) {
+    var parcel =
+        new Parcel(
+            seal, slot, ctsMax, horizon, hasLifetimes, versions.tombstones().within(seal.keys()));
+    return new StateFlush.Effect.Seals(parcel, versions.unflushed(seal.keys()));
+  }
+
+  /// See [ShardMetadata#attachedSeal].
+  public long attachedSeal() {
+    return attachedSeal;
+  }
+
+  /// Returns whether a range has a version, which may be a deletion.
+  ///
+  /// @throws meridian.storage.CorruptRecord if its start is damaged
+  public boolean hasAnyKeyIn(KeyRange range) {
+    List<Key> found = new ArrayList<>(1);
+    versions.scan(range, false, (key, _) -> !found.add(key));
+    return !found.isEmpty();
   }
 
   /// Returns the part that a command commits or aborts. The command must be the next to be applied.

@@ -35,7 +35,7 @@ final class StateDigest {
     versions.tombstones().stream()
         .forEach(one -> digest.add(one.range()).add(one.ts().packed()).add(one.unswept()));
     versions.scan(
-        KeyRange.ALL,
+        comparableKeys(),
         false,
         (key, version) -> {
           Optional<Version> next = Optional.of(version);
@@ -53,6 +53,14 @@ final class StateDigest {
       outcomes = outcomesAfter(Optional.of(outcomes.getLast().txn()));
     }
     return digest.value();
+  }
+
+  /// Omits the keys that the shard will never own, which replicas discard at different times.
+  private KeyRange comparableKeys() {
+    KeyOwnership ownership = shardState.ownership();
+    return new KeyRange(
+        ownership.withdrawnMergeRange().flatMap(KeyRange::end).orElse(Key.EMPTY),
+        ownership.migratedRange().map(KeyRange::start));
   }
 
   private List<TxnRecord> outcomesAfter(Optional<TxnId> last) {

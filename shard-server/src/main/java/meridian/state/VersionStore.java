@@ -121,6 +121,23 @@ public final class VersionStore {
     journal.invalidate();
   }
 
+  /// Called when the store has attached versions up to a timestamp, bypassing the memtable.
+  void attached(Timestamp newest) {
+    flushedTsMax = Timestamp.max(flushedTsMax, newest);
+    flushedKeyMax = Optional.empty();
+    journal.attached(newest);
+  }
+
+  /// Returns the versions of a range in the active memtable.
+  List<SnapshotRow> unflushed(KeyRange range) {
+    List<SnapshotRow> rows = new ArrayList<>();
+    fresh
+        .versions
+        .within(range, false)
+        .forEachRemaining(row -> rows.add(new SnapshotRow(row.getKey(), row.getValue())));
+    return rows;
+  }
+
   public ChangeJournal journal() {
     return journal;
   }

@@ -1,6 +1,8 @@
 package meridian.storage;
 
+import java.util.List;
 import java.util.Optional;
+import meridian.entry.Command;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -13,21 +15,32 @@ import meridian.model.Timestamp;
 /// @param unswept the keys that the sweep has not reached yet
 /// @param sweptSlot the slot of its latest incomplete sweep, which may have skipped keys, or zero
 ///   (rule X13)
+/// @param ordinal its position among the tombstones of a parcel, from one, since those share a
+///   slot; zero for the shard's own
 public record RangeTombstone(
-    KeyRange range, Timestamp ts, long slot, KeyRange unswept, long sweptSlot) {
+    KeyRange range, Timestamp ts, long slot, KeyRange unswept, long sweptSlot, int ordinal) {
   /// The fixed size charged per tombstone. It exceeds the encoded overhead, so that a limit on
   /// bytes also bounds the time to search all tombstones.
   private static final int OVERHEAD_BYTES = 256;
 
   /// Identifies a tombstone within its shard.
-  public record Id(long slot, KeyRange range) {}
+  public record Id(long slot, KeyRange range, int ordinal) {
+    public static Id of(Command.Sweep sweep) {
+      return new Id(sweep.slot(), sweep.range(), sweep.ordinal());
+    }
+  }
 
   public RangeTombstone(KeyRange range, Timestamp ts, long slot) {
-    this(range, ts, slot, range, 0);
+    this(range, ts, slot, range, 0, 0);
   }
 
   public Id id() {
-    return new Id(slot, range);
+    return new Id(slot, range, ordinal);
+  }
+
+  /// Returns the entry that deletes some of the hidden keys.
+  public Command.Sweep sweep(List<Key> keys, KeyRange rest, boolean isComplete) {
+    return new Command.Sweep(slot, range, keys, rest, isComplete, ordinal);
   }
 
   /// Returns the deletion that readers see in place of a hidden value.

@@ -31,6 +31,8 @@ import meridian.model.TxnPart;
 /// @param horizon the earliest timestamp at which the state can still be read
 /// @param wholeFromSlot the state is partial until this slot has been applied
 /// @param hasLifetimes whether the shard has ever stored a value with a lifetime
+/// @param attachedSeal the source's slot of the parcel that the open migration has last attached:
+///   zero if there is none, and the maximum once copied rows have followed it (rule H17)
 /// @param chain present once the shard keeps a ledger
 /// @param leaderless present during a leaderless period
 public record ShardMetadata(
@@ -50,6 +52,7 @@ public record ShardMetadata(
     Optional<ShardMap> map,
     boolean hasLifetimes,
     List<RangeTombstone> tombstones,
+    long attachedSeal,
     Optional<ChainState> chain,
     Optional<LeaderlessState> leaderless) {
   /// The size of the field headers of an encoded read, write or participant.
@@ -141,6 +144,7 @@ public record ShardMetadata(
     copy.map = map;
     copy.hasLifetimes = hasLifetimes;
     copy.tombstones = tombstones;
+    copy.attachedSeal = attachedSeal;
     copy.chain = chain;
     copy.leaderless = leaderless;
     return copy;
@@ -164,6 +168,7 @@ public record ShardMetadata(
     private Optional<ShardMap> map = Optional.empty();
     private boolean hasLifetimes;
     private List<RangeTombstone> tombstones = List.of();
+    private long attachedSeal;
     private Optional<ChainState> chain = Optional.empty();
     private Optional<LeaderlessState> leaderless = Optional.empty();
 
@@ -252,6 +257,7 @@ public record ShardMetadata(
           map,
           hasLifetimes,
           tombstones,
+          attachedSeal,
           chain,
           leaderless);
     }

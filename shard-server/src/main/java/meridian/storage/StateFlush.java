@@ -2,6 +2,8 @@ package meridian.storage;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.entry.Parcel;
+import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.TxnId;
@@ -32,7 +34,16 @@ public record StateFlush(
 
     /// Lets the store drop the outcomes that no participant needs, according to the flush's
     /// metadata and to a map that identifies dissolved shards (rule G3).
-    record Settles(ShardMap map) implements Effect {}
+    ///
+    /// @param trimmed keys whose versions are discarded, including those of this flush
+    record Settles(ShardMap map, List<KeyRange> trimmed) implements Effect {}
+
+    /// Stores a parcel for its target: the shard's stored versions of the keys, and some unflushed
+    /// ones. The shard itself does not change.
+    record Seals(Parcel parcel, List<SnapshotRow> unflushed) implements Effect {}
+
+    /// Replaces the versions of a stored parcel's keys with those of the parcel, at one slot.
+    record Attaches(Parcel parcel, long slot) implements Effect {}
 
     /// Discards an extent, even if it is damaged. The flush's rows or outcomes lie within it.
     record Replaces(StateExtent extent) implements Effect {}
@@ -66,9 +77,22 @@ public record StateFlush(
         false);
   }
 
+  /// Returns a flush without rows.
+  public static StateFlush of(ShardId shard, ShardMetadata metadata, Effect effect) {
+    return new StateFlush(shard, List.of(), List.of(), List.of(), metadata).with(effect);
+  }
+
   public static StateFlush erasure(ShardId shard) {
-    return new StateFlush(shard, List.of(), List.of(), List.of(), ShardMetadata.empty())
-        .with(new Effect.Erases());
+    return of(shard, ShardMetadata.empty(), new Effect.Erases());
+  }
+
+  /// Whether stored versions may disappear or change, other than by garbage collection.
+  public boolean discardsVersions() {
+    return switch (effect) {
+      case Effect.Keeps _, Effect.Seals _ -> false;
+      case Effect.Settles settles -> !settles.trimmed().isEmpty();
+      case Effect.Replaces _, Effect.Attaches _, Effect.Erases _ -> true;
+    };
   }
 
   public boolean erases() {
@@ -80,7 +104,11 @@ public record StateFlush(
   }
 
   public StateFlush settlingUnder(ShardMap map) {
-    return with(new Effect.Settles(map));
+    return settlingUnder(map, List.of());
+  }
+
+  public StateFlush settlingUnder(ShardMap map, List<KeyRange> trimmed) {
+    return with(new Effect.Settles(map, List.copyOf(trimmed)));
   }
 
   private StateFlush with(Effect other) {

@@ -2,6 +2,7 @@ package meridian.storage;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.entry.Parcel;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -67,6 +68,11 @@ public interface StateReader {
 
   /// Returns the damage that the store has found by itself, and that is not repaired yet.
   default List<CorruptRecord> damage(ShardId shard) {
+    return List.of();
+  }
+
+  /// Returns the parcels that await their targets.
+  default List<Parcel> parcels() {
     return List.of();
   }
 

@@ -102,6 +102,7 @@ public final class LogTail {
   private KeyOwnership ownership;
 
   private boolean hasLifetimes;
+  private long attachSlot;
   private Optional<LeaderlessState> leaderless;
 
   public LogTail(ShardState shardState) {
@@ -176,7 +177,11 @@ public final class LogTail {
       case Command.Barrier b -> {}
       case Command.Configure c -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
-      case Command.Sweep s -> {}
+      case Command.Sweep _, Command.Seal _, Command.Trim _ -> {}
+      case Command.Attach attach -> {
+        attachSlot = entry.slot();
+        hasLifetimes |= attach.parcel().hasLifetimes();
+      }
       case Command.Remap r -> ownership = KeyOwnership.of(shardState.shard(), Optional.of(r.map()));
       case Command.Import i -> copy(i.rows(), entry.slot());
     }
@@ -354,6 +359,16 @@ public final class LogTail {
   /// Whether the unapplied part of the log imports a version of a key.
   public boolean hasUnappliedCopy(Key key) {
     return copies.containsKey(key);
+  }
+
+  public boolean hasUnappliedCopyIn(KeyRange range) {
+    return copies.hasAnyIn(range);
+  }
+
+  /// Whether the log has an unapplied attachment, whose versions this view lacks. Until it is
+  /// applied, the leader changes neither keys nor members (rule H18).
+  public boolean isAttaching() {
+    return attachSlot > shardState.slot();
   }
 
   /// The bytes of the shard's range tombstones if a part and all undecided ones commit.

@@ -70,6 +70,9 @@ public final class LeaderFixture {
   public static final NodeId PEER = new NodeId(2);
   public static final NodeId OTHER_PEER = new NodeId(3);
 
+  /// The members of a migration's target that needs a copy, since one has no replica of the source.
+  public static final List<NodeId> OTHER_SERVERS = List.of(PEER, new NodeId(4));
+
   /// The coordinator that sends the requests and receives the votes.
   public static final NodeId COORDINATOR = new NodeId(70_000);
 

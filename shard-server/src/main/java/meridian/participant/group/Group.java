@@ -1,5 +1,7 @@
 package meridian.participant.group;
 
+import java.util.List;
+import meridian.entry.Parcel;
 import meridian.model.KeyRange;
 import meridian.model.ShardMap;
 
@@ -15,6 +17,9 @@ public interface Group extends ReplicatedLog, ClusterView, ResourcePressure {
 
   /// Returns the shard with the keys that it owns according to its applied log.
   ShardMap.Shard shard();
+
+  /// Returns the parcels that this node holds for the shard.
+  List<Parcel> parcels();
 
   /// Returns the key range of [#shard].
   default KeyRange keys() {

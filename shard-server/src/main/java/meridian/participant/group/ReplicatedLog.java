@@ -58,6 +58,9 @@ public interface ReplicatedLog {
     return ballot.configuration() == 0 ? 0 : members(ballot).size();
   }
 
+  /// Whether this replica leads the newest configuration, and no other is requested.
+  boolean hasSettledMembers();
+
   /// The newest configuration that this replica knows.
   Configuration configuration();
 }

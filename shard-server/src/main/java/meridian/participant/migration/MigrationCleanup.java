@@ -65,11 +65,26 @@ final class MigrationCleanup {
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
 
+    if (ParcelAttacher.mayUseReferences(group, shardState)) {
+      trim(group, voter, out);
+      return;
+    }
     Step step = new Step();
     shardState.scan(rest, false, step);
     rest = rest.intersect(step.rest);
     if (!step.deletions.isEmpty()) {
       slotLogged = voter.append(new Command.Import(step.deletions, Timestamp.ZERO), out);
+    }
+  }
+
+  /// Discards all the keys with one entry. It waits for the barrier, since an earlier leader's
+  /// entries may start a ledger.
+  private void trim(Group group, Voter voter, Effects out) {
+    if (group.barrierChosen()) {
+      if (shardState.hasAnyKeyIn(rest)) {
+        voter.append(new Command.Trim(rest), out);
+      }
+      rest = KeyRange.NONE;
     }
   }
 

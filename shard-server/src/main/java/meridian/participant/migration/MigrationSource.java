@@ -23,10 +23,10 @@ import meridian.state.ShardState;
 
 /// Runs a migration at the source's leader:
 ///
-/// 1. It copies the keys' versions into the target's log, while clients keep writing (rules H2,
+/// 1. It closes the keys to new transactions, and waits for the undecided ones (rule H4).
+/// 2. It offers their versions to the target as a parcel (rule H16). If the target cannot use one,
+///    it has copied them into the target's log before step 1, and now sends the rest (rules H2,
 ///    H3).
-/// 2. It closes the keys to new transactions, waits for the undecided ones, and sends the rest
-///    (rule H4).
 /// 3. It logs the migration. Once that is applied, it notifies the target (rules H5, H6).
 ///
 /// Until step 3 it may withdraw the plan instead (rule H10).
@@ -49,6 +49,9 @@ final class MigrationSource {
   /// silence, the target may have been rebuilt without the copied keys.
   private static final long ACCEPTED_MICROS_MAX = 1_000_000;
 
+  /// How often the keys are closed for a parcel before they are copied instead.
+  private static final int OFFERS_MAX = 2;
+
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
@@ -56,6 +59,8 @@ final class MigrationSource {
   private final MigrationTargetClient targetClient;
   private final StepPacer pacer = new StepPacer(0);
   private Optional<MigrationCopier> copier = Optional.empty();
+  private Optional<ParcelOffer> offer = Optional.empty();
+  private int offersLeft = OFFERS_MAX;
 
   /// The next chunk, while it waits for one in flight that has some of its keys.
   private Optional<Command.Import> held = Optional.empty();
@@ -108,9 +113,14 @@ final class MigrationSource {
         copier = Optional.empty();
         hasCaughtUp = false;
       }
+      offer.ifPresent(pending -> pending.accepted(m.id()));
       acceptedBy = Optional.of(m.leader());
       acceptedMicros = now.monotonicMicros();
     }
+  }
+
+  void on(ParticipantMessage.ParcelStored m, NodeId from) {
+    offer.ifPresent(pending -> pending.on(m, from));
   }
 
   /// Whether the target has accepted a request of this leader.
@@ -137,6 +147,8 @@ final class MigrationSource {
                   end(map.withdrawn(), out);
                 } else if (awaitsTarget) {
                   probeTarget(migrations, clock, now, out);
+                } else if (mayOffer(plan)) {
+                  offer(map, plan, clock, now, out);
                 } else {
                   copy(map, plan, clock, now, out);
                 }
@@ -219,16 +231,83 @@ final class MigrationSource {
     voter.close(KeyRange.NONE, out);
   }
 
+  private void handOff(ShardMap map, Effects out) {
+    end(map.ceded(voter.tail().beginMax()), out);
+  }
+
+  /// Returns whether to pass the keys by reference. That needs a source replica beside each of the
+  /// target's. An attempt runs to its end, and none follows the start of a copy.
+  private boolean mayOffer(Migrations.Plan plan) {
+    boolean isPossible =
+        ParcelAttacher.mayUseReferences(group, shardState)
+            && group.configuration().members().containsAll(group.replicas(plan.target()));
+    if (!isPossible && !isClosed) {
+      offersLeft = 0;
+    }
+    return offersLeft > 0;
+  }
+
+  private void offer(ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
+    if (!isClosed) {
+      closeIfTargetAnswers(map, plan, clock, now, out);
+    } else if (now.monotonicMicros() >= turnMicros) {
+      offer = Optional.empty();
+      offersLeft--;
+      targetClient.cancel();
+      turn(KeyRange.NONE, now, out);
+    } else if (offer.isEmpty()) {
+      if (voter.isDrained()) {
+        var seal =
+            new Command.Seal(
+                random.nextLong(), plan.target(), map.migrations().count(), plan.keys());
+        offer = Optional.of(new ParcelOffer(seal));
+        voter.append(seal, out);
+      }
+    } else if (offer.get().isAttached() && !isAnswerOld(now)) {
+      if (isCutoffNear(clock)) {
+        handOff(map, out);
+      }
+    } else if (targetClient.isIdle()) {
+      offer
+          .get()
+          .nextRequest(group, random.nextLong())
+          .ifPresent(request -> targetClient.ask(request, now, out));
+    }
+  }
+
+  /// Closes the keys only for a target that has just answered, so that clients do not wait for its
+  /// election.
+  private void closeIfTargetAnswers(
+      ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
+    if (now.monotonicMicros() < turnMicros || !targetClient.isIdle() || !isCutoffNear(clock)) {
+      return;
+    }
+    if (isAnswerOld(now)) {
+      send(new Command.Import(List.of(), Timestamp.ZERO), map.migrations(), now, out);
+    } else {
+      turn(plan.keys(), now, out);
+    }
+  }
+
+  /// Closes some keys, or reopens all if the range is empty.
+  private void turn(KeyRange closed, Now now, Effects out) {
+    isClosed = !closed.isEmpty();
+    turnMicros = now.monotonicMicros() + CLOSED_MICROS_MAX;
+    voter.close(closed, out);
+  }
+
+  private boolean isAnswerOld(Now now) {
+    return acceptedBy.isEmpty() || now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
+  }
+
   private void copy(ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
     MigrationCopier running =
         copier.orElseGet(
             () -> new MigrationCopier(shardState, plan.keys(), group.currentSettings().budgets()));
     copier = Optional.of(running);
     if (now.monotonicMicros() >= turnMicros && (isClosed || mayClose(clock))) {
-      isClosed = !isClosed;
+      turn(isClosed ? KeyRange.NONE : plan.keys(), now, out);
       closures += isClosed ? 1 : 0;
-      turnMicros = now.monotonicMicros() + CLOSED_MICROS_MAX;
-      voter.close(isClosed ? plan.keys() : KeyRange.NONE, out);
     }
     boolean isDue = pacer.isDue(now);
     if (held.isPresent()) {
@@ -248,8 +327,7 @@ final class MigrationSource {
     }
     // An empty chunk checks that the target still has the same leader, and so has not lost the copy
     // in a rebuild (rule N11).
-    boolean isAnswerOld = now.monotonicMicros() - acceptedMicros > ACCEPTED_MICROS_MAX;
-    if (!running.isDone() || (isClosed && isAnswerOld)) {
+    if (!running.isDone() || (isClosed && isAnswerOld(now))) {
       pacer.stepped(now);
       Command.Import piece = running.next();
       hasCaughtUp = running.isDone();
@@ -262,7 +340,7 @@ final class MigrationSource {
         send(piece, map.migrations(), now, out);
       }
     } else if (isClosed && isCutoffNear(clock)) {
-      end(map.ceded(voter.tail().beginMax()), out);
+      handOff(map, out);
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
+import meridian.entry.Parcel;
 import meridian.model.Loops;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -27,23 +28,26 @@ final class MigrationTarget {
   private final Group group;
   private final ShardState shardState;
   private final Voter voter;
+  private final ParcelAttacher attacher;
   private final List<Logged> logged = new ArrayList<>();
 
-  MigrationTarget(Group group, ShardState shardState, Voter voter) {
+  MigrationTarget(Group group, ShardState shardState, Voter voter, ParcelAttacher attacher) {
+    this.attacher = attacher;
     this.group = group;
     this.shardState = shardState;
     this.voter = voter;
   }
 
-  /// Logs the source's chunk or handoff, and returns whether the request was accepted.
+  /// Logs the source's chunk, parcel or handoff, and returns whether the request was accepted.
   boolean take(ParticipantMessage.ToTarget request, NodeId from, Effects out) {
     if (Loops.any(logged, one -> one.request().id() == request.id())) {
       return true;
     }
-    if (logged.size()
-        >= (request instanceof ParticipantMessage.CopyKeys
-            ? MigrationTargetClient.WINDOW_MAX
-            : 1)) {
+    if (voter.tail().isAttaching()
+        || logged.size()
+            >= (request instanceof ParticipantMessage.CopyKeys
+                ? MigrationTargetClient.WINDOW_MAX
+                : 1)) {
       return false;
     }
     switch (request) {
@@ -60,8 +64,24 @@ final class MigrationTarget {
         raiseFence(m, out);
         voter.append(voter.tail().withoutRepeats(m.piece()), out);
       }
+      case ParticipantMessage.AttachKeys m -> {
+        Optional<Parcel> parcel =
+            isAwaited(m, m.migrations()) && hasCapacity()
+                ? attacher.offeredBy(m)
+                : Optional.empty();
+        if (parcel.isEmpty()) {
+          return false;
+        }
+        raiseFence(m, out);
+        if (!attacher.isAttached(parcel.get())) {
+          voter.append(new Command.Attach(parcel.get()), out);
+        }
+      }
       case ParticipantMessage.KeysMigrated m -> {
         if (isAwaited(m, m.map().migrations().count() - 1)) {
+          if (attacher.restoreFor(m.map(), out)) {
+            return false;
+          }
           voter.append(new Command.ClosedTimestamp(m.floor()), out);
           voter.append(new Command.Remap(m.map()), out);
         } else if (lacksMigration(m.map().migrations())) {
@@ -115,7 +135,7 @@ final class MigrationTarget {
   /// Logs that requests from the source's pre-rebuild leaders must be rejected. A rebuilt source
   /// takes an acknowledged chunk as proof that they can no longer complete the migration, so the
   /// target's later leaders must reject them too (rule N23).
-  private void raiseFence(ParticipantMessage.CopyKeys request, Effects out) {
+  private void raiseFence(ParticipantMessage.ToTarget request, Effects out) {
     ShardMap map = voter.tail().ownership().map().orElseThrow();
     int fence = rebuildOf(request).orElse(0);
     if (fence > map.migrations().plan().orElseThrow().fence()) {

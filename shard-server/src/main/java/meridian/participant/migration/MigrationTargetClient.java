@@ -119,6 +119,11 @@ final class MigrationTargetClient {
     tick(now, out);
   }
 
+  /// Stops repeating the pending requests.
+  void cancel() {
+    pending.clear();
+  }
+
   /// Handles a reply, and returns whether it completes a request.
   boolean on(ParticipantMessage.TargetReply m, Now now) {
     Optional<Pending> found =

@@ -29,6 +29,7 @@ public final class Resharding implements LeaderTask {
   private final ShardState shardState;
   private final Voter voter;
   private final RandomGenerator random;
+  private final ParcelAttacher attacher;
   private final MigrationTarget target;
   private final LostMigrationDetector lost;
   private MigrationSource source;
@@ -45,7 +46,8 @@ public final class Resharding implements LeaderTask {
     this.shardState = shardState;
     this.voter = voter;
     this.random = random;
-    this.target = new MigrationTarget(group, shardState, voter);
+    this.attacher = new ParcelAttacher(group, shardState, voter);
+    this.target = new MigrationTarget(group, shardState, voter, attacher);
     this.source = new MigrationSource(group, shardState, voter, random);
     this.cleanups = MigrationCleanup.of(shardState);
     this.lost = new LostMigrationDetector(group, shardState);
@@ -87,6 +89,10 @@ public final class Resharding implements LeaderTask {
     source.on(m, now);
   }
 
+  public void on(ParticipantMessage.ParcelStored m, NodeId from) {
+    source.on(m, from);
+  }
+
   @Override
   public void applied(LogEntry entry, Optional<TxnPart> settled, Effects out) {
     Command command = entry.command();
@@ -112,6 +118,7 @@ public final class Resharding implements LeaderTask {
   public void tick(Timestamp clock, Now now, Effects out) {
     if (!group.mayPropose()
         || !shardState.isComplete()
+        || voter.tail().isAttaching()
         || !voter.tail().ownership().migrations().equals(shardState.ownership().migrations())) {
       return;
     }
@@ -135,6 +142,9 @@ public final class Resharding implements LeaderTask {
     Optional<ShardMap> missing =
         isInDoubt() ? lost.missing().or(() -> lost.renew(clock)) : Optional.empty();
     Optional<ShardMap> planned = unloggedPlan();
+    if (missing.isPresent() && attacher.restoreFor(missing.get(), out)) {
+      return;
+    }
     if (missing.isPresent()) {
       lost.cutoff(missing.get()).ifPresent(cutoff -> forgetOutcomes(cutoff, clock, out));
       voter.append(new Command.Remap(missing.get()), out);

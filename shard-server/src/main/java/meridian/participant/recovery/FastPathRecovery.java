@@ -81,7 +81,7 @@ public final class FastPathRecovery {
       case Command.Remap r -> {}
       case Command.Import i -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
-      case Command.Sweep s -> {}
+      case Command.Sweep _, Command.ByReference _ -> {}
     }
   }
 

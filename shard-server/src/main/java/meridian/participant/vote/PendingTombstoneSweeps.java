@@ -14,7 +14,7 @@ import meridian.storage.RangeTombstone;
 
 /// The `Sweep` entries that a leader has in its log and has not applied (rule X13).
 final class PendingTombstoneSweeps {
-  private record Deletion(long tombstoneSlot, Key key) {}
+  private record Deletion(RangeTombstone.Id tombstone, Key key) {}
 
   private final NavigableMap<Long, Command.Sweep> bySlot = new TreeMap<>();
   private final Set<Deletion> deletions = new LinkedHashSet<>();
@@ -22,22 +22,22 @@ final class PendingTombstoneSweeps {
 
   void logged(long slot, Command.Sweep sweep) {
     bySlot.put(slot, sweep);
-    lastSlots.put(idOf(sweep), slot);
-    sweep.keys().forEach(key -> deletions.add(new Deletion(sweep.slot(), key)));
+    lastSlots.put(RangeTombstone.Id.of(sweep), slot);
+    sweep.keys().forEach(key -> deletions.add(new Deletion(RangeTombstone.Id.of(sweep), key)));
   }
 
   void appliedThrough(long slot) {
     while (!bySlot.isEmpty() && bySlot.firstKey() <= slot) {
       Map.Entry<Long, Command.Sweep> applied = bySlot.pollFirstEntry();
       Command.Sweep sweep = applied.getValue();
-      lastSlots.remove(idOf(sweep), applied.getKey());
-      sweep.keys().forEach(key -> deletions.remove(new Deletion(sweep.slot(), key)));
+      lastSlots.remove(RangeTombstone.Id.of(sweep), applied.getKey());
+      sweep.keys().forEach(key -> deletions.remove(new Deletion(RangeTombstone.Id.of(sweep), key)));
     }
   }
 
   /// Returns whether a pending `Sweep` entry already deletes `key` on behalf of this tombstone.
   boolean deletes(RangeTombstone tombstone, Key key) {
-    return deletions.contains(new Deletion(tombstone.slot(), key));
+    return deletions.contains(new Deletion(tombstone.id(), key));
   }
 
   /// Returns the range of a tombstone that remains to be swept once these entries are applied.
@@ -46,9 +46,5 @@ final class PendingTombstoneSweeps {
         .map(bySlot::get)
         .map(Command.Sweep::unswept)
         .orElse(tombstone.unswept());
-  }
-
-  private static RangeTombstone.Id idOf(Command.Sweep sweep) {
-    return new RangeTombstone.Id(sweep.slot(), sweep.range());
   }
 }

@@ -107,13 +107,7 @@ final class TombstoneSweepPass {
       boolean hasSkipped = step.skipped.contains(member.id());
       // The oldest tombstone always logs its progress, from which the next leader continues.
       if (!keys.isEmpty() || hasSkipped || rest.isEmpty() || member.equals(members.getLast())) {
-        sweeps.add(
-            new Command.Sweep(
-                member.slot(),
-                member.range(),
-                keys,
-                rest.isEmpty() ? KeyRange.NONE : rest,
-                !hasSkipped));
+        sweeps.add(member.sweep(keys, rest.isEmpty() ? KeyRange.NONE : rest, !hasSkipped));
       }
     }
     members.removeIf(member -> !member.unswept().overlaps(ahead));

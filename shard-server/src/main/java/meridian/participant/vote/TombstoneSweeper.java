@@ -104,11 +104,7 @@ public final class TombstoneSweeper implements LeaderTask {
       }
     }
     hidden.forEach(
-        (one, keys) ->
-            log(
-                new Command.Sweep(
-                    one.slot(), one.range(), List.copyOf(keys), unapplied.unswept(one), true),
-                out));
+        (one, keys) -> log(one.sweep(List.copyOf(keys), unapplied.unswept(one), true), out));
   }
 
   /// Returns the unswept tombstone that hides a key's newest version, if any. Returns empty if that
@@ -154,6 +150,8 @@ public final class TombstoneSweeper implements LeaderTask {
         new ScanBudget(Math.min(KEYS_PER_STEP, group.currentSettings().budgets().scanKeysMax()));
     tombstones.stream()
         .filter(one -> !one.unswept().isEmpty() && !inPasses.contains(one.id()))
+        // Another attachment could remove such a tombstone before its sweep is applied.
+        .filter(one -> !shardState.ownership().isIncoming(one))
         .takeWhile(_ -> passes.size() < PASSES_MAX)
         .forEach(this::assign);
     while (!passes.isEmpty() && !budget.isSpent()) {
@@ -162,7 +160,7 @@ public final class TombstoneSweeper implements LeaderTask {
       for (Command.Sweep sweep : pass.step(budget)) {
         slotLogged = log(sweep, out);
         if (sweep.unswept().isEmpty()) {
-          inPasses.remove(new RangeTombstone.Id(sweep.slot(), sweep.range()));
+          inPasses.remove(RangeTombstone.Id.of(sweep));
         }
       }
       if (pass.isDone()) {

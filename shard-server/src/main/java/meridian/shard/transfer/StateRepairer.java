@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.entry.Ballot;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.node.Effects;
@@ -12,6 +13,7 @@ import meridian.state.StateMessage;
 import meridian.state.StateMessage.Cursor;
 import meridian.state.StateMessage.SnapshotChunk;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
@@ -35,11 +37,18 @@ public final class StateRepairer {
   /// @param tries how often the chunk has been requested
   private record Request(long slot, long untilMicros, int tries) {}
 
+  /// The keys of a parcel that this node lacks (rule H18).
+  ///
+  /// @param slot the slot of the attachment, which the peer must have stored
+  /// @param rest empty while the last chunk is being stored
+  private record Fetch(long slot, Optional<Repair> rest) {}
+
   private final ShardId shard;
   private final Supplier<List<NodeId>> peers;
   private final StateReader state;
   private Optional<Repair> repair = Optional.empty();
   private Optional<Request> request = Optional.empty();
+  private Optional<Fetch> fetch = Optional.empty();
 
   /// How often to request a chunk. It doubles after each failure, since a flush makes the answer of
   /// a slow peer too old, and starts again at one, since no peer may have the chunk.
@@ -67,8 +76,29 @@ public final class StateRepairer {
     return repairsStored;
   }
 
-  public void repaired() {
-    repairsStored++;
+  /// Called when a chunk is durable.
+  ///
+  /// @return whether it was the last of a fetch
+  public boolean repaired() {
+    repairsStored += fetch.isEmpty() ? 1 : 0;
+    boolean isFetched = fetch.filter(running -> running.rest().isEmpty()).isPresent();
+    fetch = fetch.filter(_ -> !isFetched);
+    return isFetched;
+  }
+
+  /// Replaces some keys with those of a peer that has stored a slot, unless that is under way.
+  /// Unlike a repair, it continues where it has stopped, however often peers fail to answer.
+  public void fetch(KeyRange keys, long slot) {
+    if (fetch.isEmpty()) {
+      var extent = new StateExtent.Versions(RowSpan.of(keys));
+      fetch = Optional.of(new Fetch(slot, Optional.of(new Repair(extent, Cursor.before(extent)))));
+      abandon();
+    }
+  }
+
+  public void cancelFetch() {
+    fetch = Optional.empty();
+    abandon();
   }
 
   /// Schedules a repair, unless one is under way. Other damage is found again afterwards.
@@ -100,6 +130,7 @@ public final class StateRepairer {
       abandon();
       return;
     }
+    repair = repair.or(() -> fetch.flatMap(Fetch::rest));
     if (repair.isEmpty() && now.monotonicMicros() >= pollAtMicros) {
       pollAtMicros = now.monotonicMicros() + RETRY_MICROS;
       List<CorruptRecord> known = state.damage(shard);
@@ -111,18 +142,19 @@ public final class StateRepairer {
       request =
           Optional.of(
               new Request(slotShown(flushed), now.monotonicMicros() + RETRY_MICROS, tries + 1));
-      var fetch =
+      var wanted =
           StateMessage.SnapshotFetch.ofRepair(
               shard, ballot, slotShown(flushed), repair.get().from());
-      peers.get().forEach(peer -> out.send(peer, fetch));
+      peers.get().forEach(peer -> out.send(peer, wanted));
     } else {
       abandon();
     }
   }
 
-  /// Returns the highest slot that any stored data may reflect.
-  private static long slotShown(ShardMetadata flushed) {
-    return Math.max(flushed.slot(), flushed.wholeFromSlot());
+  /// Returns the highest slot that any stored data may reflect, or must reflect after a fetch.
+  private long slotShown(ShardMetadata flushed) {
+    return Math.max(
+        fetch.map(Fetch::slot).orElse(0L), Math.max(flushed.slot(), flushed.wholeFromSlot()));
   }
 
   /// Whether a chunk answers the pending request.
@@ -142,8 +174,10 @@ public final class StateRepairer {
       return Optional.empty();
     }
     StateExtent damaged = repair.orElseThrow().extent();
+    boolean isOfFetch = repair.equals(fetch.flatMap(Fetch::rest));
     request = Optional.empty();
     repair = m.next().filter(next -> next.isWithin(damaged)).map(next -> new Repair(damaged, next));
+    fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
     pollAtMicros = 0;
     // The chunk reflects the peer's slot and horizon, so the state is partial until that slot.
     return Optional.of(m.flushWith(flushed.withHorizon(m.horizon()).withWholeFrom(m.sentAtSlot())));

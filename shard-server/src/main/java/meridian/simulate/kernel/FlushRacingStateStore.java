@@ -2,6 +2,7 @@ package meridian.simulate.kernel;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.entry.Parcel;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -97,5 +98,10 @@ final class FlushRacingStateStore implements StateStore {
   @Override
   public void close() {
     store.close();
+  }
+
+  @Override
+  public List<Parcel> parcels() {
+    return store.parcels();
   }
 }

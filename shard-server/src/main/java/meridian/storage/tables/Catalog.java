@@ -30,6 +30,8 @@ final class Catalog {
   /// The kind of the record of the first [Space]. Those of the others follow.
   private static final byte SPACES = 3;
 
+  private static final byte PARCELS = 16;
+
   private static final int FORMAT = 1;
 
   private final Cells cells;
@@ -84,6 +86,9 @@ final class Catalog {
   private ShardView decode(ShardView view, byte kind, byte[] record) {
     return switch (kind) {
       case METADATA -> view.withMetadata(Optional.of(format.tables(record)));
+      case PARCELS ->
+          view.withParcels(
+              Decoder.decode(record, in -> in.list(Integer.MAX_VALUE, StoredParcel::read)));
       case CHAIN -> view.withChain(Decoder.decode(record, ChainIndex::read));
       default ->
           view.with(
@@ -148,6 +153,13 @@ final class Catalog {
     }
     if (!next.chain().equals(before.chain())) {
       changed.put(name(CHAIN, shard), next.chain().map(index -> Encoder.encode(index::write)));
+    }
+    if (!next.parcels().equals(before.parcels())) {
+      changed.put(
+          name(PARCELS, shard),
+          Optional.of(next.parcels())
+              .filter(some -> !some.isEmpty())
+              .map(some -> Encoder.encode(out -> out.list(some, StoredParcel::write))));
     }
     for (int space = 0; space < next.spaces().size(); space++) {
       RowSet rows = next.spaces().get(space);

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
+import meridian.entry.Parcel;
 import meridian.ledger.format.Encoder;
+import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
@@ -23,6 +25,8 @@ import meridian.storage.cells.RecordFormat;
 /// Writes the rows of one flush into one file, and derives the shard's next view.
 final class FlushWriter {
   private static final int KEYS_PER_PAGE = 256;
+  private static final long ATTACHED_RUNS = 1L << 62;
+  private static final long RUNS_PER_PARCEL_MAX = 1 << 16;
 
   private final StateFlush flush;
   private final TableWriter out;
@@ -49,8 +53,21 @@ final class FlushWriter {
     this.number = number;
   }
 
-  /// Returns the span of a space whose stored rows a flush discards.
-  static Optional<RowSpan> discarded(StateFlush flush, Space space) {
+  /// Returns the spans of a space whose stored rows a flush discards.
+  static List<RowSpan> discarded(StateFlush flush, Space space) {
+    List<KeyRange> keys =
+        switch (flush.effect()) {
+          case Effect.Settles settles -> settles.trimmed();
+          case Effect.Attaches attaches -> List.of(attaches.parcel().keys());
+          case Effect.Keeps _, Effect.Seals _, Effect.Replaces _, Effect.Erases _ -> List.of();
+        };
+    return space == Space.VERSIONS && !keys.isEmpty()
+        ? Loops.map(keys, RowSpan::of)
+        : replaced(flush, space).stream().toList();
+  }
+
+  /// Returns the span of a space that a flush replaces with its own rows.
+  private static Optional<RowSpan> replaced(StateFlush flush, Space space) {
     if (space == Space.ARCHIVE) {
       return flush
           .chain()
@@ -67,7 +84,7 @@ final class FlushWriter {
           RowSpan.of(KeyRange.of(Key.EMPTY, RowKeys.ofPage(flush.tables().horizonSlot() + 1, 0))));
     }
     return switch (flush.effect()) {
-      case Effect.Keeps _, Effect.Settles _ -> Optional.empty();
+      case Effect.Keeps _, Effect.Settles _, Effect.Seals _, Effect.Attaches _ -> Optional.empty();
       case Effect.Erases _ -> Optional.of(RowSpan.ALL);
       case Effect.Replaces(StateExtent.Versions(RowSpan span)) ->
           Optional.of(span).filter(_ -> space == Space.VERSIONS);
@@ -84,7 +101,43 @@ final class FlushWriter {
     for (Space space : Space.values()) {
       view = view.with(space, write(space, view.rows(space)));
     }
-    return view;
+    if (flush.effect() instanceof Effect.Attaches(Parcel parcel, long slot)) {
+      view = view.with(Space.VERSIONS, attached(view, parcel, slot));
+    }
+    return view.withParcels(view.parcels().stream().filter(this::isAwaited).toList());
+  }
+
+  private RowSet attached(ShardView view, Parcel parcel, long slot) {
+    StoredParcel stored =
+        Invariant.present(
+            view.parcels().stream()
+                .filter(one -> one.parcel().equals(parcel))
+                .findAny()
+                .orElse(null),
+            "%s has no %s",
+            flush.shard(),
+            parcel);
+    // Other runs have the number of a commit as their id, which stays far below these.
+    return view.rows(Space.VERSIONS)
+        .attaching(stored.rows(), slot, ATTACHED_RUNS + number * RUNS_PER_PARCEL_MAX);
+  }
+
+  /// A parcel stays until the stored state is past its migration, since a restart may replay the
+  /// attachment (rule H18).
+  private boolean isAwaited(StoredParcel stored) {
+    int migrations = flush.tables().map().map(map -> map.migrations().count()).orElse(0);
+    return !flush.erases() && stored.parcel().seal().migrations() >= migrations;
+  }
+
+  /// Returns a parcel of a shard's stored versions and some unflushed ones.
+  StoredParcel seal(ShardView source, Effect.Seals seal) {
+    List<Row> rows = new ArrayList<>();
+    seal.unflushed()
+        .forEach(row -> row.versions().forEach(version -> rows.add(Row.of(row.key(), version))));
+    rows.sort(Row.ORDER);
+    RowSet stored =
+        source.rows(Space.VERSIONS).within(RowSpan.of(seal.parcel().keys()), runs::clip);
+    return new StoredParcel(seal.parcel(), stored.with(number, table(rows, false)));
   }
 
   private RowSet write(Space space, RowSet before) {
@@ -96,14 +149,16 @@ final class FlushWriter {
           case ARCHIVE -> archive();
         };
     rows.sort(Row.ORDER);
-    Optional<RowSpan> discarded = discarded(flush, space);
-    RowSet kept = discarded.map(span -> before.without(span, runs::clip)).orElse(before);
+    RowSet kept = before;
+    for (RowSpan span : discarded(flush, space)) {
+      kept = kept.without(span, runs::clip);
+    }
     if (rows.isEmpty()) {
       return kept;
     }
     // Every run has room for the replacement of a span, so a transfer adds no runs.
     boolean fits =
-        discarded
+        replaced(flush, space)
             .filter(
                 span ->
                     span.contains(rows.getFirst().position())
@@ -116,14 +171,19 @@ final class FlushWriter {
                 .map(Run::id)
                 .orElse(number)
             : number;
-    TableWriter.Builder table =
-        out.begin(fits && Loops.sum(rows, Row::sizeBytes) >= options.smallBytes());
+    return kept.with(
+        run, table(rows, fits && Loops.sum(rows, Row::sizeBytes) >= options.smallBytes()));
+  }
+
+  /// Writes sorted rows, of which the last counts if several have one position.
+  private List<Slice> table(List<Row> rows, boolean compresses) {
+    TableWriter.Builder table = out.begin(compresses);
     for (int i = 0; i < rows.size(); i++) {
       if (i + 1 == rows.size() || Row.ORDER.compare(rows.get(i), rows.get(i + 1)) != 0) {
         table.add(rows.get(i));
       }
     }
-    return kept.with(run, table.end(-1));
+    return table.end(-1);
   }
 
   private List<Row> versions(RowSet stored) {
@@ -138,7 +198,10 @@ final class FlushWriter {
         rows.add(Row.of(block, row));
       }
     }
-    discarded(flush, Space.VERSIONS)
+    if (flush.effect() instanceof Effect.Settles settles) {
+      settles.trimmed().forEach(keys -> rows.removeIf(row -> keys.contains(row.key())));
+    }
+    replaced(flush, Space.VERSIONS)
         .map(RowSpan::from)
         .filter(from -> from.isWithinKey() && isCollectedAbove(from, stored))
         .ifPresent(from -> rows.removeIf(row -> row.key().equals(from.key())));

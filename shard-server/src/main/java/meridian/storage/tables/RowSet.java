@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
+import meridian.model.Loops;
+import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
 /// The union of the rows of some runs. A key and a timestamp identify a row, so the order of the
@@ -59,6 +61,32 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
   RowSet without(RowSpan span, BiFunction<Slice, RowSpan, Slice> clip) {
     return new RowSet(
         without(span, _ -> true, clip).runs, new Run(0, damaged).without(span, clip).slices());
+  }
+
+  /// Returns only the rows of a span.
+  RowSet within(RowSpan span, BiFunction<Slice, RowSpan, Slice> clip) {
+    RowSet rest = this;
+    for (RowSpan outside :
+        List.of(
+            new RowSpan(RowPosition.START, span.from()), new RowSpan(span.to(), RowPosition.END))) {
+      rest = outside.isEmpty() ? rest : rest.without(outside, clip);
+    }
+    return rest;
+  }
+
+  /// Adds another shard's rows at a slot, in new runs with the ids from `firstRunId` on.
+  RowSet attaching(RowSet other, long slot, long firstRunId) {
+    List<Run> all = new ArrayList<>(runs);
+    for (Run run : other.runs) {
+      all.add(
+          new Run(
+              firstRunId + all.size() - runs.size(),
+              Loops.map(run.slices(), slice -> slice.attachedAt(slot))));
+    }
+    return new RowSet(
+        all,
+        Stream.concat(damaged.stream(), other.damaged.stream().map(slice -> slice.attachedAt(slot)))
+            .toList());
   }
 
   /// Takes the damaged part of a table out of its run. Changes nothing if no run has that part.

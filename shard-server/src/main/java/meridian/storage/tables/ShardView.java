@@ -14,13 +14,18 @@ import meridian.storage.ShardMetadata;
 /// @param metadata empty before the first flush, and after an erasure
 /// @param spaces the rows of each [Space], by its ordinal
 
+/// @param parcels the versions that other shards have left for this one
 record ShardView(
-    Optional<ShardMetadata> metadata, Optional<ChainIndex> chain, List<RowSet> spaces) {
+    Optional<ShardMetadata> metadata,
+    Optional<ChainIndex> chain,
+    List<RowSet> spaces,
+    List<StoredParcel> parcels) {
   static final ShardView EMPTY =
       new ShardView(
           Optional.empty(),
           Optional.empty(),
-          Collections.nCopies(Space.values().length, RowSet.EMPTY));
+          Collections.nCopies(Space.values().length, RowSet.EMPTY),
+          List.of());
 
   @SuppressWarnings("EnumOrdinal") // The catalog's format fixes the order.
   RowSet rows(Space space) {
@@ -31,15 +36,20 @@ record ShardView(
     return new ShardView(
         metadata,
         chain,
-        Stream.of(Space.values()).map(one -> one == space ? rows : rows(one)).toList());
+        Stream.of(Space.values()).map(one -> one == space ? rows : rows(one)).toList(),
+        parcels);
   }
 
   ShardView withMetadata(Optional<ShardMetadata> next) {
-    return new ShardView(next, chain, spaces);
+    return new ShardView(next, chain, spaces, parcels);
   }
 
   ShardView withChain(ChainIndex next) {
-    return new ShardView(metadata, Optional.of(next), spaces);
+    return new ShardView(metadata, Optional.of(next), spaces, parcels);
+  }
+
+  ShardView withParcels(List<StoredParcel> next) {
+    return new ShardView(metadata, chain, spaces, List.copyOf(next));
   }
 
   long horizonSlot() {
@@ -48,7 +58,9 @@ record ShardView(
 
   SortedSet<Long> files() {
     SortedSet<Long> files = new TreeSet<>();
-    spaces.stream().flatMap(RowSet::slices).forEach(slice -> files.add(slice.table().file()));
+    Stream.concat(spaces.stream(), parcels.stream().map(StoredParcel::rows))
+        .flatMap(RowSet::slices)
+        .forEach(slice -> files.add(slice.table().file()));
     return files;
   }
 }

@@ -16,6 +16,10 @@ record Slice(Table table, RowSpan span, long bytes) {
     return (double) total * bytes / table.bytes();
   }
 
+  Slice attachedAt(long slot) {
+    return new Slice(table.attachedAt(slot), span, bytes);
+  }
+
   static Slice read(Decoder in) {
     return new Slice(Table.read(in), new RowSpan(readPosition(in), readPosition(in)), in.u63());
   }

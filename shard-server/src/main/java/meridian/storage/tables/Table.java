@@ -13,6 +13,8 @@ import meridian.model.Timestamp;
 /// @param historyBytes the part of `bytes` in the tree of older versions
 /// @param isCollected whether a merge has dropped every deletion that hides nothing
 
+/// @param overridesSlots whether `slotMax` replaces the slots of all rows, which another shard
+///   wrote
 record Table(
     long file,
     Tree newest,
@@ -24,13 +26,40 @@ record Table(
     long tsMin,
     long tsMax,
     long slotMax,
-    boolean isCollected) {
+    boolean isCollected,
+    boolean overridesSlots) {
+  private static final int COLLECTED = 1;
+  private static final int OVERRIDES_SLOTS = 2;
+
+  /// Returns this table as the shard sees it that has attached it at a slot.
+  Table attachedAt(long slot) {
+    return new Table(
+        file,
+        newest,
+        history,
+        bytes,
+        historyBytes,
+        rows,
+        deletions,
+        tsMin,
+        tsMax,
+        slot,
+        false,
+        true);
+  }
+
+  Row shown(Row row) {
+    return overridesSlots
+        ? new Row(row.key(), row.ts(), slotMax, row.kind(), row.bytes(), row.offset(), row.length())
+        : row;
+  }
+
   /// Returns a stand-in for rows that were already damaged in an earlier format. No file has its
   /// number.
   static Table lost(Timestamp newest) {
     var unreadable = new Tree(new BlockRef(0, 1, 0), 0);
     return new Table(
-        0, unreadable, Optional.of(unreadable), 1, 0, 1, 0, 0, newest.packed(), 0, false);
+        0, unreadable, Optional.of(unreadable), 1, 0, 1, 0, 0, newest.packed(), 0, false, false);
   }
 
   /// A tree of blocks. A row of an index block has the lowest position of a child, the size of the
@@ -51,23 +80,45 @@ record Table(
   }
 
   static Table read(Decoder in) {
+    var table =
+        new Table(
+            in.u63(),
+            Tree.read(in),
+            in.optional(Tree::read),
+            in.u63(),
+            in.u63(),
+            in.u63(),
+            in.u63(),
+            in.u63(),
+            in.u63(),
+            in.u63(),
+            false,
+            false);
+    return table.withFlags(in.u8());
+  }
+
+  private Table withFlags(int flags) {
     return new Table(
-        in.u63(),
-        Tree.read(in),
-        in.optional(Tree::read),
-        in.u63(),
-        in.u63(),
-        in.u63(),
-        in.u63(),
-        in.u63(),
-        in.u63(),
-        in.u63(),
-        in.flag());
+        file,
+        newest,
+        history,
+        bytes,
+        historyBytes,
+        rows,
+        deletions,
+        tsMin,
+        tsMax,
+        slotMax,
+        (flags & COLLECTED) != 0,
+        (flags & OVERRIDES_SLOTS) != 0);
   }
 
   void write(Encoder out) {
     newest.write(out.i64(file));
     out.optional(history, Tree::write).i64(bytes).i64(historyBytes).i64(rows).i64(deletions);
-    out.i64(tsMin).i64(tsMax).i64(slotMax).flag(isCollected);
+    out.i64(tsMin)
+        .i64(tsMax)
+        .i64(slotMax)
+        .u8((isCollected ? COLLECTED : 0) | (overridesSlots ? OVERRIDES_SLOTS : 0));
   }
 }

@@ -10,6 +10,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import meridian.entry.Parcel;
 import meridian.ledger.format.ArchivedBlock;
 import meridian.ledger.format.Decoder;
 import meridian.model.Key;
@@ -269,6 +270,14 @@ public class TableReader implements StateReader {
       }
     }
     return found;
+  }
+
+  @Override
+  public List<Parcel> parcels() {
+    return catalog.views().values().stream()
+        .flatMap(view -> view.parcels().stream())
+        .map(StoredParcel::parcel)
+        .toList();
   }
 
   @Override

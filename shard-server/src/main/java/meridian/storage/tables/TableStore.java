@@ -1,5 +1,6 @@
 package meridian.storage.tables;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
@@ -41,6 +41,9 @@ public class TableStore extends TableReader implements StateStore {
 
   private Optional<Merge> merging = Optional.empty();
 
+  /// How many shards list each file. They share files after a migration.
+  private final SortedMap<Long, Integer> listings = new TreeMap<>();
+
   /// The last number that was given to a file.
   private long lastFile;
 
@@ -60,24 +63,22 @@ public class TableStore extends TableReader implements StateStore {
         format);
     this.files = files;
     this.policy = new MergePolicy(options);
+    this.catalog
+        .views()
+        .values()
+        .forEach(view -> view.files().forEach(file -> listings.merge(file, 1, Integer::sum)));
     this.lastFile =
-        Stream.concat(files.list().stream(), listedFiles().stream()).reduce(0L, Math::max);
+        Stream.concat(files.list().stream(), listings.keySet().stream()).reduce(0L, Math::max);
     for (ShardId shard : this.catalog.views().keySet()) {
       Stream.of(Space.values()).forEach(space -> changed.add(new QueueId(shard, space)));
     }
   }
 
-  private SortedSet<Long> listedFiles() {
-    SortedSet<Long> listed = new TreeSet<>();
-    catalog.views().values().forEach(view -> listed.addAll(view.files()));
-    return listed;
-  }
-
   /// Deletes what crashes have left. Call it before any write, once the catalog is known to be
   /// current.
   public void deleteUnlistedFiles() {
-    SortedSet<Long> listed = listedFiles();
-    files.list().stream().filter(file -> !listed.contains(file)).forEach(files::delete);
+
+    files.list().stream().filter(file -> !listings.containsKey(file)).forEach(files::delete);
   }
 
   @Override
@@ -85,9 +86,14 @@ public class TableStore extends TableReader implements StateStore {
     ShardId shard = flush.shard();
     long file = ++lastFile;
     try (var out = new TableWriter(files, runs.blocks().codec(), policy.options(), file)) {
-      ShardView next =
-          new FlushWriter(flush, out, runs, format, policy.options(), nextNumber())
-              .write(catalog.view(shard));
+      var writer = new FlushWriter(flush, out, runs, format, policy.options(), nextNumber());
+      if (flush.effect() instanceof StateFlush.Effect.Seals seal) {
+        StoredParcel parcel = writer.seal(catalog.view(shard), seal);
+        out.finish();
+        add(parcel);
+        return;
+      }
+      ShardView next = writer.write(catalog.view(shard));
       out.finish();
       commit(shard, next);
     } catch (LogStore.NoSpace full) {
@@ -95,12 +101,21 @@ public class TableStore extends TableReader implements StateStore {
       throw full;
     }
     for (Space space : Space.values()) {
-      FlushWriter.discarded(flush, space).ifPresent(span -> discarded(shard, space, span));
+      FlushWriter.discarded(flush, space).forEach(span -> discarded(shard, space, span));
       var id = new QueueId(shard, space);
       changed.add(id);
       queue(id)
           .flushed(space == Space.OUTCOMES ? Optional.of(settlement(flush)) : Optional.empty());
     }
+  }
+
+  /// Adds a parcel. After a restart, a replayed seal finds its own.
+  private void add(StoredParcel stored) {
+    ShardId target = stored.parcel().seal().target();
+    List<StoredParcel> parcels = new ArrayList<>(catalog.view(target).parcels());
+    parcels.removeIf(earlier -> earlier.parcel().id() == stored.parcel().id());
+    parcels.add(stored);
+    commit(target, catalog.view(target).withParcels(parcels));
   }
 
   private long nextNumber() {
@@ -111,7 +126,7 @@ public class TableStore extends TableReader implements StateStore {
     return new MergeQueue.Settlement(
         flush.shard(),
         flush.tables(),
-        flush.effect() instanceof StateFlush.Effect.Settles(ShardMap map)
+        flush.effect() instanceof StateFlush.Effect.Settles(ShardMap map, var _)
             ? Optional.of(map)
             : Optional.empty());
   }
@@ -127,10 +142,15 @@ public class TableStore extends TableReader implements StateStore {
   }
 
   private void commit(ShardId shard, ShardView next) {
-    SortedSet<Long> unused = catalog.view(shard).files();
+    SortedSet<Long> before = catalog.view(shard).files();
     catalog.commit(shard, next);
-    unused.removeAll(next.files());
-    unused.forEach(files::delete);
+    next.files().forEach(file -> listings.merge(file, 1, Integer::sum));
+    for (long file : before) {
+      if (listings.merge(file, -1, Integer::sum) == 0) {
+        listings.remove(file);
+        files.delete(file);
+      }
+    }
   }
 
   private void commit(ShardId shard, Space space, RowSet rows) {

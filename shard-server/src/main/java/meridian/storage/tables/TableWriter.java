@@ -118,7 +118,8 @@ final class TableWriter implements AutoCloseable {
               timestamps.getMin(),
               timestamps.getMax(),
               slotMax,
-              slotMax <= collectedThrough);
+              slotMax <= collectedThrough,
+              false);
       return List.of(
           new Slice(
               table,

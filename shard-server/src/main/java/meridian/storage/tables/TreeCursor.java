@@ -54,7 +54,7 @@ final class TreeCursor implements RowCursor {
 
   private Optional<Row> next(Predicate<ByteBuffer> admits) {
     return advance(tree.height(), admits)
-        ? Optional.of(blocks[depth].row(rows[depth]))
+        ? Optional.of(slice.table().shown(blocks[depth].row(rows[depth])))
         : Optional.empty();
   }
 

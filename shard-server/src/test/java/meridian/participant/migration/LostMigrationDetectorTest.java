@@ -39,6 +39,7 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.participant.LeaderFixture;
 import meridian.paxos.PaxosMessage;
+import meridian.storage.Feature;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,11 @@ class LostMigrationDetectorTest {
           .map()
           .planning(
               new Migrations.Plan(
-                  SHARD, TARGET, KEYS, List.of(PEER), Migrations.Withdrawal.IF_STALLED));
+                  SHARD,
+                  TARGET,
+                  KEYS,
+                  LeaderFixture.OTHER_SERVERS,
+                  Migrations.Withdrawal.IF_STALLED));
   private static final long STEP = 60_000;
 
   private final LeaderFixture fixture = new LeaderFixture();
@@ -362,7 +367,9 @@ class LostMigrationDetectorTest {
     Timestamp cutoff = fixture.clock();
     ShardMap made = alone(PLANNED.ceded(cutoff), 5);
     var keys = KeyRange.of(Key.utf8("c"), Key.utf8("g"));
-    ShardMap later = made.planning(new Migrations.Plan(SHARD, new ShardId(4), keys, List.of(PEER)));
+    ShardMap later =
+        made.planning(
+            new Migrations.Plan(SHARD, new ShardId(4), keys, LeaderFixture.OTHER_SERVERS));
     logElsewhere(later);
     fixture.from(PEER, new KeysMigrated(SHARD, ELSEWHERE, 1, later, cutoff));
     fixture.pass(1_000_000);
@@ -435,6 +442,7 @@ class LostMigrationDetectorTest {
 
   @Test
   void cededKeysAreDeletedOnlyAfterTheirLastDecision() {
+    fixture.useFeaturesExcept(Feature.VERSION_5);
     Timestamp written = fixture.written("h", "1");
     TxnPart part = fixture.prepared(fixture.txn(), List.of(), put("h", "2"));
     Timestamp voted = fixture.ts(part.txn());

@@ -54,6 +54,7 @@ import meridian.paxos.Log;
 import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
+import meridian.storage.Feature;
 import meridian.txn.Reading;
 import meridian.wire.ProgramCodec;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,9 @@ class MigrationTest {
   private NodeId targetLeader = PEER;
 
   private static ShardMap plan(KeyRange keys) {
-    return LAYOUT.map().planning(new Migrations.Plan(SHARD, TARGET, keys, List.of(PEER)));
+    return LAYOUT
+        .map()
+        .planning(new Migrations.Plan(SHARD, TARGET, keys, LeaderFixture.OTHER_SERVERS));
   }
 
   private void begin(ShardMap planned) {
@@ -524,6 +527,7 @@ class MigrationTest {
 
   @Test
   void cededKeysAreDeletedAndNoOthers() {
+    fixture.useFeaturesExcept(Feature.VERSION_5);
     fixture.written("f", "1");
     fixture.written("g", "1");
     cede(PLANNED);
@@ -535,6 +539,7 @@ class MigrationTest {
   /// M7: deleting the migrated keys also takes memory, so it waits while flushes are behind.
   @Test
   void cededKeysAreNotDeletedWhileTheLeaderLacksMemory() {
+    fixture.useFeaturesExcept(Feature.VERSION_5);
     fixture.written("g", "1");
     begin(PLANNED);
     copy();
@@ -577,7 +582,7 @@ class MigrationTest {
     fixture.take(ParticipantMessage.Resolved.class);
     pass(10);
     assertEquals(
-        Collections.nCopies(3, ParticipantMessage.Resolved.EVERY),
+        Collections.nCopies(4, ParticipantMessage.Resolved.EVERY),
         fixture.take(ParticipantMessage.Resolved.class).stream()
             .map(ParticipantMessage::shard)
             .toList());

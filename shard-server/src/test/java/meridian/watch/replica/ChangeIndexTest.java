@@ -174,7 +174,7 @@ class ChangeIndexTest {
 
   private void delete(KeyRange keys) {
     ts = ts.next();
-    versions.tombstones().add(new RangeTombstone(keys, ts, ts.packed(), keys, 0));
+    versions.tombstones().add(new RangeTombstone(keys, ts, ts.packed(), keys, 0, 0));
     index.scanLater(keys, ts);
     present.stream()
         .filter(keys::contains)

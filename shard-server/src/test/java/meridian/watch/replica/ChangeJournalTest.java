@@ -167,7 +167,7 @@ class ChangeJournalTest {
     }
 
     private void sweep(RangeTombstone one, List<Key> keys, KeyRange unswept) {
-      apply(new Command.Sweep(one.slot(), one.range(), keys, unswept, true));
+      apply(one.sweep(keys, unswept, true));
       keys.forEach(hidden::remove);
     }
 

@@ -116,6 +116,7 @@ final class CounterexampleFormatter {
       case Command.OfLeaderless step -> step.getClass().getSimpleName();
       case Command.OfLedger step -> step.getClass().getSimpleName();
       case Command.Sweep s -> "Sweep(" + s.keys().size() + ")";
+      case Command.ByReference step -> step.getClass().getSimpleName();
       case Command.Import i -> "Import(" + i.rows().size() + ")";
       case Command.Configure c -> "Configure(" + c.next().members() + ")";
     };

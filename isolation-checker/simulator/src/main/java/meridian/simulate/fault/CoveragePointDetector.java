@@ -144,7 +144,8 @@ public final class CoveragePointDetector implements Observer {
       case PaxosMessage.Promise _ -> Optional.of(CoveragePoint.PROMISE_GIVEN);
       case PaxosMessage.LogSuffix _ -> Optional.of(CoveragePoint.LOG_FETCHED);
       case PaxosMessage.TakeOver _ -> Optional.of(CoveragePoint.LEADERSHIP_HANDED_OVER);
-      case ParticipantMessage.CopyKeys _ -> Optional.of(CoveragePoint.KEYS_COPIED);
+      case ParticipantMessage.CopyKeys m when !m.piece().rows().isEmpty() ->
+          Optional.of(CoveragePoint.KEYS_COPIED);
       case ParticipantMessage.KeysMigrated _ -> Optional.of(CoveragePoint.HEIR_TOLD);
       case CoordinatorMessage.MapReply _ -> Optional.of(CoveragePoint.OLD_MAP_CORRECTED);
       case LeaderlessMessage.PreAccept _ -> Optional.of(CoveragePoint.PRE_ACCEPT_SENT);
@@ -182,6 +183,8 @@ public final class CoveragePointDetector implements Observer {
   public void flushed(NodeId machine, StateFlush flush) {
     if (flush.erases()) {
       reached(CoveragePoint.STATE_ERASED, machine);
+    } else if (flush.effect() instanceof StateFlush.Effect.Attaches) {
+      reached(CoveragePoint.PARCEL_ATTACHED, machine);
     } else if (flush.tables().wholeFromSlot() > flush.tables().slot()) {
       reached(CoveragePoint.STATE_FLUSHED_IN_PIECES, machine);
     }

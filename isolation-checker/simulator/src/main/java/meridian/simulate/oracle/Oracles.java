@@ -102,6 +102,8 @@ public final class Oracles {
     for (Command command : lost) {
       if (command instanceof Command.Import piece) {
         piece.rows().forEach(row -> losses.forget(KeyRange.point(row.key())));
+      } else if (command instanceof Command.Attach attach) {
+        losses.forget(attach.parcel().keys());
       }
     }
     versions.rebuilt();

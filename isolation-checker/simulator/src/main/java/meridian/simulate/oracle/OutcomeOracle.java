@@ -313,7 +313,7 @@ public final class OutcomeOracle implements Observer, ClientOutcomeChecks {
       case Command.Collect collect -> watermarks.merge(shard, collect.watermark(), Timestamp::max);
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
-      case Command.Import piece -> {}
+      case Command.Import _, Command.ByReference _ -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep sweep -> {}
       case Command.Remap remap -> hasMigrations = true;

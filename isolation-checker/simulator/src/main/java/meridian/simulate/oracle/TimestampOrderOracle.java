@@ -88,7 +88,7 @@ final class TimestampOrderOracle {
       case Command.Collect collect -> {}
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
-      case Command.Import piece -> {}
+      case Command.Import _, Command.ByReference _ -> {}
       case Command.OfLedger _, Command.OfLeaderless _ -> {}
       case Command.Sweep sweep -> {}
       case Command.Remap(ShardMap map) -> remapped(id, shard, map);

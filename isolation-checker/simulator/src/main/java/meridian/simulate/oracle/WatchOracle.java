@@ -50,6 +50,8 @@ public final class WatchOracle implements Observer {
       loggedHorizon = Timestamp.max(loggedHorizon, collect.horizon());
     } else if (command instanceof Command.Import piece) {
       loggedHorizon = Timestamp.max(loggedHorizon, piece.horizon());
+    } else if (command instanceof Command.Attach attach) {
+      loggedHorizon = Timestamp.max(loggedHorizon, attach.parcel().horizon());
     }
   }
 

@@ -1,0 +1,60 @@
+package meridian.participant.migration;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import meridian.commit.ParticipantMessage;
+import meridian.entry.Command;
+import meridian.entry.Configuration;
+import meridian.model.NodeId;
+import meridian.participant.group.Group;
+
+/// One attempt of a source's leader to pass its closed and drained keys by reference (rule H16). It
+/// ends when the keys are handed off or reopened.
+final class ParcelOffer {
+  private final Command.Seal seal;
+
+  /// The nodes that have stored the parcel.
+  private final SortedSet<NodeId> holders = new TreeSet<>();
+
+  private OptionalLong request = OptionalLong.empty();
+  private boolean isAttached;
+
+  ParcelOffer(Command.Seal seal) {
+    this.seal = seal;
+  }
+
+  void on(ParticipantMessage.ParcelStored m, NodeId from) {
+    if (m.id() == seal.id()) {
+      holders.add(from);
+    }
+  }
+
+  /// Notes a request that the target has applied.
+  void accepted(long id) {
+    isAttached = request.equals(OptionalLong.of(id));
+  }
+
+  boolean isAttached() {
+    return isAttached;
+  }
+
+  /// Returns the request to attach the parcel, once a majority of the target's members hold it.
+  Optional<ParticipantMessage.AttachKeys> nextRequest(Group source, long id) {
+    if (!Configuration.hasMajority(source.replicas(seal.target()), holders)) {
+      return Optional.empty();
+    }
+    request = OptionalLong.of(id);
+    return Optional.of(
+        new ParticipantMessage.AttachKeys(
+            seal.target(),
+            source.shard().id(),
+            id,
+            seal.migrations(),
+            seal.id(),
+            List.copyOf(holders),
+            source.leading()));
+  }
+}
