@@ -12,9 +12,10 @@ import meridian.model.Loops;
 import meridian.model.Timestamp;
 
 /// Saves an attempt that has locked its keys from an abort that its locks cannot prevent: a short
-/// commit lock of another transaction, a migration, or a new value in a key whose existence it has
-/// checked. It reads everything again. If the body would see no difference, the same writes can be
-/// committed under a new ID without running the body (rule L15).
+/// commit lock of another transaction, a migration, the lock of a neighboring row ([LockMarks]), or
+/// a new value in a key whose existence it has checked. It reads everything again. If the body
+/// would see no difference, the same writes can be committed under a new ID without running the
+/// body (rule L15).
 
 final class CommitRetry {
   static final int RETRIES_MAX = 10;
@@ -26,6 +27,9 @@ final class CommitRetry {
   private CommitRetry() {}
 
   static boolean mayHelp(Attempt attempt, AbortReason reason, HeldTurns turns) {
+    if (mayConcernNeighbor(attempt, reason)) {
+      return true;
+    }
     boolean mayBeUnchanged =
         reason
             .key()
@@ -42,10 +46,20 @@ final class CommitRetry {
             || (reason.kind() == AbortReason.Kind.READ_CONFLICT && mayBeUnchanged));
   }
 
+  private static boolean mayConcernNeighbor(Attempt attempt, AbortReason reason) {
+    return (reason.kind() == AbortReason.Kind.READ_CONFLICT
+            || reason.kind() == AbortReason.Kind.LOCK_CONFLICT)
+        && reason.key().filter(attempt.marks()::mayBeNeighbor).isPresent();
+  }
+
   /// Replaces the attempt's reads with current ones if they are equivalent, and reports whether
   /// they are.
   static void refreshReads(
       Attempt attempt, AbortReason reason, HeldTurns turns, Consumer<Boolean> then) {
+    if (mayConcernNeighbor(attempt, reason)) {
+      attempt.marks().refresh(then);
+      return;
+    }
     TxnBuffer buffer = attempt.buffer();
     NavigableMap<Key, Reading.Page> checks = buffer.existenceChecks();
     List<KeyRange> exact = Loops.map(buffer.coverage().since(0), TxnReadSet.ReadInterval::range);

@@ -37,9 +37,12 @@ import meridian.txn.ClientMessage.ShardRead;
 ///
 /// The marks of a table share a prefix, their *group*, and sort like their rows. Those that differ
 /// only in their last byte form a *block*. Holders also read these two prefixes, so deleting one
-/// stands for deleting all its marks. A commit that has no room for single marks uses its fullest
-/// blocks, which include the fewest other rows. If that is not enough, it validates wider ranges,
-/// and finally deletes the group.
+/// stands for deleting all its marks.
+///
+/// A commit that has no room for single marks first widens its reads, beginning with the fullest
+/// blocks, which include the fewest other rows. A conflict in such a read is not final: [#refresh]
+/// checks the single marks, and the commit is repeated. A wider deletion would fail the holders of
+/// other rows, so a commit deletes blocks, and finally the group, only if nothing else fits.
 ///
 /// The reads are kept outside the [TxnBuffer]: [CommitRetry] compares rows, and would miss the
 /// deletion of an absent key. [#refresh] compares timestamps instead.
@@ -106,6 +109,9 @@ final class LockMarks {
 
   private final Set<Key> rows = new TreeSet<>();
   private boolean isCoarse;
+
+  /// Whether the last commit had no room for single marks.
+  private boolean isWidened;
 
   /// Whether the cluster has refused the commit for lack of a right.
   private boolean wasDenied;
@@ -174,8 +180,15 @@ final class LockMarks {
     return batch.stream().flatMap(Lock::keys).distinct().toList();
   }
 
-  /// Repeats the reads, whose log positions mean nothing after their keys have moved to another
-  /// shard. Reports false if another holder may have committed meanwhile.
+  /// Whether a conflict at a key may concern only the mark of a row that is not locked.
+  boolean mayBeNeighbor(Key key) {
+    return (isWidened || isCoarse)
+        && hasReads()
+        && Loops.any(locks, lock -> key.startsWith(lock.group));
+  }
+
+  /// Repeats the reads, after their keys have moved to another shard or a wider read has had a
+  /// conflict. Reports false if another holder may have committed meanwhile.
   void refresh(Consumer<Boolean> then) {
     refresh(locks.stream().filter(lock -> !lock.reads.isEmpty()).toList(), LOCKS_PER_REQUEST, then);
   }
@@ -248,20 +261,28 @@ final class LockMarks {
     if (isCoarse) {
       return new Commit(readsByPrefix(0), deletions(lock -> lock.group));
     }
-    Commit exact = inBlocks(new TreeSet<>());
-    if (fits(exact)) {
+    List<Write> singles = deletions(lock -> lock.mark);
+    var exact = new Commit(readsInBlocks(Set.of()), singles);
+    isWidened = !fits(exact);
+    if (!isWidened) {
       return exact;
     }
     Map<Key, Integer> sizes = new TreeMap<>();
     locks.forEach(lock -> sizes.merge(lock.block, 1, Integer::sum));
     List<Key> fullest =
         sizes.keySet().stream().sorted(Comparator.comparing(sizes::get).reversed()).toList();
-    Commit allBlocks = inBlocks(sizes.keySet());
+    List<ShardRead> widest = readsByPrefix(1);
+    boolean singlesFit = fits(new Commit(widest, singles));
+    Function<Set<Key>, Commit> inBlocks =
+        blocks ->
+            new Commit(readsInBlocks(blocks), singlesFit ? singles : deletionsInBlocks(blocks));
+    Commit allBlocks = inBlocks.apply(sizes.keySet());
     if (fits(allBlocks)) {
-      return firstThatFits(fullest.size(), n -> inBlocks(new TreeSet<>(fullest.subList(0, n))));
+      return firstThatFits(
+          fullest.size(), n -> inBlocks.apply(new TreeSet<>(fullest.subList(0, n))));
     }
     List<Write> writes =
-        fits(new Commit(readsByPrefix(1), allBlocks.writes()))
+        fits(new Commit(widest, allBlocks.writes()))
             ? allBlocks.writes()
             : deletions(lock -> lock.group);
     int longest = ORDERED_BYTES + HASH_BYTES;
@@ -287,17 +308,19 @@ final class LockMarks {
     return commits.apply(chosen);
   }
 
-  /// Returns one read and at most one deletion for each given block, and single marks otherwise.
-  private Commit inBlocks(Set<Key> blocks) {
+  /// Returns one read for each given block, and those of single marks otherwise.
+  private List<ShardRead> readsInBlocks(Set<Key> blocks) {
+    return reads(
+        (lock, key) -> blocks.contains(lock.block) && !key.equals(lock.group) ? lock.block : key);
+  }
+
+  /// Returns at most one deletion for each given block, and those of single marks otherwise.
+  private List<Write> deletionsInBlocks(Set<Key> blocks) {
     Map<Key, Key> deleted = new TreeMap<>();
     deleting()
         .filter(lock -> blocks.contains(lock.block))
         .forEach(lock -> deleted.merge(lock.block, lock.mark, (one, other) -> lock.block));
-    return new Commit(
-        reads(
-            (lock, key) ->
-                blocks.contains(lock.block) && !key.equals(lock.group) ? lock.block : key),
-        deletions(lock -> deleted.getOrDefault(lock.block, lock.mark)));
+    return deletions(lock -> deleted.getOrDefault(lock.block, lock.mark));
   }
 
   /// Returns one read for all marks that agree in the first `precision` bytes after their group.

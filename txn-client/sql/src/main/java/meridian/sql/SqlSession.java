@@ -13,7 +13,9 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
+import meridian.client.Transaction;
 import meridian.model.Isolation;
+import meridian.model.Timestamp;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
@@ -151,6 +153,23 @@ public final class SqlSession implements AutoCloseable {
   public void holdSnapshot() throws SQLException {
     refresh();
     transaction.holdSnapshot();
+  }
+
+  /// Returns the time of the open transaction's snapshot, and [holds][#holdSnapshot] it. Without
+  /// such a snapshot, returns the current time.
+  public Timestamp exportSnapshot() throws SQLException {
+    holdSnapshot();
+    return transaction
+        .open()
+        .flatMap(Transaction::snapshot)
+        .orElseGet(() -> Timestamp.max(kv.now(), kv.seen()));
+  }
+
+  /// Begins a transaction on a snapshot that any session of the cluster has exported. After a
+  /// failure, the caller must roll back.
+  public void importSnapshot(Timestamp at, boolean isReadOnly) throws SQLException {
+    transaction.beginAt(at, isReadOnly);
+    holdSnapshot();
   }
 
   /// Returns the last value reserved from a sequence, as of the held snapshot if there is one.

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.OpenTransaction;
@@ -18,6 +19,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
@@ -30,6 +32,7 @@ import meridian.sql.h2.RowLocks;
 final class UserTransaction implements AutoCloseable {
 
   private static final Duration RETRIES_MAX = Duration.ofSeconds(20);
+  private static final Duration LIFETIME = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
 
   private final Database kv;
   private final Engine engine;
@@ -121,8 +124,7 @@ final class UserTransaction implements AutoCloseable {
 
   /// Returns the remaining lifetime of the open transaction, or empty if none is open.
   Optional<Duration> timeLeft() {
-    return open.map(
-        tx -> Duration.ofMillis(Limits.TXN_MILLIS_MAX).minusNanos(System.nanoTime() - openedNanos));
+    return open.map(tx -> LIFETIME.minusNanos(System.nanoTime() - openedNanos));
   }
 
   private boolean isTooOld() {
@@ -169,11 +171,22 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void begin() throws SQLException {
-    begin(false);
+    begin(false, this::beginAtStore);
   }
 
   void beginReadOnly() throws SQLException {
-    begin(true);
+    begin(true, this::beginAtStore);
+  }
+
+  /// Begins a transaction that reads the snapshot of an earlier time.
+  void beginAt(Timestamp snapshot, boolean onlyReads) throws SQLException {
+    begin(
+        onlyReads,
+        () -> {
+          openedNanos = System.nanoTime();
+          isReadCommitted = false;
+          return kv.withTimeout(storeTimeout).begin(LIFETIME, ReadOptions.at(snapshot));
+        });
   }
 
   boolean isReadOnly() {
@@ -225,7 +238,7 @@ final class UserTransaction implements AutoCloseable {
     return hasReadOnlyHint;
   }
 
-  private void begin(boolean onlyReads) throws SQLException {
+  private void begin(boolean onlyReads, Supplier<OpenTransaction> atStore) throws SQLException {
     if (open.isPresent()) {
       throw new SQLException("a transaction is already open: end it first", "25001");
     }
@@ -233,7 +246,7 @@ final class UserTransaction implements AutoCloseable {
     isReadOnly = onlyReads;
     mayHaveWritten = false;
     try {
-      open = Optional.of(beginAtStore());
+      open = Optional.of(atStore.get());
       engine.time().begin();
     } catch (MeridianException failed) {
       throw known.translated(failed);
@@ -244,22 +257,21 @@ final class UserTransaction implements AutoCloseable {
   /// and the commit validates them. A snapshot is used only on request: it is not validated unless
   /// the transaction writes, so it may miss other sessions' commits.
   private OpenTransaction beginAtStore() {
-    Duration most = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
     openedNanos = System.nanoTime();
     Database store = kv.withTimeout(storeTimeout);
     isReadCommitted = locking.isReadCommitted() && !requiresSnapshot;
     if (isReadCommitted) {
-      return store.begin(most);
+      return store.begin(LIFETIME);
     }
     if (requiresSnapshot && !lastCommitFailed) {
-      return store.begin(most, ReadOptions.SESSION);
+      return store.begin(LIFETIME, ReadOptions.SESSION);
     }
     // If a snapshot is needed, take it at the current time. A ReadOptions.SESSION snapshot may be a
     // second old, so a transaction that updates a frequently changed row would conflict on every
     // retry.
     return requiresSnapshot || isReadOnly || hasReadOnlyHint
-        ? store.begin(most, ReadOptions.stale(Duration.ZERO))
-        : store.begin(most);
+        ? store.begin(LIFETIME, ReadOptions.stale(Duration.ZERO))
+        : store.begin(LIFETIME);
   }
 
   /// Makes subsequent transactions read one consistent snapshot, even if they must wait for recent

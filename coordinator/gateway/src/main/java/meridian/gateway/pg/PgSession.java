@@ -205,6 +205,7 @@ final class PgSession implements AutoCloseable {
         }
         yield done(tag, () -> assign(assignments));
       }
+      case Command.ImportSnapshot(String id) -> done("SET", () -> transaction.importSnapshot(id));
       case Command.SetConfig config -> setConfig(config, values, isLast);
       case Command.Lock lock -> done("LOCK TABLE", () -> lock(lock));
       case Command.ResetAll() -> done("RESET", settings::resetAll);

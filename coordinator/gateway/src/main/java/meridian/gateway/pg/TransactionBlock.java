@@ -8,6 +8,7 @@ import java.util.Set;
 import meridian.client.MeridianException;
 import meridian.gateway.pg.command.Assignment;
 import meridian.gateway.pg.command.Command;
+import meridian.gateway.pg.dialect.SnapshotIds;
 import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 
@@ -118,6 +119,7 @@ final class TransactionBlock {
     }
     if (job.effect() == ExecutableStatement.Effect.OTHER
         || sql.locking().allowsPieces() // a replay would repeat what has committed
+        || sql.holdsSnapshot() // the journal would keep each result in memory
         || !settings.isOn(Setting.MERIDIAN_REPLAY)) {
       open.discard();
     }
@@ -162,9 +164,26 @@ final class TransactionBlock {
   /// and time.
   void prepareExport() throws SQLException {
     if (isExplicit() && settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
-      open().discard(); // the journal would keep each result in memory
+      open();
       sql.holdSnapshot();
     }
+  }
+
+  void importSnapshot(String id) throws SQLException {
+    if (journal.isPresent()) {
+      throw new SQLException("SET TRANSACTION SNAPSHOT must be called before any query", "25001");
+    }
+    if (settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read ")) {
+      throw new SQLException(
+          "a snapshot-importing transaction must have isolation level SERIALIZABLE or REPEATABLE READ",
+          "0A000");
+    }
+    applyLockSettings();
+    isSerializable = true;
+    sql.importSnapshot(
+        SnapshotIds.parse(id, sql.database().now()), settings.isOn(Setting.TRANSACTION_READ_ONLY));
+    journal = Optional.of(new ReplayJournal(sql.replay()));
+    forbidReplay(); // a replay would read a newer snapshot
   }
 
   void forbidReplay() {

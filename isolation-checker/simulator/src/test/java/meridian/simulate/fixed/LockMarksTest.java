@@ -114,6 +114,24 @@ class LockMarksTest {
   }
 
   @Test
+  void scatteredLocksDoNotConflictWithTheirNeighbors() {
+    List<Key> even = IntStream.range(50, 250).mapToObj(n -> Key.utf8("row " + 2 * n)).toList();
+    List<Key> odd = IntStream.range(50, 250).mapToObj(n -> Key.utf8("row " + (2 * n + 1))).toList();
+    SteppedTxn large = crowd(hold(even).lock(A));
+    assertTrue(hold(odd).commits(OTHER));
+    SteppedTxn neighbor = hold(odd);
+    SteppedTxn rival = hold(even.subList(20, 21));
+    assertTrue(large.commits(OTHER));
+    assertTrue(neighbor.commits(OTHER));
+    assertFalse(rival.commits(OTHER));
+
+    SteppedTxn late = crowd(hold(even).lock(A));
+    assertTrue(hold(odd).commits(OTHER));
+    assertTrue(hold(even.subList(20, 21)).commits(OTHER));
+    assertFalse(late.commits(OTHER));
+  }
+
+  @Test
   void aHolderOutlastsASplitThatMovesItsMarks() {
     SteppedTxn holder = hold(List.of(A)).lock(A);
     // The second lock has a previous holder, which has committed after the first was taken.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import meridian.gateway.pg.catalog.ObjectNames.Category;
+import meridian.gateway.pg.dialect.SnapshotIds;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.sql.catalog.Definition;
 import org.jspecify.annotations.Nullable;
@@ -148,6 +149,10 @@ public final class CatalogFunctions {
       case "desc", "nulls_first", "distance_orderable" -> false;
       default -> null;
     };
+  }
+
+  public static String pgExportSnapshot() throws SQLException {
+    return SnapshotIds.format(CatalogContext.current().session().exportSnapshot());
   }
 
   /// Always false, since every gateway accepts writes.

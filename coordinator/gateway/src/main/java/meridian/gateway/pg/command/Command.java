@@ -24,6 +24,9 @@ public sealed interface Command {
   /// SET or RESET.
   record Assign(String tag, List<Assignment> assignments) implements Command {}
 
+  /// SET TRANSACTION SNAPSHOT.
+  record ImportSnapshot(String id) implements Command {}
+
   /// A SELECT that calls `set_config`.
   ///
   /// @param result the query with each call replaced by its value

@@ -41,7 +41,7 @@ public final class PgCommandParser {
           case "rollback", "abort" -> end(in, false);
           case "savepoint" -> new Command.Savepoint(in.name());
           case "release" -> new Command.Release(savepoint(in));
-          case "set" -> new Command.Assign("SET", SettingCommands.set(in));
+          case "set" -> SettingCommands.set(in);
           case "reset" -> SettingCommands.reset(in);
           case "show" -> in.accept("grants") ? new Command.Sql(nodes) : SettingCommands.show(in);
           case "discard" -> discard(in);

@@ -16,7 +16,17 @@ import meridian.gateway.pg.dialect.SqlTree;
 final class SettingCommands {
   private SettingCommands() {}
 
-  static List<Assignment> set(CommandTokenReader in) throws SQLException {
+  static Command set(CommandTokenReader in) throws SQLException {
+    if (!in.accept("transaction", "snapshot")) {
+      return new Command.Assign("SET", assignments(in));
+    }
+    if (in.peek().kind() != Node.Kind.STRING) {
+      throw in.unexpected();
+    }
+    return new Command.ImportSnapshot(in.value());
+  }
+
+  private static List<Assignment> assignments(CommandTokenReader in) throws SQLException {
     if (in.accept("session", "characteristics", "as", "transaction")) {
       return modes(in, false);
     }

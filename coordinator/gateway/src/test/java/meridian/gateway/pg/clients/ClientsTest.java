@@ -210,7 +210,9 @@ class ClientsTest {
 
   private static List<String> archive(Endpoint endpoint, Path directory, String format, String file)
       throws Exception {
-    endpoint.run(directory, List.of(program("pg_dump"), "--format=" + format, "--file=" + file));
+    String jobs = format.equals("directory") ? "--jobs=3" : "--jobs=1";
+    endpoint.run(
+        directory, List.of(program("pg_dump"), "--format=" + format, jobs, "--file=" + file));
     return runPsql(endpoint, directory, "library_checks.sql");
   }
 
