@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
@@ -91,6 +91,10 @@ final class LockMarks {
         mark.put(Sha256.start().digest(key), 0, HASH_BYTES);
       }
       return Key.wrap(mark.array());
+    }
+
+    boolean isGroup(Key key) {
+      return key.equals(group);
     }
 
     Stream<KeyRange> keys() {
@@ -229,7 +233,7 @@ final class LockMarks {
         Stream.concat(own.reads().stream(), marks.reads().stream())
             .sorted(Comparator.comparing(read -> read.observed().range().start()))
             .toList(),
-        Stream.concat(own.writes().stream(), marks.writes().stream())
+        Stream.concat(own.writes().stream(), marks.writes().stream().distinct())
             .sorted(
                 Comparator.comparing((Write write) -> !(write instanceof Write.DeleteRange))
                     .thenComparing(Write::key))
@@ -251,42 +255,67 @@ final class LockMarks {
       return false;
     }
     Function<Lock, Key> deleted = lock -> isCoarse ? lock.group : lock.mark;
-    int before = deletions(deleted).size();
+    int before = deletions(locks, deleted).size();
     wasDenied = true;
-    return deletions(deleted).size() < before;
+    return deletions(locks, deleted).size() < before;
   }
 
   /// Returns the most precise marks for which the commit has room.
   private Commit marks() {
     if (isCoarse) {
-      return new Commit(readsByPrefix(0), deletions(lock -> lock.group));
+      return new Commit(readsByPrefix(0), deletions(locks, lock -> lock.group));
     }
-    List<Write> singles = deletions(lock -> lock.mark);
-    var exact = new Commit(readsInBlocks(Set.of()), singles);
+    List<ShardRead> ofGroups = reads(locks, Lock::isGroup, (lock, key) -> key);
+    List<Block> fullest = blocks();
+    // The search combines lists that are computed once, since it counts towards the timeout.
+    BiFunction<Integer, Integer, Commit> widening =
+        (readBlocks, deletedBlocks) -> {
+          var commit = new Commit(new ArrayList<>(ofGroups), new ArrayList<>());
+          for (int i = 0; i < fullest.size(); i++) {
+            commit.reads().addAll(fullest.get(i).marks(i < readBlocks).reads());
+            commit.writes().addAll(fullest.get(i).marks(i < deletedBlocks).writes());
+          }
+          return commit;
+        };
+    Commit exact = widening.apply(0, 0);
     isWidened = !fits(exact);
     if (!isWidened) {
       return exact;
     }
-    Map<Key, Integer> sizes = new TreeMap<>();
-    locks.forEach(lock -> sizes.merge(lock.block, 1, Integer::sum));
-    List<Key> fullest =
-        sizes.keySet().stream().sorted(Comparator.comparing(sizes::get).reversed()).toList();
     List<ShardRead> widest = readsByPrefix(1);
-    boolean singlesFit = fits(new Commit(widest, singles));
-    Function<Set<Key>, Commit> inBlocks =
-        blocks ->
-            new Commit(readsInBlocks(blocks), singlesFit ? singles : deletionsInBlocks(blocks));
-    Commit allBlocks = inBlocks.apply(sizes.keySet());
+    boolean singlesFit = fits(new Commit(widest, exact.writes()));
+    IntFunction<Commit> inBlocks = n -> widening.apply(n, singlesFit ? 0 : n);
+    Commit allBlocks = inBlocks.apply(fullest.size());
     if (fits(allBlocks)) {
-      return firstThatFits(
-          fullest.size(), n -> inBlocks.apply(new TreeSet<>(fullest.subList(0, n))));
+      return firstThatFits(fullest.size(), inBlocks);
     }
     List<Write> writes =
         fits(new Commit(widest, allBlocks.writes()))
             ? allBlocks.writes()
-            : deletions(lock -> lock.group);
-    int longest = ORDERED_BYTES + HASH_BYTES;
+            : deletions(locks, lock -> lock.group);
+    int longest =
+        locks.stream().mapToInt(lock -> lock.mark.size() - lock.group.size()).max().orElseThrow();
     return firstThatFits(longest, cut -> new Commit(readsByPrefix(longest - cut), writes));
+  }
+
+  /// Returns the blocks, the fullest first.
+  private List<Block> blocks() {
+    Map<Key, List<Lock>> members = new LinkedHashMap<>();
+    locks.forEach(lock -> members.computeIfAbsent(lock.block, key -> new ArrayList<>()).add(lock));
+    return members.values().stream()
+        .sorted(Comparator.<List<Lock>>comparingInt(List::size).reversed())
+        .map(this::block)
+        .toList();
+  }
+
+  private Block block(List<Lock> members) {
+    BiPredicate<Lock, Key> isOwn = (lock, key) -> !lock.isGroup(key);
+    List<Write> singles = deletions(members, lock -> lock.mark);
+    return new Block(
+        new Commit(reads(members, isOwn, (lock, key) -> key), singles),
+        new Commit(
+            reads(members, isOwn, (lock, key) -> lock.block),
+            singles.size() > 1 ? List.of(new Write.Delete(members.getFirst().block)) : singles));
   }
 
   private boolean fits(Commit marks) {
@@ -308,51 +337,50 @@ final class LockMarks {
     return commits.apply(chosen);
   }
 
-  /// Returns one read for each given block, and those of single marks otherwise.
-  private List<ShardRead> readsInBlocks(Set<Key> blocks) {
-    return reads(
-        (lock, key) -> blocks.contains(lock.block) && !key.equals(lock.group) ? lock.block : key);
-  }
-
-  /// Returns at most one deletion for each given block, and those of single marks otherwise.
-  private List<Write> deletionsInBlocks(Set<Key> blocks) {
-    Map<Key, Key> deleted = new TreeMap<>();
-    deleting()
-        .filter(lock -> blocks.contains(lock.block))
-        .forEach(lock -> deleted.merge(lock.block, lock.mark, (one, other) -> lock.block));
-    return deletions(lock -> deleted.getOrDefault(lock.block, lock.mark));
-  }
-
   /// Returns one read for all marks that agree in the first `precision` bytes after their group.
   private List<ShardRead> readsByPrefix(int precision) {
-    return reads((lock, key) -> prefix(key, lock.group.size() + precision));
+    return reads(
+        locks, (lock, key) -> true, (lock, key) -> prefix(key, lock.group.size() + precision));
   }
 
   private static Key prefix(Key key, int size) {
     return Key.wrap(Arrays.copyOf(key.unsafeBytes(), Math.min(key.size(), size)));
   }
 
-  /// Joins the reads of the keys that have the same span.
-  private List<ShardRead> reads(BiFunction<Lock, Key, Key> span) {
+  /// Joins the reads of the selected keys that have the same span.
+  private static List<ShardRead> reads(
+      List<Lock> some, BiPredicate<Lock, Key> isSelected, BiFunction<Lock, Key, Key> span) {
     Map<Span, ShardRead> reads = new LinkedHashMap<>();
-    for (Lock lock : locks) {
+    for (Lock lock : some) {
       for (ShardRead read : lock.reads) {
-        Key key = span.apply(lock, read.observed().range().start());
-        reads.merge(new Span(key, read.shard(), read.generation()), read, LockMarks::join);
+        Key key = read.observed().range().start();
+        if (isSelected.test(lock, key)) {
+          reads.merge(
+              new Span(span.apply(lock, key), read.shard(), read.generation()),
+              read,
+              LockMarks::join);
+        }
       }
     }
     return List.copyOf(reads.values());
   }
 
-  private List<Write> deletions(Function<Lock, Key> key) {
-    return deleting().map(key).sorted().distinct().<Write>map(Write.Delete::new).toList();
+  /// Returns the deletions for those locks that nothing else makes known to other holders.
+  private List<Write> deletions(List<Lock> some, Function<Lock, Key> key) {
+    return some.stream()
+        .filter(lock -> !attempt.buffer().isWritten(lock.row))
+        .filter(lock -> !wasDenied || attempt.run().turns().held().contains(lock.row))
+        .map(key)
+        .distinct()
+        .<Write>map(Write.Delete::new)
+        .toList();
   }
 
-  /// Returns the locks that only a deletion makes known to other holders.
-  private Stream<Lock> deleting() {
-    return locks.stream()
-        .filter(lock -> !attempt.buffer().isWritten(lock.row))
-        .filter(lock -> !wasDenied || attempt.run().turns().held().contains(lock.row));
+  /// The marks of a block's locks, one by one and as a whole.
+  private record Block(Commit singles, Commit whole) {
+    Commit marks(boolean isWhole) {
+      return isWhole ? whole : singles;
+    }
   }
 
   /// Identifies the reads that a commit validates as one range.
@@ -360,16 +388,16 @@ final class LockMarks {
 
   /// Returns a read of one shard that is valid only if both given reads are.
   private static ShardRead join(ShardRead one, ShardRead other) {
-    List<Key> bounds =
-        Stream.of(one.observed().range(), other.observed().range())
-            .flatMap(range -> Stream.of(range.start(), range.end().orElseThrow()))
-            .sorted()
-            .toList();
+    KeyRange first = one.observed().range();
+    KeyRange second = other.observed().range();
+    Key start = first.start().compareTo(second.start()) <= 0 ? first.start() : second.start();
+    Key firstEnd = first.end().orElseThrow();
+    Key secondEnd = second.end().orElseThrow();
     return new ShardRead(
         one.shard(),
         one.generation(),
         new Observed(
-            KeyRange.of(bounds.getFirst(), bounds.getLast()),
+            KeyRange.of(start, firstEnd.compareTo(secondEnd) >= 0 ? firstEnd : secondEnd),
             Math.min(one.observed().slot(), other.observed().slot())));
   }
 }

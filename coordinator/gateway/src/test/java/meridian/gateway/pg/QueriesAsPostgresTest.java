@@ -99,6 +99,18 @@ class QueriesAsPostgresTest {
   }
 
   @Test
+  void aSetOperationRefusesToShowBlanksThatItHasLost() throws IOException, SQLException {
+    try (var gateway = new TestGateway();
+        Connection ours = gateway.connect()) {
+      answer(ours, "set meridian.conventions = postgres; create table t(c char(3))");
+      for (String operator : List.of("union", "except", "except all", "intersect all")) {
+        String sql = "select coalesce(c, '12') from t " + operator + " select c from t";
+        assertEquals("0A000", answer(ours, sql).getFirst(), operator);
+      }
+    }
+  }
+
+  @Test
   void aDropInAnotherLetterCaseWarns() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect();

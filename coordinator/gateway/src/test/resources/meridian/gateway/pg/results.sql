@@ -127,3 +127,11 @@ select string_agg(v, ',' order by v), string_agg(v, v order by v desc), string_a
 select array[c, 'abc'], x from padded, lateral (values (c), ('abc')) v(x)
 select c from padded union select 'abc' union select null
 select avg(x) from (values (interval '2 seconds'), ('0 seconds'), ('0 seconds')) v(x)
+select avg(x), avg(-x), avg(x * 3) from (values (interval '0.000001 seconds'), ('0 seconds')) v(x)
+create view averaged as select avg(t - time '00:59:59.999999') a from sample
+select * from averaged
+select '{a}' ~ '^{a}$', 'a{' ~ 'a{', 'aa' ~ '^a{2}$', 'a{,2}' ~ '^a{,2}$', '{' ~ '[{]', '{' ~ '\{', regexp_replace('x{}y', '{}', '-')
+select 'a' ~ '{1,2}'
+select nullif(case when n > 5 then null::int[] end, '{}'), case when n > 5 then null::int[] end is distinct from '{}' from sample
+select coalesce(c, '12') from sample union all select coalesce(c, 'x') from sample
+select x::text from (select coalesce(c, '12') x from sample except all select coalesce(c, 'x') from sample where id = 2) s

@@ -220,7 +220,7 @@ final class AggregateCall {
     }
     if (!isSum && binder.isGateway() && result.type().sql().endsWith("TO SECOND(9)")) {
       // A client would receive the nanoseconds cut off, instead of rounded.
-      return result.cast(result.type(), result.type().sql().replace("SECOND(9)", "SECOND(6)"));
+      return binder.library("interval_rounded", result.type(), result);
     }
     if (isSum && (kind == Kind.INT2 || kind == Kind.INT4)) {
       return result.stored() == Kind.INT8 ? result : result.cast(Type.INT8);

@@ -263,6 +263,11 @@ final class ExpressionBinder {
         choice.otherwise().isPresent()
             && results.values().stream()
                 .allMatch(one -> one.stored() == results.type().stored() && !one.isNull());
+    if (results.type().isArray()
+        && !binder.isIn(Place.TABLE)
+        && results.values().stream().allMatch(one -> one.sql().isConstant())) {
+      return whole.cast(results.type()); // H2 makes it a text if all results are NULL
+    }
     return isUniform
             || (binder.isIn(Place.TABLE) && operand.orElse(tests.getFirst()).has(Sql.Trait.COLUMN))
         ? whole

@@ -179,7 +179,12 @@ final class QueryBinder {
           binder.lowering.derive(
               combine(last.operator(), all.operands().stream().map(this::numbered).toList())
                   .fenced());
-      return rows.select(rows.fields().subList(0, all.fields().size()));
+      return rows.select(rows.fields().subList(0, all.fields().size()))
+          .map(
+              (i, field) ->
+                  all.fields().get(i).type().equals(Type.UNPADDED)
+                      ? field.with(field.value().as(Type.UNPADDED))
+                      : field);
     } catch (SqlError invalid) {
       throw invalid.at(last.at());
     }

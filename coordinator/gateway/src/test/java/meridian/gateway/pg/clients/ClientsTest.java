@@ -188,6 +188,23 @@ class ClientsTest {
     assertEquals(expected, runPsql(copy, directory, "library_checks.sql"));
   }
 
+  @Test
+  void aPlainDumpWithCleanReplacesTheTables(@TempDir Path directory) throws Exception {
+    copyScripts(directory);
+    Endpoint real = newDatabase("cleaned");
+    load(real, directory, "library.sql");
+    real.run(directory, List.of(program("pg_dump"), "--clean", "--if-exists", "-f", "real.sql"));
+    List<String> expected = runPsql(real, directory, "library_checks.sql");
+    Client replacing =
+        endpoint -> {
+          load(endpoint, directory, "real.sql");
+          endpoint.run(directory, List.of(program("pg_dump"), "--clean", "-f", "gateway.sql"));
+          assertEquals(expected, restore(endpoint, directory, "real.sql"));
+          return restore(endpoint, directory, "gateway.sql");
+        };
+    assertEquals(expected, onGateway("cleaned", directory, replacing));
+  }
+
   /// This is the transaction of each job of `pg_restore --jobs`.
   @Test
   void aCopySurvivesSchemaChangesOfOtherTables(@TempDir Path directory) throws Exception {

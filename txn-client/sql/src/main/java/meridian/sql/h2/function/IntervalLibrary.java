@@ -52,6 +52,7 @@ public final class IntervalLibrary {
             IntervalUtils.intervalFromAbsolute(
                 IntervalQualifier.DAY_TO_SECOND,
                 interval(in.get(0)).length().movePointRight(9).toBigInteger()));
+    strict("interval_rounded", in -> inMicroseconds((ValueInterval) in.get(0)));
     strict("interval_field", in -> field(in.text(0), interval(in.get(1))));
     strict(
         "interval_to_char",
@@ -115,6 +116,15 @@ public final class IntervalLibrary {
 
   private static IntervalValue divided(IntervalValue interval, BigDecimal divisor) {
     return interval.times(BigDecimal.ONE.divide(divisor, MathContext.DECIMAL128));
+  }
+
+  /// Rounds a tie to even, like PostgreSQL's division. H2's cast would round it up.
+  private static Value inMicroseconds(ValueInterval interval) {
+    return IntervalUtils.intervalFromAbsolute(
+        interval.getQualifier(),
+        new BigDecimal(IntervalUtils.intervalToAbsolute(interval))
+            .setScale(-3, RoundingMode.HALF_EVEN)
+            .toBigInteger());
   }
 
   private static LocalDateTime local(Arguments in, Value time) {

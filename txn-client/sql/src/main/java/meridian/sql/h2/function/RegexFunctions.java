@@ -21,7 +21,8 @@ public final class RegexFunctions {
 
   private static final Pattern SPECIAL =
       Pattern.compile(
-          "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\[:[<>]:]]|\\[:([a-z]+):]|\\[([.=]).\\2]|\\[\\^?]?|[]$]");
+          "(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[\\[:[<>]:]]|\\[:([a-z]+):]|\\[([.=]).\\2]|\\[\\^?]?|[]$]"
+              + "|(?<!\\\\[pPxNb])\\{(?!\\d)");
 
   private static final Pattern SPECIAL_IN_TABLES =
       Pattern.compile("(?s)\\\\Q.*?(?:\\\\E|\\z)|\\\\.|\\[:([a-z]+):]|\\[\\^?]?|[]$]");
@@ -34,6 +35,9 @@ public final class RegexFunctions {
   /// Detects a lazy quantifier or `\Q` quoting, either of which disables the reordering of
   /// alternatives. With a lazy quantifier, PostgreSQL prefers the shortest match.
   private static final Pattern LAZY_OR_QUOTED = Pattern.compile("[*+?}]\\?|\\\\Q");
+
+  /// A bound with nothing to repeat, which Java ignores.
+  private static final Pattern LEADING_BOUND = Pattern.compile("\\{\\d");
 
   private static final Pattern MULTILINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
 
@@ -191,6 +195,8 @@ public final class RegexFunctions {
       String meant = found;
       if (special.group(1) != null && depth > 0) {
         meant = characterClass(special.group(1));
+      } else if (found.equals("{")) {
+        meant = "\\{"; // without a digit it begins no bound
       } else if (!isInTable && found.equals("\\v")) {
         meant = "\\x0B";
       } else if (!isInTable && special.group(2) != null) {
@@ -262,6 +268,9 @@ public final class RegexFunctions {
           };
     }
     try {
+      if (!isInTable && LEADING_BOUND.matcher(regex).lookingAt()) {
+        throw new PatternSyntaxException("quantifier operand invalid", regex, 0);
+      }
       return Pattern.compile(inJavaSyntax(regex, letters.contains("m")), flags)
           .matcher(new Interruptible(text.getString()));
     } catch (PatternSyntaxException invalid) {
