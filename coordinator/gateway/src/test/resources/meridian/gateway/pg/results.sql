@@ -135,3 +135,8 @@ select 'a' ~ '{1,2}'
 select nullif(case when n > 5 then null::int[] end, '{}'), case when n > 5 then null::int[] end is distinct from '{}' from sample
 select coalesce(c, '12') from sample union all select coalesce(c, 'x') from sample
 select x::text from (select coalesce(c, '12') x from sample except all select coalesce(c, 'x') from sample where id = 2) s
+create view found as select id, exists (select from sample u where u.n <> s.n) x, not exists (select from sample u where u.n < s.n) y from sample s
+select l.id, r.id from (select id, n > 5 x from sample) l left join (select id, exists (select from sample u where u.n <> s.n) x from sample s) r using (x)
+select s.id, f.id, g.id from sample s left join found f on f.x = (s.n > 5) left join found g on g.y = (s.n > 5)
+select * from (select exists (select from sample u where u.n < s.n) x, count(*) from sample s group by 1) g
+select * from (select distinct n in (select n from sample where id = 2) x from sample order by n in (select n from sample where id = 2) limit 2) d

@@ -166,7 +166,7 @@ final class Comparisons {
     Typed key = isEquality ? equalityKey(converted) : sortKey(converted);
     return common.isArray() && binder.arrayKeys.appliesTo(key.type())
         ? binder.arrayKeys.of(key)
-        : enclosed(key);
+        : key.enclosed();
   }
 
   private static boolean areRows(List<Typed> values) {
@@ -296,16 +296,6 @@ final class Comparisons {
   Typed test(Typed value, String predicate) {
     boolean isTruth = predicate.matches("IS (NOT )?(TRUE|FALSE|UNKNOWN)");
     Typed operand = isTruth ? binder.coercion.implicit(value, Type.BOOL) : value;
-    return Typed.of(Type.BOOL, "(# #)", enclosed(operand), predicate);
-  }
-
-  /// H2 prints `EXISTS (...) IS TRUE` or `EXISTS (...) = b` without parentheses, and then cannot
-  /// parse it.
-  private static Typed enclosed(Typed operand) {
-    boolean isHidden =
-        operand.kind() == Kind.BOOL
-            && operand.has(Sql.Trait.SUBQUERY)
-            && !operand.sql().startsWith("NULLIF(");
-    return isHidden ? operand.wrapped("NULLIF(#, NULL)") : operand;
+    return Typed.of(Type.BOOL, "(# #)", operand.enclosed(), predicate);
   }
 }

@@ -18,6 +18,9 @@ public sealed interface BoundQuery {
   /// offset, or into a set operation with such an operand.
   BoundQuery fenced();
 
+  /// Prepares the columns for the comparisons that H2 moves from a join into the query.
+  BoundQuery joinable();
+
   default Sql subquery() {
     return Sql.of("(#)", sql()).marked(Sql.Trait.SUBQUERY);
   }
@@ -52,6 +55,15 @@ public sealed interface BoundQuery {
           ? new Select(quantifier, fields, body, Sql.of(" OFFSET 0 ROWS"), lock)
           : this;
     }
+
+    @Override
+    public BoundQuery joinable() {
+      BoundQuery enclosed = map((i, field) -> field.with(field.value().enclosed()));
+      // With DISTINCT, H2 must find each sort key among the columns.
+      return !quantifier.startsWith("DISTINCT") || enclosed.fields().equals(fields)
+          ? enclosed
+          : fenced();
+    }
   }
 
   /// A set operation. Only the names and types of its fields are meaningful.
@@ -81,6 +93,12 @@ public sealed interface BoundQuery {
       var fenced = new ArrayList<>(operands);
       fenced.set(0, operands.getFirst().fenced());
       return new Combined(operator, fenced, fields, tail);
+    }
+
+    @Override
+    public BoundQuery joinable() {
+      return new Combined(
+          operator, operands.stream().map(BoundQuery::joinable).toList(), fields, tail);
     }
   }
 }

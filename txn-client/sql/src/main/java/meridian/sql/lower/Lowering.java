@@ -85,7 +85,7 @@ public final class Lowering {
   /// @param isReadOnce whether H2 evaluates it only once, so that it may be volatile
   public Relation derive(BoundQuery query, Source source, boolean isReadOnce) {
     List<String> names = Field.distinctNames(Field.names(query.fields()));
-    Sql sql = query.map((i, field) -> field.named(names.get(i))).subquery();
+    Sql sql = query.map((i, field) -> field.named(names.get(i))).joinable().subquery();
     if (needsOperator(sql, isReadOnce)) {
       return read(apply(query.sql(), query.fields()), source);
     }

@@ -102,6 +102,13 @@ public record Typed(Type type, Sql sql, Optional<String> literal, List<Typed> me
     return new Typed(type, sql.marked(trait));
   }
 
+  /// Prepares an operand of a comparison. H2 prints `EXISTS (...) IS TRUE` or `EXISTS (...) = b`
+  /// without parentheses, and then cannot parse it.
+  public Typed enclosed() {
+    boolean isHidden = kind() == Kind.BOOL && has(Sql.Trait.SUBQUERY) && !sql.startsWith("NULLIF(");
+    return isHidden ? wrapped("NULLIF(#, NULL)") : this;
+  }
+
   /// Applies H2's own cast.
   public Typed cast(Type target) {
     return cast(target, target.sql());
