@@ -139,4 +139,4 @@ create view found as select id, exists (select from sample u where u.n <> s.n) x
 select l.id, r.id from (select id, n > 5 x from sample) l left join (select id, exists (select from sample u where u.n <> s.n) x from sample s) r using (x)
 select s.id, f.id, g.id from sample s left join found f on f.x = (s.n > 5) left join found g on g.y = (s.n > 5)
 select * from (select exists (select from sample u where u.n < s.n) x, count(*) from sample s group by 1) g
-select * from (select distinct n in (select n from sample where id = 2) x from sample order by n in (select n from sample where id = 2) limit 2) d
+select * from (select distinct n in (select n from sample where id = 2) x from sample order by n in (select n from sample where id = 2) limit 2) d -- differs
