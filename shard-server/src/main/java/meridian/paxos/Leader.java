@@ -141,6 +141,9 @@ public final class Leader {
   /// The slot up to which the leader's own log is durable.
   private long selfMatch;
 
+  /// The last slot for which clients of the followers are known to wait.
+  private long awaitedSlot;
+
   /// The newest probe issued, and the newest that a majority has answered. A probe is a number that
   /// followers echo to confirm this leader.
   private long probe;
@@ -666,6 +669,12 @@ public final class Leader {
     return bytes / BYTES_PER_ACCEPT_MAX * ACCEPT_MICROS_MAX;
   }
 
+  /// Tells the followers that a slot is chosen as soon as that is known, without waiting for a
+  /// message that could carry the news (rule W8).
+  public void announceWhenChosen(long slot) {
+    awaitedSlot = slot;
+  }
+
   /// Sends each follower the entries that it lacks. An `Accept` need not wait for the leader's own
   /// disk: the leader's vote counts only once it is durable, and a leader that loses the entries in
   /// a crash can lead again only in another ballot.
@@ -708,7 +717,8 @@ public final class Leader {
     boolean idle =
         settled == log.slotLast()
             && now.monotonicMicros() - follower.sentMicros >= ANNOUNCE_MICROS_MIN;
-    boolean news = follower.told < announceableSlot() && (idle || !quietly);
+    boolean isAwaited = follower.told < awaitedSlot && awaitedSlot <= announceableSlot();
+    boolean news = follower.told < announceableSlot() && (idle || !quietly || isAwaited);
     boolean silent = now.monotonicMicros() - follower.sentMicros >= timing.heartbeatMicros();
     if (!spoke && (news || silent || probeWaits)) {
       sendAccept(to, follower, List.of(), now, out);

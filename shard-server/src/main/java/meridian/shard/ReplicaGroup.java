@@ -75,6 +75,11 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
+  public void announceWhenChosen(long slot) {
+    here.replica().leader().ifPresent(leader -> leader.announceWhenChosen(slot));
+  }
+
+  @Override
   public long probe() {
     return here.replica().leader().orElseThrow().probe();
   }

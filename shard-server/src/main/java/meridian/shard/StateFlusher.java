@@ -8,6 +8,7 @@ import meridian.entry.LogEntry;
 import meridian.ledger.ChainArchives;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
+import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Log;
@@ -155,7 +156,7 @@ final class StateFlusher {
             // Peers cannot copy a partial state, and after a restart this replica would again have
             // to wait for the log to complete it.
             || (shardState().isComplete() && !flushedMetadata.isComplete())
-            || (behind > 0 && now.monotonicMicros() - flushBegunMicros >= flushMicros());
+            || (behind > 0 && now.monotonicMicros() - flushBegunMicros > microsSinceTurn(now));
     if (due && mayFlush() && !owner.damage().isAwaitingChunk()) {
       flush(now, out);
     }
@@ -191,6 +192,16 @@ final class StateFlusher {
     begin(FlushKind.STATE, flush.settlingUnder(owner.group().map(), trimmed), out);
     trimmed.clear();
     hasMovedKeys = false;
+  }
+
+  /// Returns the time since this replica's last turn to flush. The members divide the flush
+  /// interval among them by the wall clock, so that a majority of them is never slowed down at
+  /// once.
+  private long microsSinceTurn(Now now) {
+    List<NodeId> members = owner.group().configuration().members();
+    long before = members.stream().filter(id -> id.compareTo(owner.group().self()) < 0).count();
+    long offsetMicros = flushMicros() / Math.max(1, members.size()) * before;
+    return Math.floorMod(now.wallMicros() - offsetMicros, flushMicros());
   }
 
   /// Returns the flush interval, which is longer for a shard without writes.

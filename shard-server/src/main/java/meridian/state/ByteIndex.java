@@ -9,8 +9,8 @@ import meridian.model.Key;
 
 /// Numbers distinct byte strings from zero in the order of their insertion, without an object for
 /// each.
-final class ByteIndex {
-  static final int ABSENT = -1;
+public final class ByteIndex {
+  public static final int ABSENT = -1;
 
   /// A string that finds this many slots taken goes to a tree, so that colliding keys stay cheap.
   private static final int PROBES_MAX = 16;
@@ -25,12 +25,12 @@ final class ByteIndex {
 
   private int size;
 
-  int size() {
+  public int size() {
     return size;
   }
 
   /// Returns the number of a string, or [#ABSENT].
-  int find(byte[] string) {
+  public int find(byte[] string) {
     return size == 0 ? ABSENT : find(string, hash(string));
   }
 
@@ -45,7 +45,7 @@ final class ByteIndex {
   }
 
   /// Returns the number of a string, after adding the string if it is new.
-  int add(byte[] string) {
+  public int add(byte[] string) {
     int hash = hash(string);
     int known = find(string, hash);
     if (known != ABSENT) {

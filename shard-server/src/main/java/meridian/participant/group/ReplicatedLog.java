@@ -32,6 +32,9 @@ public interface ReplicatedLog {
   /// need not send them its content (rule E6).
   void markSentToElectors(long slot);
 
+  /// Has the leader tell its followers without delay when this slot is chosen.
+  void announceWhenChosen(long slot);
+
   /// Asks a majority to confirm this leader, and returns the probe's number. The state machine is
   /// notified of the confirmation.
   long probe();

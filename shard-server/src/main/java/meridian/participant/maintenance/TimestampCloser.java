@@ -70,7 +70,7 @@ public final class TimestampCloser {
     Optional<Timestamp> due = watchCloser.takeDue(clock, leading.claims().closing(), now);
     if (due.isPresent() && group.mayPropose() && !leadership.isInDoubt()) {
       collector.confirmExpiry(leading, clock, out); // Lost snapshots expire first (rule N14).
-      leading.append(new Command.ClosedTimestamp(due.get()), out);
+      group.announceWhenChosen(leading.append(new Command.ClosedTimestamp(due.get()), out));
     }
   }
 }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.node.Now;
 
 /// Computes how far ahead of the clock to propose a timestamp (rule C1), so that on arrival it
 /// still exceeds the timestamps that the leader has seen. The lead is the one-way latency plus a
@@ -18,7 +19,15 @@ public final class ProposalLeadTimeEstimator {
   /// Each timestamp that is not raised shrinks the margin by a sixteenth.
   private static final long DECAY_DIVISOR = 16;
 
-  private final Map<ShardId, Long> marginMicros = new TreeMap<>();
+  /// A margin expires this long after it last grew, since a shard with few commits would keep it
+  /// for hours.
+  static final long LIFETIME_MICROS = 60_000_000;
+
+  private record Margin(long micros, long expiresMicros) {
+    static final Margin NONE = new Margin(0, Long.MIN_VALUE);
+  }
+
+  private final Map<ShardId, Margin> margins = new TreeMap<>();
   private long closedMillis;
 
   /// @param closedMillis how far ahead of their clocks leaders close timestamps; 0 if they close
@@ -35,19 +44,26 @@ public final class ProposalLeadTimeEstimator {
   /// Returns the lead for a shard, in milliseconds.
   ///
   /// @param wayMicros the one-way latency to the shard's leader
-  public long millis(ShardId shard, long wayMicros) {
-    long micros = wayMicros + marginMicros.getOrDefault(shard, 0L);
+  public long millis(ShardId shard, long wayMicros, Now now) {
+    long micros = wayMicros + margin(shard, now).micros();
     return closedMillis + (micros + MICROS_PER_MILLI - 1) / MICROS_PER_MILLI;
   }
 
   /// Adapts a shard's margin after it prepared, at `ts`, a transaction proposed at `proposed`.
-  public void prepared(ShardId shard, Timestamp proposed, Timestamp ts) {
-    long more = marginMicros.getOrDefault(shard, 0L);
+  public void prepared(ShardId shard, Timestamp proposed, Timestamp ts, Now now) {
+    Margin margin = margin(shard, now);
     if (ts.isAfter(proposed)) {
       long late = (ts.millis() - proposed.millis() + 1) * MICROS_PER_MILLI;
-      marginMicros.put(shard, Math.min(MARGIN_MICROS_MAX, more + late / 2));
-    } else if (more > 0) {
-      marginMicros.put(shard, more - Math.max(1, more / DECAY_DIVISOR));
+      long grown = Math.min(MARGIN_MICROS_MAX, margin.micros() + late / 2);
+      margins.put(shard, new Margin(grown, now.monotonicMicros() + LIFETIME_MICROS));
+    } else if (margin.micros() > 0) {
+      long shrunk = margin.micros() - Math.max(1, margin.micros() / DECAY_DIVISOR);
+      margins.put(shard, new Margin(shrunk, margin.expiresMicros()));
     }
+  }
+
+  private Margin margin(ShardId shard, Now now) {
+    Margin margin = margins.getOrDefault(shard, Margin.NONE);
+    return now.monotonicMicros() < margin.expiresMicros() ? margin : Margin.NONE;
   }
 }

@@ -35,7 +35,11 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   ///
   /// @param decision the commit or abort decision; empty if the outcome is permanently unknown
   private record Finished(
-      Outcome outcome, Optional<Decision> decision, List<ShardId> participants) {}
+      Outcome outcome, Optional<Decision> decision, List<ShardId> participants) {
+    static Finished of(Decision decision, List<ShardId> participants) {
+      return new Finished(CommitHandler.outcome(decision), Optional.of(decision), participants);
+    }
+  }
 
   /// The client of a transaction that has read, and the epoch in which its commit was admitted.
   private record Reader(NodeId client, long epochId) {}
@@ -59,6 +63,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
 
   private final NavigableMap<TxnId, Awaited> running = new TreeMap<>();
   private final OutcomeCache<Finished> finished;
+  private final PackedCommits plainCommits;
   private final LargeCommitQueue large = new LargeCommitQueue();
   private CommitCounts committed = CommitCounts.NOTHING;
   private long tickedMicros;
@@ -84,6 +89,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
     this.contention = contention;
     this.admission = new CommitAdmission(hlc, limits, router);
     this.finished = new OutcomeCache<>(limits);
+    this.plainCommits = new PackedCommits(limits);
   }
 
   public CommitCounts committed() {
@@ -195,7 +201,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   }
 
   private boolean answerIfFinished(TxnId txn, long request, NodeId client, Now now, Effects out) {
-    Optional<Finished> known = finished.find(txn);
+    Optional<Finished> known = findFinished(txn);
     known.ifPresent(
         entry ->
             commitWait.answer(
@@ -250,13 +256,22 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   @Override
   public void onFinished(TwoPhaseCommit txn, Now now) {
     release(txn);
-    txn.decision()
-        .ifPresent(
-            decision ->
-                finished.put(
-                    txn.id(),
-                    new Finished(outcome(decision), Optional.of(decision), txn.participants()),
-                    now));
+    txn.decision().ifPresent(decision -> remember(txn, decision, now));
+  }
+
+  private void remember(TwoPhaseCommit txn, Decision decision, Now now) {
+    if (decision instanceof Decision.Commit commit && commit.isPlain()) {
+      plainCommits.put(txn.id(), new PackedCommits.Commit(commit.ts(), txn.participants()), now);
+    } else {
+      finished.put(txn.id(), Finished.of(decision, txn.participants()), now);
+    }
+  }
+
+  private Optional<Finished> findFinished(TxnId txn) {
+    return plainCommits
+        .find(txn)
+        .map(commit -> Finished.of(new Decision.Commit(commit.ts()), commit.participants()))
+        .or(() -> finished.find(txn));
   }
 
   private void release(TwoPhaseCommit txn) {
@@ -306,8 +321,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
   /// Resends the decision to a participant that missed it, whose keys would otherwise stay locked
   /// (rule C4).
   public void on(CoordinatorMessage.WhatBecameOf m, NodeId from, Effects out) {
-    finished
-        .find(m.txn())
+    findFinished(m.txn())
         .flatMap(Finished::decision)
         .or(() -> collector.decision(m.txn(), from))
         .ifPresent(d -> out.send(from, new ParticipantMessage.Decided(m.shard(), m.txn(), d)));
@@ -333,6 +347,7 @@ public final class CommitHandler implements TwoPhaseCommit.Owner {
     running.values().forEach(awaited -> expireWaiters(awaited, now, out));
     startQueued(now, out);
     finished.tick(now);
+    plainCommits.tick(now);
   }
 
   private void expireWaiters(Awaited awaited, Now now, Effects out) {

@@ -54,14 +54,15 @@ public final class VoteRequester {
   }
 
   /// Returns the timestamp to propose: the current time plus the margin that the fast path or a
-  /// leaderless commit needs.
+  /// leaderless commit needs. Other commits get none, since watches wait until that time.
   public Timestamp proposeTimestamp(Collection<ShardId> participants, Now now) {
     long millis = 0;
     for (ShardId shard : participants) {
       if (router.leaderless().isUsable(shard, now)) {
-        millis = Math.max(millis, ahead.millis(shard, proofMicros(shard, now)));
-      } else if (!router.electorate(shard).isEmpty()) {
-        millis = Math.max(millis, ahead.millis(shard, router.oneWayMicros(router.leader(shard))));
+        millis = Math.max(millis, ahead.millis(shard, proofMicros(shard, now), now));
+      } else if (isFast(shard, participants.size() == 1, now)) {
+        long wayMicros = router.oneWayMicros(router.leader(shard));
+        millis = Math.max(millis, ahead.millis(shard, wayMicros, now));
       }
     }
     // Apply the clock-based minimum only if there are participants. They reject the timestamp if
@@ -109,9 +110,13 @@ public final class VoteRequester {
 
   /// Whether the electorate of a participant, if it has one, is worth asking.
   boolean isFast(TxnPart part, Now now) {
-    return !router.electorate(part.shard()).isEmpty()
-        && gain.isWorthwhile(part.shard(), now.monotonicMicros())
-        && (!part.isOnlyParticipant() || router.isFarFrom(part.shard()));
+    return isFast(part.shard(), part.isOnlyParticipant(), now);
+  }
+
+  private boolean isFast(ShardId shard, boolean isOnlyParticipant, Now now) {
+    return !router.electorate(shard).isEmpty()
+        && gain.isWorthwhile(shard, now.monotonicMicros())
+        && (!isOnlyParticipant || router.isFarFrom(shard));
   }
 
   /// Adapts the timestamp lead and fast-path statistics to a proven vote.
@@ -120,7 +125,7 @@ public final class VoteRequester {
   /// @param fast whether the electorate's votes were the first proof
   void proven(TxnPart part, TxnStatus status, boolean asked, boolean fast, Now now) {
     if (status instanceof TxnStatus.Prepared prepared) {
-      ahead.prepared(part.shard(), part.ts(), prepared.ts());
+      ahead.prepared(part.shard(), part.ts(), prepared.ts(), now);
       if (asked) {
         gain.proven(part.shard(), fast, now.monotonicMicros());
       }

@@ -28,11 +28,14 @@ import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.model.Write;
+import meridian.node.Now;
 import meridian.simulate.kernel.ExhaustiveChoices;
 import org.junit.jupiter.api.Test;
 
 /// The fast path as a coordinator sees it (rules C1, C4, E8).
 class FastPathTest {
+  private static final Now START = new Now(0, 0);
   private static final Ballot FIRST = new Ballot(1, A);
   private static final Ballot SECOND = new Ballot(2, B);
   private static final Electorate TWO = new Electorate(List.of(A, B));
@@ -219,19 +222,50 @@ class FastPathTest {
   void whatIsProposedAdaptsToTimestampsThatWereRaised() {
     ProposalLeadTimeEstimator ahead = new ProposalLeadTimeEstimator(0);
     Timestamp proposed = Timestamp.ofMillis(1_000);
-    assertEquals(40, ahead.millis(LOW, 40_000));
-    ahead.prepared(LOW, proposed, proposed.plusMillis(20));
-    long more = ahead.millis(LOW, 40_000);
+    assertEquals(40, ahead.millis(LOW, 40_000, START));
+    ahead.prepared(LOW, proposed, proposed.plusMillis(20), START);
+    long more = ahead.millis(LOW, 40_000, START);
     assertTrue(more > 40 && more <= 61, "ms ahead: " + more);
     for (int i = 0; i < 1_000; i++) {
-      ahead.prepared(LOW, proposed, proposed.plusMillis(100_000));
+      ahead.prepared(LOW, proposed, proposed.plusMillis(100_000), START);
     }
-    assertTrue(ahead.millis(LOW, 40_000) <= 340);
+    assertTrue(ahead.millis(LOW, 40_000, START) <= 340);
     for (int i = 0; i < 1_000; i++) {
-      ahead.prepared(LOW, proposed, proposed);
+      ahead.prepared(LOW, proposed, proposed, START);
     }
-    assertEquals(40, ahead.millis(LOW, 40_000));
-    assertEquals(0, ahead.millis(MIDDLE, 0));
-    assertFalse(ahead.millis(MIDDLE, 1) == 0, "a way of less than a millisecond is rounded up");
+    assertEquals(40, ahead.millis(LOW, 40_000, START));
+    assertEquals(0, ahead.millis(MIDDLE, 0, START));
+    assertFalse(
+        ahead.millis(MIDDLE, 1, START) == 0, "a way of less than a millisecond is rounded up");
+  }
+
+  @Test
+  void aMarginExpiresWithoutFurtherCommits() {
+    var ahead = new ProposalLeadTimeEstimator(0);
+    Timestamp proposed = Timestamp.ofMillis(1_000);
+    ahead.prepared(LOW, proposed, proposed.plusMillis(99), START);
+    long lifetime = ProposalLeadTimeEstimator.LIFETIME_MICROS;
+    assertEquals(50, ahead.millis(LOW, 0, new Now(lifetime - 1, 0)));
+    assertEquals(0, ahead.millis(LOW, 0, new Now(lifetime, 0)));
+  }
+
+  /// C1: a watch reports a commit only once the clock has reached its timestamp.
+  @Test
+  void onlyACommitThatMayUseTheFastPathIsDatedAhead() {
+    fixture.commit(put("a"), put("i"));
+    TxnPart raised = fixture.part(LOW);
+    long late = raised.ts().plusMillis(199).packed();
+    voted(fixture, A, FIRST, TWO, vote(raised, A, FIRST, late));
+    voted(fixture, B, FIRST, TWO, vote(raised, B, FIRST, late));
+    fixture.pass(1_000_000);
+
+    assertEquals(0, leadMillis(put("b")));
+    assertTrue(leadMillis(put("c"), put("j")) >= 100);
+  }
+
+  private long leadMillis(Write... writes) {
+    fixture.sent.clear();
+    fixture.commit(writes);
+    return fixture.part(LOW).ts().millis() - fixture.clock().millis();
   }
 }
