@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
@@ -108,6 +109,56 @@ class PlannerTest {
   }
 
   @Test
+  void commonQueriesReadLittleMoreThanTheyReturn() throws SQLException {
+    each(
+        c,
+        "create table job(id int primary key, queue int, due int, done boolean, name text)",
+        "create index on job(due) where not done",
+        "create index on job(queue, id) where done",
+        "create index on job(lower(name))",
+        "create index on job(queue, name)",
+        "insert into job select x, mod(x, 2), 9000 - x, x < 2000, case when x < 1000 then 'N' || x end from system_range(1, 4000)");
+    checkRows("4000", 3, "select id from job where not done order by due nulls last limit 1");
+    checkRows("1;3", 4, "select id from job where done and queue = 1 order by id limit 2");
+    checkRows("n1;n10", 4, "select lower(name) from job order by lower(name) nulls last limit 2");
+    checkRows("N1", 3, "select name from job where queue = 1 order by name nulls last limit 1");
+    checkRows("10000;10000", 4, "select buyer from sale order by buyer desc nulls first limit 2");
+    checkRows(
+        "11", 11, "select count(*) from sale where id between 1 and 5 or id between 50 and 55");
+    checkRows("8", 20, "select count(*) from sale where id < 3 or buyer > 9998");
+  }
+
+  private void checkRows(String result, int rowsMax, String query) throws SQLException {
+    long scanned = check(result, 4, query).rowsScanned();
+    assertTrue(scanned <= rowsMax, scanned + " rows: " + rows(c, "explain " + query));
+  }
+
+  @Test
+  void rangesBetweenParametersUseTheirIndex() throws SQLException {
+    String ranges = String.join(" or ", Collections.nCopies(20, "id between ? and ?"));
+    try (var query = c.prepareStatement("select count(*) from sale where " + ranges)) {
+      for (int i = 1; i <= 40; i++) {
+        query.setInt(i, 1_000 * ((i + 1) / 2) + 1 - i % 2);
+      }
+      try (var count = query.executeQuery()) {
+        assertTrue(count.next());
+        assertEquals(40, count.getInt(1));
+      }
+    }
+    assertEquals(2, c.unwrap(SqlSession.class).cost().rounds());
+  }
+
+  @Test
+  void anEqualityThatAllAlternativesShareJoinsTheTables() throws SQLException {
+    check(
+        "6",
+        45, // One scan of each table.
+        "select count(*) from sale s, buyer b where (s.buyer = b.id and b.name = 'b8')"
+            + " or (b.id = s.buyer and b.name = 'b9' and s.total = 1)"
+            + " or (s.buyer = b.id and b.name = 'b7' and b.parent = 0)");
+  }
+
+  @Test
   void indexesDoNotChangeResults() throws SQLException {
     each(
         c,
@@ -115,6 +166,9 @@ class PlannerTest {
         "create table keyed(id int primary key, a int, b int)",
         "create index on keyed(a, b)",
         "create index on keyed(b)",
+        "create index on keyed((a + b))",
+        "create index on keyed(b, a) where a > 1",
+        "create index on keyed((id % 3), b)",
         "insert into keyed select * from plain");
     var random = new Random(1);
     List<String> conditions =
@@ -128,6 +182,10 @@ class PlannerTest {
             "a in (1, 3)",
             "b in (1, 4)",
             "id = 9",
+            "id between 20 and 24",
+            "b between 2 and 3",
+            "id % 3 = 1",
+            "a + b > 3",
             "(a, b) >= (2, 2)",
             "a = 2 and b = 4");
     List<String> keys =
@@ -138,15 +196,20 @@ class PlannerTest {
             "b, ",
             "b desc, ",
             "b nulls last, ",
+            "b desc nulls first, ",
+            "a nulls last, b, ",
+            "a + b, ",
+            "a + b nulls last, ",
+            "a + b desc nulls first, ",
             "a, b, ",
             "a desc, b desc nulls first, ",
             "a, b desc, ");
     Function<List<String>, String> any = all -> all.get(random.nextInt(all.size()));
-    for (int i = 0; i < 400; i++) {
+    for (int i = 0; i < 1_000; i++) {
       String rest =
           " where %s %s order by %s id %s limit 4 offset %d"
               .formatted(
-                  any.apply(conditions),
+                  i % 7 == 0 ? "true" : any.apply(conditions),
                   i % 3 == 0 ? "" : any.apply(List.of("and ", "or ")) + any.apply(conditions),
                   any.apply(keys),
                   any.apply(List.of("asc", "desc")),

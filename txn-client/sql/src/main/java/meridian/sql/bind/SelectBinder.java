@@ -79,7 +79,9 @@ final class SelectBinder {
     scope.sets = Optional.empty();
     select
         .where()
-        .ifPresent(condition -> block.where.add(binder.expressions.filter(condition, scope)));
+        .map(ImpliedEqualities::with)
+        .orElse(List.of())
+        .forEach(condition -> block.where.add(binder.expressions.filter(condition, scope)));
     scope.sets = Optional.of(sets);
     List<List<Typed>> groups =
         select.groupingSets().stream()

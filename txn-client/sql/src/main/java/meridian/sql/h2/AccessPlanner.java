@@ -167,7 +167,9 @@ final class AccessPlanner {
       double rows = Math.max(1, statistics.rows() * computed.get().selectivity());
       rowsLeft = Math.min(rowsLeft, rows);
       paths.removeIf(path -> path.index().equals(table.scan()));
-      paths.add(new Path(computed.get(), searchCost(false, before.rows(), rows), 1));
+      double share = wanted < 1 && IndexOrder.isSortedBy(filter, computed.get()) ? wanted : 1;
+      double cost = searchCost(false, before.rows(), Math.max(1, share * rows));
+      paths.add(new Path(computed.get(), cost, share));
     }
     return new Choice(Collections.min(paths, Comparator.comparingDouble(Path::cost)), rowsLeft);
   }

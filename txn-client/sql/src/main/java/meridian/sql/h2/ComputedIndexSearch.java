@@ -1,13 +1,14 @@
 package meridian.sql.h2;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.RowConditions.Bound;
@@ -15,10 +16,12 @@ import meridian.sql.h2.RowConditions.Relation;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.index.Cursor;
+import org.h2.result.Row;
 import org.h2.result.SearchRow;
 import org.h2.table.TableFilter;
 import org.h2.value.DataType;
 import org.h2.value.Value;
+import org.h2.value.ValueNull;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a table through a partial or expression index. H2 cannot plan with these, so this class
@@ -34,6 +37,9 @@ final class ComputedIndexSearch extends TransientIndex {
   private final Optional<Bound> lower;
 
   private final Optional<Bound> upper;
+
+  /// Whether the first key without an equality is read with NULL highest.
+  private boolean hasNullsHighest;
 
   private ComputedIndexSearch(KvIndex index, RowConditions conditions) {
     super((KvTable) index.getTable(), index.getName());
@@ -61,8 +67,15 @@ final class ComputedIndexSearch extends TransientIndex {
 
   /// Returns the narrowest search that the conditions of a statement allow.
   static Optional<ComputedIndexSearch> of(TableFilter filter, @Nullable Expression where) {
+    return all(filter, where)
+        .filter(search -> search.selectivity() < 1)
+        .min(Comparator.comparingDouble(ComputedIndexSearch::selectivity));
+  }
+
+  /// Returns a search of each index that has all the rows that a statement needs.
+  static Stream<ComputedIndexSearch> all(TableFilter filter, @Nullable Expression where) {
     if (!(filter.getTable() instanceof KvTable table) || table.indexes().computed().isEmpty()) {
-      return Optional.empty();
+      return Stream.empty();
     }
     // WHERE also sees the NULLs that an outer join supplies for a missing row.
     boolean isOptional = filter.isJoinOuter() || filter.isJoinOuterIndirect();
@@ -78,9 +91,7 @@ final class ComputedIndexSearch extends TransientIndex {
                 index.isFilled()
                     && index.terms().orElseThrow().definition().hasEntries()
                     && conditions.imply(index.terms().orElseThrow().predicate()))
-        .map(index -> new ComputedIndexSearch(index, conditions))
-        .filter(search -> search.selectivity() < 1)
-        .min(Comparator.comparingDouble(ComputedIndexSearch::selectivity));
+        .map(index -> new ComputedIndexSearch(index, conditions));
   }
 
   /// Replaces the full scan of an UPDATE or DELETE, whose condition H2 does not show while it
@@ -114,6 +125,35 @@ final class ComputedIndexSearch extends TransientIndex {
     return !equalities.isEmpty();
   }
 
+  KvIndex index() {
+    return index;
+  }
+
+  /// Describes the order of the rows that it returns, if it reads a single range.
+  Optional<StoredOrder> order() {
+    var constants = new ArrayList<Expression>();
+    var keys = new ArrayList<StoredOrder.Key>();
+    for (int key = 0; key < terms.keys().size(); key++) {
+      Expression term = terms.keys().get(key);
+      if (key < equalities.size()) {
+        List<Expression> values = equalities.get(key).values();
+        if (values.size() > 1 || !StoredOrder.selectsOneValue(values.getFirst(), term.getType())) {
+          return Optional.empty();
+        }
+        constants.add(term);
+      } else {
+        boolean isBounded = key == equalities.size() && (lower.isPresent() || upper.isPresent());
+        keys.add(StoredOrder.Key.of(term, isBounded));
+      }
+    }
+    return Optional.of(StoredOrder.of((KvTable) table, constants, keys));
+  }
+
+  ComputedIndexSearch withNullsHighest() {
+    hasNullsHighest = true;
+    return this;
+  }
+
   /// Keeps H2 from applying its own index conditions.
   @Override
   public boolean isFindUsingFullTableScan() {
@@ -123,14 +163,28 @@ final class ComputedIndexSearch extends TransientIndex {
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
-    var pending = new ArrayDeque<>(ranges(session).stream().distinct().map(index::scan).toList());
-    return new SupplierCursor(
-        () -> {
-          while (!pending.isEmpty() && !pending.getFirst().next()) {
-            pending.removeFirst();
-          }
-          return Optional.ofNullable(pending.peekFirst()).map(Cursor::get);
-        });
+    List<KeyRange> ranges = ranges(session).stream().distinct().toList();
+    if (!hasNullsHighest || ranges.isEmpty()) {
+      return SupplierCursor.concat(Loops.map(ranges, range -> index.scan(range, reverse)));
+    }
+    Predicate<Row> isNull =
+        row -> ValueNull.INSTANCE.equals(terms.keys(row).get(equalities.size()));
+    return new NullsHighestScan(index, sharedPrefix(session), isNull)
+        .read(ranges.getFirst(), reverse);
+  }
+
+  /// Encodes the only value of each equality.
+  private Optional<byte[]> sharedPrefix(SessionLocal session) {
+    var prefix = new TupleWriter().raw(index.prefix());
+    for (int key = 0; key < equalities.size(); key++) {
+      Optional<byte[]> element =
+          encoded(equalities.get(key).values().getFirst().getValue(session), key);
+      if (element.isEmpty()) {
+        return Optional.empty();
+      }
+      prefix.raw(element.get());
+    }
+    return Optional.of(prefix.toBytes());
   }
 
   private List<KeyRange> ranges(SessionLocal session) {

@@ -1,32 +1,30 @@
 package meridian.sql.h2;
 
 import java.lang.reflect.Field;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Loops;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
-import org.h2.expression.ExpressionColumn;
 import org.h2.expression.ExpressionVisitor;
 import org.h2.index.Index;
-import org.h2.index.IndexCondition;
 import org.h2.index.IndexSort;
 import org.h2.result.SortOrder;
-import org.h2.table.Column;
 import org.h2.table.TableFilter;
 import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/// How much of ORDER BY a search of an index provides. Unlike H2, this knows that a column with an
-/// equality is constant, that one with a bound is not NULL, and that entries end with the primary
-/// key.
+/// How much of ORDER BY a search of an index provides.
 ///
 /// @param keys the number of leading sort keys that are in order
-record IndexOrder(int keys, boolean isReverse) {
+/// @param hasNullsHighest whether the search must read the NULLs of its first key separately
+record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
   static final Field SORTED = H2Internals.field(Select.class, "indexSortedColumns");
-  private static final IndexOrder NONE = new IndexOrder(0, false);
+  private static final IndexOrder NONE = new IndexOrder(0, false, false);
 
   /// The assumed value of a parameter in LIMIT or OFFSET.
   private static final int PARAMETER_ROWS = 50;
@@ -61,104 +59,155 @@ record IndexOrder(int keys, boolean isReverse) {
     return rows.containsNull() ? 0 : Math.clamp(rows.getLong(), 0, Integer.MAX_VALUE / 4);
   }
 
-  /// H2 replaces a full scan with any index that has the order.
+  /// A full scan is replaced with any index that has the order.
   static boolean needsNoSort(TableFilter filter, Restrictions known, Index index) {
     return filter.getSelect().getSortOrder() == null
         || Loops.any(
             index.getIndexType().isScan() ? known.table().getIndexes() : List.of(index),
-            one -> of(filter, known, one).keys() > 0);
+            one -> of(filter, StoredOrder.of(one, known)).keys() > 0);
   }
 
-  private static IndexOrder of(TableFilter filter, Restrictions known, Index index) {
-    if (index.getIndexType().isScan()
-        || Loops.any(known.on(index.getColumns()[0]), Restrictions::isList)) {
-      return NONE;
-    }
-    Iterator<Column> stored =
-        Stream.concat(Stream.of(index), known.table().primary().stream())
-            .flatMap(one -> Stream.of(one.getColumns()))
-            .distinct()
-            .filter(column -> !isConstant(known, column))
-            .iterator();
-    SortOrder sort = filter.getSelect().getSortOrder();
+  static boolean isSortedBy(TableFilter filter, ComputedIndexSearch search) {
+    return filter.getSelect().getSortOrder() != null && of(filter, search.order()).keys() > 0;
+  }
+
+  private static IndexOrder of(TableFilter filter, Optional<StoredOrder> order) {
+    return order.map(stored -> of(filter, stored)).orElse(NONE);
+  }
+
+  private static IndexOrder of(TableFilter filter, StoredOrder order) {
+    Select select = filter.getSelect();
+    SortOrder sort = select.getSortOrder();
     int[] types = sort.getSortTypesWithNullOrdering();
+    Iterator<StoredOrder.Key> stored = order.keys().iterator();
     IndexOrder found = NONE;
     for (int i = 0; i < types.length; i++) {
-      if (!(filter
-                  .getSelect()
-                  .getExpressions()
-                  .get(sort.getQueryColumnIndexes()[i])
-                  .getNonAliasExpression()
-              instanceof ExpressionColumn key)
-          || !filter.equals(key.getTableFilter())) {
+      Expression sorted =
+          select.getExpressions().get(sort.getQueryColumnIndexes()[i]).getNonAliasExpression();
+      // A mapped expression prints as its operand, whose order may differ.
+      if (sorted instanceof MappedExpression
+          || !IndexTerms.references(sorted).allMatch(one -> filter.equals(one.getTableFilter()))) {
         break;
       }
-      Column column = key.getColumn();
-      if (isConstant(known, column)) {
+      String text = StoredOrder.text(sorted);
+      if (order.constants().contains(text)) {
         continue;
       }
-      boolean isReverse = (types[i] & SortOrder.DESCENDING) != 0;
-      boolean hasNullsInPlace =
-          !column.isNullable()
-              || ((types[i] & SortOrder.NULLS_LAST) != 0) == isReverse
-              || Loops.any(known.on(column), one -> one.isStart() != one.isEnd());
-      if (!stored.hasNext()
-          || !stored.next().equals(column)
-          || !hasNullsInPlace
-          || (found.keys > 0 && found.isReverse != isReverse)) {
+      if (!stored.hasNext()) {
         break;
       }
-      found = new IndexOrder(i + 1, isReverse);
+      StoredOrder.Key key = stored.next();
+      boolean isReverse = (types[i] & SortOrder.DESCENDING) != 0;
+      boolean movesNulls = key.mayBeNull() && ((types[i] & SortOrder.NULLS_LAST) != 0) != isReverse;
+      if (!key.text().equals(text)
+          || !key.sortsAsStored()
+          || (found.keys > 0 && (movesNulls || found.isReverse != isReverse))) {
+        break;
+      }
+      found = new IndexOrder(i + 1, isReverse, found.hasNullsHighest || movesNulls);
     }
     return found;
   }
 
-  /// A value of another type, such as a CHAR or a float, can equal several stored values.
-  private static boolean isConstant(Restrictions known, Column column) {
-    int type = column.getType().getValueType();
-    return known.on(column).stream()
-        .filter(Restrictions::isEquality)
-        .map(IndexCondition::getExpression)
-        .filter(value -> value.isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR))
-        .map(value -> value.getType().getValueType())
-        .anyMatch(
-            other -> other == type || other <= Value.NULL || (isInteger(type) && isInteger(other)));
-  }
-
-  private static boolean isInteger(int type) {
-    return type >= Value.TINYINT && type <= Value.BIGINT;
-  }
+  /// A way to read the first table of a query.
+  ///
+  /// @param stored the index whose entries `search` reads
+  private record Path(Index search, KvIndex stored, IndexOrder order) {}
 
   /// Makes a planned query with LIMIT stop early, and fetch no more than it needs.
   static void apply(Select select) {
     TableFilter filter = select.getTopTableFilter();
-    if (!isLimited(select)
-        || filter == null
-        || !(filter.getIndex() instanceof KvIndex index)
-        || !filter.getTable().getIndexes().contains(index)) {
+    if (!isLimited(select) || filter == null) {
       return;
     }
-    if (select.getSortOrder() != null) {
-      var all =
-          new Restrictions(
-              (KvTable) filter.getTable(),
-              IndexConditions.conditions(filter).stream()
-                  .filter(one -> !one.isAlwaysFalse())
-                  .toList());
-      IndexOrder order = of(filter, all, index);
-      int sortedByH2 = H2Internals.<Integer>read(SORTED, select).orElseThrow();
-      if (order.keys > sortedByH2) {
-        filter.setIndex(index, order.isReverse);
-        H2Internals.write(
-            SORTED,
-            select,
-            order.keys == select.getSortOrder().getQueryColumnIndexes().length
-                ? IndexSort.FULLY_SORTED
-                : order.keys);
-      } else if (sortedByH2 == 0) {
-        return;
-      }
+    Optional<KvIndex> read =
+        switch (filter.getIndex()) {
+          case KvIndex index when filter.getTable().getIndexes().contains(index) ->
+              Optional.of(index);
+          case ComputedIndexSearch search -> Optional.of(search.index());
+          case null, default -> Optional.empty();
+        };
+    if (read.isPresent() && select.getSortOrder() != null) {
+      read = sort(select, filter, read.get());
     }
+    read.ifPresent(index -> limitFirstPage(select, filter, index));
+  }
+
+  /// Switches to the path that leaves the least to sort, and returns its index if it has any of the
+  /// order.
+  private static Optional<KvIndex> sort(Select select, TableFilter filter, KvIndex planned) {
+    int sortedByH2 = H2Internals.<Integer>read(SORTED, select).orElseThrow();
+    int all = select.getSortOrder().getQueryColumnIndexes().length;
+    Optional<Path> best =
+        Stream.concat(
+                computedPaths(select, filter),
+                plainPaths(filter).filter(path -> path.order.keys > sortedByH2))
+            .filter(path -> path.order.keys > 0 && path.order.keys >= Math.min(all, sortedByH2))
+            .max(Comparator.comparingInt(path -> path.order.keys));
+    if (best.isEmpty()) {
+      return sortedByH2 == 0 ? Optional.empty() : Optional.of(planned);
+    }
+    IndexOrder order = best.get().order;
+    filter.setIndex(best.get().search, order.isReverse);
+    H2Internals.write(SORTED, select, order.keys == all ? IndexSort.FULLY_SORTED : order.keys);
+    return Optional.of(best.get().stored);
+  }
+
+  /// Returns the planned index on columns, or all of them in place of a full scan.
+  private static Stream<Path> plainPaths(TableFilter filter) {
+    if (!(filter.getIndex() instanceof KvIndex planned)) {
+      return Stream.empty();
+    }
+    var known =
+        new Restrictions(
+            (KvTable) filter.getTable(),
+            IndexConditions.conditions(filter).stream()
+                .filter(one -> !one.isAlwaysFalse())
+                .toList());
+    List<Index> indexes =
+        planned.getIndexType().isScan() ? known.table().getIndexes() : List.of(planned);
+    return indexes.stream()
+        .map(index -> plainPath(filter, (KvIndex) index, StoredOrder.of(index, known)));
+  }
+
+  private static Path plainPath(TableFilter filter, KvIndex index, Optional<StoredOrder> stored) {
+    IndexOrder order = of(filter, stored);
+    if (!order.hasNullsHighest) {
+      return new Path(index, index, order);
+    }
+    List<String> columns = Stream.of(index.getColumns()).map(StoredOrder::text).toList();
+    int position = columns.indexOf(stored.orElseThrow().keys().getFirst().text());
+    return new Path(new NullsHighestIndex(index, position), index, order);
+  }
+
+  /// Returns the planned search of a partial or expression index, and others that read no more. A
+  /// join gets no others, since its conditions now look as if all tables were already read.
+  private static Stream<Path> computedPaths(Select select, TableFilter filter) {
+    Optional<ComputedIndexSearch> planned =
+        filter.getIndex() instanceof ComputedIndexSearch search
+            ? Optional.of(search)
+            : Optional.empty();
+    boolean isNarrow =
+        planned
+            .map(ComputedIndexSearch::hasEquality)
+            .orElse(!IndexConditions.conditions(filter).isEmpty());
+    Stream<ComputedIndexSearch> others =
+        isNarrow || filter.getJoin() != null || filter.getNestedJoin() != null
+            ? Stream.empty()
+            : ComputedIndexSearch.all(filter, select.getCondition())
+                .sorted(Comparator.comparingDouble(ComputedIndexSearch::selectivity));
+    return Stream.concat(planned.stream(), others)
+        .map(
+            search -> {
+              IndexOrder order = of(filter, search.order());
+              return new Path(
+                  order.hasNullsHighest ? search.withNullsHighest() : search,
+                  search.index(),
+                  order);
+            });
+  }
+
+  private static void limitFirstPage(Select select, TableFilter filter, KvIndex index) {
     // A speculative run finds no partners in an inner join, and so would read on.
     if (Stream.iterate(filter.getJoin(), Objects::nonNull, TableFilter::getJoin)
         .allMatch(TableFilter::isJoinOuter)) {

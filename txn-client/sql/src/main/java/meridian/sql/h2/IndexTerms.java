@@ -123,6 +123,10 @@ final class IndexTerms {
     return definition;
   }
 
+  List<Expression> keys() {
+    return keys;
+  }
+
   Optional<Expression> predicate() {
     return predicate;
   }

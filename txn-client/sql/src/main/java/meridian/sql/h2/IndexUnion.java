@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import org.h2.command.dml.Delete;
 import org.h2.command.dml.Update;
 import org.h2.command.query.Select;
@@ -28,11 +29,16 @@ import org.h2.result.SearchRow;
 import org.h2.table.TableFilter;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces a full scan for `a = 1 OR b = 2` with a search of one index for each alternative.
+/// Replaces a full scan for `a = 1 OR b BETWEEN 2 AND 3` with a search of one index for each
+/// alternative.
 final class IndexUnion extends TransientIndex {
 
   /// After this many rows, a full scan finds the rest, so that no more keys need remembering.
   private static final int REMEMBERED_MAX = 5_000;
+
+  /// The assumed size of a range between parameters. A wrong guess wastes only the rows that are
+  /// read before the full scan.
+  private static final int RANGE_ROWS = 50;
 
   private final KvTable kv;
   private final List<Search> searches;
@@ -93,8 +99,6 @@ final class IndexUnion extends TransientIndex {
     return false;
   }
 
-  /// Splits a chain of AND or of OR.
-
   private static Optional<Search> search(TableFilter filter, Expression alternative) {
     var table = (KvTable) filter.getTable();
     // H2 derives the bounds of LIKE from the pattern's present value.
@@ -111,27 +115,37 @@ final class IndexUnion extends TransientIndex {
     IndexConditions.conditions(filter).clear();
     return table.getIndexes().stream()
         .filter(index -> !known.searched(index).isEmpty())
-        .map(
-            index ->
-                new Search(
-                    index,
-                    known.searched(index).stream()
-                        .map(
-                            column ->
-                                known.on(column).stream()
-                                    .filter(
-                                        one ->
-                                            Restrictions.isEquality(one)
-                                                == known.hasEquality(column))
-                                    .findFirst()
-                                    .orElseThrow())
-                        .toList(),
-                    known.rowsRead(index, table.statistics())))
+        .map(index -> search(known, index, isScanned(filter)))
         .min(Comparator.comparingDouble(Search::rows));
   }
 
+  private static Search search(Restrictions known, Index index, boolean replacesScan) {
+    List<IndexCondition> conditions =
+        known.searched(index).stream()
+            .flatMap(column -> narrowest(known.on(column)).stream())
+            .toList();
+    double rows = known.rowsRead(index, known.table().statistics());
+    boolean hasParameterBounds =
+        Loops.any(
+                conditions,
+                one -> one.isStart() && !one.isEnd() && !one.getExpression().isConstant())
+            && Loops.any(conditions, one -> one.isEnd() && !one.isStart());
+    return new Search(
+        index, conditions, replacesScan && hasParameterBounds ? Math.min(rows, RANGE_ROWS) : rows);
+  }
+
+  /// Of the conditions on one column, H2 can use an equality, a list or the bounds.
+  private static List<IndexCondition> narrowest(List<IndexCondition> conditions) {
+    return conditions.stream()
+        .filter(Restrictions::isEquality)
+        .findFirst()
+        .or(() -> conditions.stream().filter(Restrictions::isList).findFirst())
+        .map(List::of)
+        .orElse(conditions);
+  }
+
   private static boolean seeksFixedValues(IndexCondition condition) {
-    return Restrictions.isEquality(condition)
+    return !Restrictions.isList(condition)
         ? isFixed(condition.getExpression())
         : condition.getCompareType() == Comparison.IN_LIST
             && !condition.isCompoundColumns()

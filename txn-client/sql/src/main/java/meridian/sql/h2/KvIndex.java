@@ -9,6 +9,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
@@ -255,16 +256,17 @@ final class KvIndex extends Index {
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow from, @Nullable SearchRow to, boolean reverse) {
-    if (isHidden()) {
-      return new SingleRowCursor(null);
-    }
-    if (seeksImpossibleValue(from, to)) {
-      return new SingleRowCursor(null);
-    }
+    return seeksImpossibleValue(from, to)
+        ? new SingleRowCursor(null)
+        : scan(range(reverse ? to : from, reverse ? from : to), reverse);
+  }
+
+  /// Returns the entries between two search bounds.
+  KeyRange range(@Nullable SearchRow from, @Nullable SearchRow to) {
     var low = new TupleWriter().raw(prefix);
     var high = new TupleWriter().raw(prefix);
-    int lows = writeBound(low, reverse ? to : from, false);
-    int highs = writeBound(high, reverse ? from : to, true);
+    int lows = writeBound(low, from, false);
+    int highs = writeBound(high, to, true);
     byte[] first = low.toBytes();
     byte[] last = high.toBytes();
     boolean isOneEntry =
@@ -272,13 +274,10 @@ final class KvIndex extends Index {
             && lows == columns.length
             && highs == lows
             && Arrays.equals(first, last)
-            && needsUniqueCheck(reverse ? to : from);
-    KeyRange range =
-        isOneEntry && first.length <= Limits.KEY_BYTES_MAX
-            ? KeyRange.point(Key.wrap(first))
-            : between(first, last);
-    kv.useDefinition(); // H2 does not lock the source of a MERGE, or a nested join.
-    return new Rows(range, reverse, kv.run().isFirst(this));
+            && needsUniqueCheck(from);
+    return isOneEntry && first.length <= Limits.KEY_BYTES_MAX
+        ? KeyRange.point(Key.wrap(first))
+        : between(first, last);
   }
 
   /// Returns the keys from one prefix up to and including another.
@@ -288,12 +287,24 @@ final class KvIndex extends Index {
         Key.wrap(new TupleWriter().raw(storable(last)).beyond().toBytes()));
   }
 
-  Cursor scan(KeyRange range) {
+  Cursor scan(KeyRange range, boolean reverse) {
+    return scan(List.of(range), reverse).getFirst();
+  }
+
+  /// Returns a cursor for each of the ranges that make up one search.
+  List<Cursor> scan(List<KeyRange> ranges, boolean reverse) {
     if (isHidden()) {
-      return new SingleRowCursor(null);
+      return Loops.map(ranges, any -> new SingleRowCursor(null));
     }
-    kv.useDefinition();
-    return new Rows(range, false, kv.run().isFirst(this));
+    kv.useDefinition(); // H2 does not lock the source of a MERGE, or a nested join.
+    boolean waits = kv.run().isFirst(this);
+    int expected = rowsExpected;
+    return Loops.map(
+        ranges,
+        range -> {
+          expectRows(expected);
+          return new Rows(range, reverse, waits);
+        });
   }
 
   /// Returns whether a search is for one value that is more precise than its column, such as 1.2

@@ -1,6 +1,9 @@
 package meridian.sql.h2;
 
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.h2.index.Cursor;
 import org.h2.message.DbException;
@@ -14,6 +17,30 @@ public final class SupplierCursor implements Cursor {
 
   public SupplierCursor(Supplier<Optional<Row>> source) {
     this.source = source;
+  }
+
+  /// Returns the rows of one cursor after another.
+  static Cursor concat(List<Cursor> cursors) {
+    var pending = new ArrayDeque<>(cursors);
+    return new SupplierCursor(
+        () -> {
+          while (!pending.isEmpty() && !pending.getFirst().next()) {
+            pending.removeFirst();
+          }
+          return Optional.ofNullable(pending.peekFirst()).map(Cursor::get);
+        });
+  }
+
+  static Cursor filter(Cursor rows, Predicate<Row> isWanted) {
+    return new SupplierCursor(
+        () -> {
+          while (rows.next()) {
+            if (isWanted.test(rows.get())) {
+              return Optional.of(rows.get());
+            }
+          }
+          return Optional.empty();
+        });
   }
 
   @Override

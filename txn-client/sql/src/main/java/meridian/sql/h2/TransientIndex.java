@@ -20,6 +20,17 @@ abstract class TransientIndex extends Index {
     super(table, 0, name, new IndexColumn[0], 0, IndexType.createNonUnique(false));
   }
 
+  /// Creates another way to read a stored index, for which H2 computes the same bounds.
+  TransientIndex(KvIndex stored) {
+    super(
+        stored.getTable(),
+        0,
+        stored.getName(),
+        stored.getIndexColumns(),
+        0,
+        IndexType.createNonUnique(false));
+  }
+
   TransientIndex(Table table, String namePrefix, Column column) {
     super(
         table,
