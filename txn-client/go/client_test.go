@@ -170,35 +170,30 @@ func TestAWaitThatTimesOutLosesNoRevision(t *testing.T) {
 	}
 }
 
-func TestOnlyAStrictReadBringsTheClientBack(t *testing.T) {
-	for _, c := range []struct{ probe, proof, read string }{
-		{"getlease", `{"error":{"reason":"LEASE_ENDED"}}`, success},
-		{"scan", success, found},
-	} {
-		near, far := newGateway(t), newGateway(t)
-		near.on("get", reply(cutOff))
-		near.on(c.probe, reply(cutOff))
-		far.on("get", reply(c.read))
-		db := connect(t, near.URL, far.URL)
-		read := func() {
-			db.transport.selector.probeAt = time.Time{}
-			_, err := db.Get(background, "k")
-			expect(t, err, nil)
-		}
-		until(t, func() bool { read(); return near.count(c.probe) > 12 })
-		if near.count("get") > 2 {
-			t.Fatal("the user's requests went to a gateway that cannot serve")
-		}
-		near.on("get", reply(c.read))
-		near.on(c.probe, reply(c.proof))
-		until(t, func() bool { read(); return near.count("get") > 0 })
+func TestOnlyGoodProbesBringTheClientBack(t *testing.T) {
+	near, far := newGateway(t), newGateway(t)
+	far.on("get", reply(found))
+	db := connect(t, near.URL, far.URL)
+	near.on("get", reply(cutOff))
+	near.on("status", reply(cutOff))
+	read := func() {
+		db.transport.selector.probeAt = time.Time{}
+		_, err := db.Get(background, "k")
+		expect(t, err, nil)
 	}
+	until(t, func() bool { read(); return near.count("status") > 12 })
+	if near.count("get") > 2 {
+		t.Fatal("the user's requests went to a gateway that cannot serve")
+	}
+	near.on("get", reply(found))
+	near.on("status", reply(success))
+	until(t, func() bool { read(); return near.count("get") > 0 })
 }
 
 func TestImpatientCallersLeaveAGatewayThatCannotServe(t *testing.T) {
 	near, far := newGateway(t), newGateway(t)
-	near.on("getlease", reply(cutOff))
 	db := connect(t, near.URL, far.URL)
+	near.on("status", reply(cutOff))
 	until(t, func() bool { _, err := db.Get(near.cancelAt("get"), "k"); return err == nil })
 }
 

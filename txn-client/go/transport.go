@@ -28,7 +28,6 @@ type transport struct {
 
 	mutex          sync.Mutex
 	selector       selector
-	readableKey    []byte
 	session, epoch string
 }
 
@@ -154,11 +153,6 @@ func (t *transport) remember(m *message) {
 	if m.Epoch != "" {
 		t.epoch = m.Epoch
 	}
-	if len(m.Rows) > 0 {
-		t.readableKey = m.Rows[0].BinaryKey
-	} else if len(m.Changes) > 0 {
-		t.readableKey = m.Changes[0].BinaryKey
-	}
 	if len(m.Session) > len(t.session) || len(m.Session) == len(t.session) && m.Session > t.session {
 		t.session = m.Session
 	}
@@ -169,25 +163,17 @@ func (t *transport) choose() int {
 	defer t.mutex.Unlock()
 	if !t.closing.Load() {
 		for gateway := t.selector.takeProbes(time.Now()) - 1; gateway >= 0; gateway-- {
-			go t.probe(gateway, t.readableKey)
+			go t.probe(gateway)
 		}
 	}
 	return t.selector.current
 }
 
-// probe makes a strict read, since a server that is cut off still answers status. The user needs
-// the right to it, so it is of a key that the client has seen, or else of an absent lease.
-func (t *transport) probe(gateway int, key []byte) {
-	call, request := "getlease", fields{"lease": t.config.User + "/0000000000000000"}
-	if len(key) > 0 {
-		call, request = "scan", fields{"binaryPrefix": key, "limit": 1, "keysOnly": true, "reads": "strict"}
-	}
-	request["timeout"] = formatDuration(probeInterval)
-	e, failed := t.send(context.Background(), gateway, call, request, probeInterval)
-	if failed == nil {
+// probe calls status, which needs no right, and fails if the gateway is cut off or reaches no node.
+func (t *transport) probe(gateway int) {
+	request := fields{"timeout": formatDuration(probeInterval)}
+	if e, failed := t.send(context.Background(), gateway, "status", request, probeInterval); failed == nil {
 		e.finish()
-	}
-	if failed == nil || failed.Reason == "LEASE_ENDED" {
 		t.report(t.selector.proved, gateway)
 	} else if failed.Retry == "resend" {
 		t.avoid(gateway)

@@ -68,7 +68,7 @@ class AsyncClient:
             raise ValueError("gateways: expected at least one string as [https://]HOST:PORT")
         runtime = self._runtime_type()
         parsed = [Gateway(runtime, at.strip(), tls, insecure, headers) for at in addresses]
-        self._transport = Transport(runtime, parsed, user or "", timeout)
+        self._transport = Transport(runtime, parsed, timeout)
 
     @overload
     async def transact(

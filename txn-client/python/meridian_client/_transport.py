@@ -44,20 +44,16 @@ class Resource(Protocol):
 class Transport:
     """The state that all calls of a client share."""
 
-    def __init__(
-        self, runtime: Runtime, gateways: list[Gateway], user: str, timeout: float
-    ) -> None:
+    def __init__(self, runtime: Runtime, gateways: list[Gateway], timeout: float) -> None:
         self.runtime = runtime
         self.timeout = timeout
         # The open leases and streams by id. Weak, so that an abandoned stream ends.
         self.resources: WeakValueDictionary[int, Resource] = WeakValueDictionary()
         self._gateways = gateways
-        self._user = user
         self._mutex = threading.RLock()
         self._selector = Selector(len(gateways))
         self._session = ""
         self._epoch = ""
-        self._readable_key = ""
         self._closing = Cancellation()
 
     async def write(self, call: str, body: Json, limits: Limits) -> Json:
@@ -159,8 +155,6 @@ class Transport:
     def remember(self, message: Json) -> None:
         with self._mutex:
             self._epoch = message.get("epoch") or self._epoch
-            if rows := message.get("rows") or message.get("changes"):
-                self._readable_key = rows[0]["binaryKey"]
             tokens = (self._session, message.get("session", ""))
             self._session = max(tokens, key=lambda token: (len(token), token))
 
@@ -187,24 +181,16 @@ class Transport:
         return self._gateways[self._selector.current]
 
     async def _probe(self, gateway: Gateway) -> None:
-        # A server that is cut off still answers `status`, but no strict read. The user needs the
-        # right to it, so it is of a key that the client has seen, or else of an absent lease.
-        request: Json = {"timeout": encode_duration(PROBE_SECONDS)}
-        if key := self._readable_key:
-            call = "scan"
-            request |= {"binaryPrefix": key, "limit": 1, "keysOnly": True, "reads": "strict"}
-        else:
-            call = "getlease"
-            request["lease"] = f"{self._user}/0000000000000000"
+        # `status` needs no right, and fails if the gateway is cut off or reaches no node.
+        request = {"timeout": encode_duration(PROBE_SECONDS)}
         limits = within(PROBE_SECONDS, self._closing)
         try:
-            await (await gateway.send(call, request, limits)).finish(limits)
+            await (await gateway.send("status", request, limits)).finish(limits)
         except AttemptFailed as failure:
             if failure.resend and not self._closing.cancelled:
                 self.avoid(gateway)
-            if failure.reason != "LEASE_ENDED":
-                return
-        self._report(self._selector.proved, gateway, "has recovered")
+        else:
+            self._report(self._selector.proved, gateway, "has recovered")
 
     def _abandon(self, gateway: Gateway) -> None:
         with self._mutex:

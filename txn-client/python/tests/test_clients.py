@@ -135,18 +135,14 @@ class BlockingTest(unittest.TestCase):
         self.assertEqual([], list(watch))
 
     @patch("meridian_client._selector.PROBE_SECONDS", 0)
-    def test_only_a_strict_read_brings_the_client_back(self) -> None:
-        self.check_return("getlease", failure("LEASE_ENDED"), {"found": [False], "rows": []})
-        self.check_return("scan", {}, FOUND)
-
-    def check_return(self, probe: str, proof: Json, read: Json) -> None:
+    def test_only_good_probes_bring_the_client_back(self) -> None:
         near, far = MockGateway(self), MockGateway(self)
-        near.answers |= {"get": CUT_OFF, probe: CUT_OFF}
-        far.answers["get"] = read
+        far.answers["get"] = FOUND
         with meridian.Client([near.address, far.address]) as db:
-            until(lambda: db.get_rows("k") and len(near.requests[probe]) > 12)
+            near.answers |= {"get": CUT_OFF, "status": CUT_OFF}
+            until(lambda: db.get_rows("k") and len(near.requests["status"]) > 12)
             self.assertLess(len(near.requests["get"]), 3)
-            near.answers |= {"get": read, probe: proof}
+            near.answers |= {"get": FOUND, "status": {}}
             near.requests["get"].clear()
             until(lambda: db.get_rows("k") and near.requests["get"])
 
@@ -228,7 +224,7 @@ class AsyncTest(unittest.IsolatedAsyncioTestCase):
 
     async def test_impatient_callers_leave_a_gateway_that_cannot_serve(self) -> None:
         far = MockGateway(self)
-        self.answers["getlease"] = CUT_OFF
+        self.answers["status"] = CUT_OFF
         async with (
             meridian.AsyncClient([self.gateway.address, far.address]) as db,
             asyncio.timeout(60),

@@ -63,7 +63,7 @@ export class Client extends Reader {
       throw invalid("gateways: expected at least one string as [https://]HOST:PORT");
     }
     const parsed = addresses.map((at) => new Gateway(at.trim(), auth, tls, insecure));
-    const transport = new Transport(parsed, user ?? "", timeoutMs);
+    const transport = new Transport(parsed, timeoutMs);
     try {
       await transport.call("status", {}, limitsOf({ signal: options.signal })); // also learns the epoch
     } catch (error) {

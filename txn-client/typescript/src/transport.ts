@@ -5,7 +5,7 @@ import { encodeDuration } from "./data.js";
 import { errorOf, UnknownOutcomeError } from "./errors.js";
 import { AttemptFailed, Exchange, type Gateway } from "./gateway.js";
 import { checkLimits, type Limits, leftMs } from "./limits.js";
-import type { Failure, Fields, Message, WireRow } from "./messages.js";
+import type { Failure, Fields, Message } from "./messages.js";
 import { PROBE_MS, Selector } from "./selector.js";
 
 const FIRST_ATTEMPT_MS = 3000;
@@ -46,20 +46,16 @@ export class Transport {
   readonly resources = new Set<{ close(): unknown }>();
   readonly #gateways: Gateway[];
   readonly #selector: Selector<Gateway>;
-  readonly #user: string;
-  #readableKey: string | undefined;
   #session = "";
   #epoch = "";
   #isClosing = false;
 
   constructor(
     gateways: Gateway[],
-    user: string,
     readonly timeoutMs: number,
   ) {
     this.#gateways = gateways;
     this.#selector = new Selector(gateways);
-    this.#user = user;
   }
 
   async write<M extends Message>(call: string, body: Fields, limits: Limits): Promise<M> {
@@ -150,9 +146,8 @@ export class Transport {
     }
   }
 
-  remember(message: Message & { rows?: WireRow[]; changes?: WireRow[] }): void {
-    const { epoch, session = "", rows, changes } = message;
-    this.#readableKey = (rows ?? changes)?.[0]?.binaryKey ?? this.#readableKey;
+  remember(message: Message): void {
+    const { epoch, session = "" } = message;
     if (epoch) this.#epoch = epoch;
     const longer = session.length - this.#session.length;
     if (longer > 0 || (longer === 0 && session > this.#session)) this.#session = session;
@@ -175,23 +170,15 @@ export class Transport {
     return this.#selector.current;
   }
 
-  /**
-   * Makes a strict read, since a server that is cut off still answers `status`. The user needs the
-   * right to it, so it is of a key that the client has seen, or else of an absent lease.
-   */
+  /** Calls `status`, which needs no right, and fails if the gateway is cut off or reaches no node. */
   async #probe(gateway: Gateway): Promise<void> {
-    const [call, request] = this.#readableKey
-      ? ["scan", { binaryPrefix: this.#readableKey, limit: 1, keysOnly: true, reads: "strict" }]
-      : ["getlease", { lease: `${this.#user}/0000000000000000` }];
-    const exchange = new Exchange(gateway, call, { ...request, timeout: encodeDuration(PROBE_MS) });
+    const exchange = new Exchange(gateway, "status", { timeout: encodeDuration(PROBE_MS) });
     try {
       await exchange.read(PROBE_MS);
       await exchange.finish();
+      this.#selector.proved(gateway, performance.now());
     } catch (error) {
-      const { retry, reason } = (error as AttemptFailed).failure;
-      if (retry === "resend") this.avoid(gateway);
-      if (reason !== "LEASE_ENDED") return;
+      if ((error as AttemptFailed).failure.retry === "resend") this.avoid(gateway);
     }
-    this.#selector.proved(gateway, performance.now());
   }
 }

@@ -131,30 +131,27 @@ test("shared TLS options do not negotiate HTTP/2", async (t) => {
   assert.equal(await db.count({}), 3);
 });
 
-test("only a strict read brings the client back", async (t) => {
+test("only good probes bring the client back", async (t) => {
   let now = 0;
   t.mock.method(performance, "now", () => now);
-  for (const [probe, proof, get] of [
-    ["getlease", { error: { reason: "LEASE_ENDED" } }, { found: [false], rows: [] }],
-    ["scan", {}, FOUND],
-  ]) {
-    const near = await mockGateway(t, { get: CUT_OFF, [probe]: CUT_OFF });
-    const db = await near.connect([await mockGateway(t, { get })]);
-    const countAfterRead = async (call) => {
-      now += 2000;
-      await db.get("k");
-      return near.count(call);
-    };
-    await until(async () => (await countAfterRead(probe)) > 12);
-    assert(near.count("get") < 3);
-    Object.assign(near.answers, { get, [probe]: proof });
-    await until(async () => (await countAfterRead("get")) > 3);
-  }
+  const near = await mockGateway(t, { get: CUT_OFF });
+  const db = await near.connect([await mockGateway(t, { get: FOUND })]);
+  near.answers.status = CUT_OFF;
+  const countAfterRead = async (call) => {
+    now += 2000;
+    await db.get("k");
+    return near.count(call);
+  };
+  await until(async () => (await countAfterRead("status")) > 12);
+  assert(near.count("get") < 3);
+  Object.assign(near.answers, { get: FOUND, status: {} });
+  await until(async () => (await countAfterRead("get")) > 3);
 });
 
 test("impatient callers leave a gateway that cannot serve", async (t) => {
-  const near = await mockGateway(t, { getlease: CUT_OFF });
+  const near = await mockGateway(t);
   const db = await near.connect([await mockGateway(t, { get: FOUND })]);
+  near.answers.status = CUT_OFF;
   await until(() => db.get("k", near.abortAt("get")).catch(() => false));
 });
 
