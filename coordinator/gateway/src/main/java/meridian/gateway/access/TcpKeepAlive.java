@@ -1,16 +1,23 @@
 package meridian.gateway.access;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.socket.nio.NioChannelOption;
+import java.io.File;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketOption;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import jdk.net.ExtendedSocketOptions;
 
-/// Makes the kernel close the connection of a caller whose host has vanished, after 25 seconds
+/// Makes the kernel close the connection of a caller whose host has vanished, within a minute
 /// instead of the usual two hours. A live host answers the probes, however idle its program is.
 public final class TcpKeepAlive {
   private static final int IDLE_SECONDS = 10;
@@ -23,7 +30,37 @@ public final class TcpKeepAlive {
           ExtendedSocketOptions.TCP_KEEPINTERVAL, INTERVAL_SECONDS,
           ExtendedSocketOptions.TCP_KEEPCOUNT, PROBES);
 
+  // The levels and options of Linux.
+  private static final int SOL_SOCKET = 1;
+  private static final int SO_ACCEPTCONN = 30;
+  private static final int IPPROTO_TCP = 6;
+  private static final int TCP_USER_TIMEOUT = 18;
+
   private TcpKeepAlive() {}
+
+  /// Limits how long sent data may wait for a caller, on all connections that a listener accepts
+  /// from now on. Does nothing without Linux's native transport.
+  ///
+  /// The JDK offers neither this option nor a socket's descriptor. Connections inherit the option,
+  /// so it suffices to find the listener among the descriptors of this process.
+  public static void limitUnacknowledged(ServerSocket listener, Duration limit) {
+    if (!Epoll.isAvailable()) {
+      return;
+    }
+    for (String name :
+        Objects.requireNonNullElse(new File("/proc/self/fd").list(), new String[0])) {
+      try {
+        var socket = new io.netty.channel.unix.Socket(Integer.parseInt(name));
+        if (socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) == 1
+            && socket.localAddress() instanceof InetSocketAddress address
+            && address.getPort() == listener.getLocalPort()) {
+          socket.setIntOpt(IPPROTO_TCP, TCP_USER_TIMEOUT, Math.toIntExact(limit.toMillis()));
+        }
+      } catch (IOException | ChannelException notTcp) {
+        // Most descriptors are files, and some have been closed meanwhile.
+      }
+    }
+  }
 
   public static void enable(Socket socket) throws IOException {
     socket.setKeepAlive(true);

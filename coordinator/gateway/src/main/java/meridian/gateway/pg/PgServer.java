@@ -18,6 +18,7 @@ import javax.net.ssl.SSLContext;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.access.TcpKeepAlive;
 import meridian.gateway.activity.CancelForwarder;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
@@ -78,6 +79,7 @@ public final class PgServer implements AutoCloseable {
       throw new IOException("cannot resolve " + address.getHostString());
     }
     listener = new ServerSocket(address.getPort(), CONNECTIONS_DEFAULT, address.getAddress());
+    TcpKeepAlive.limitUnacknowledged(listener, shared.limits().stall());
   }
 
   public static PgServer start(

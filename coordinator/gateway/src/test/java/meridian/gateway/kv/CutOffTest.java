@@ -36,6 +36,7 @@ class CutOffTest {
       port.whyCutOff = CUT_OFF;
       api.fails(503, "n1 is cut off", "put", "{'key': 'k', 'value': 'refused'}");
       api.fails(503, "n1 is cut off", "get", "{'keys': ['k']}");
+      api.fails(503, "n1 is cut off", "status", "{}"); // the probe of clients
       assertEquals(
           List.of("v"),
           JsonClient.column(api.ok("get", "{'keys': ['k'], 'reads': 'nearest'}"), "value"));
@@ -58,12 +59,13 @@ class CutOffTest {
       try (server) {
         eventually(() -> api.post("put", PUT).statusCode() == 200);
       }
+      port.checkedRequests.set(0);
       Executor thread = Thread::startVirtualThread;
       var plain = CompletableFuture.supplyAsync(() -> api.post("put", PUT), thread);
       var withId =
           CompletableFuture.supplyAsync(
               () -> api.post("put", PUT.replace("{", "{'requestId': 'a1', ")), thread);
-      Thread.sleep(1_500);
+      eventually(() -> port.checkedRequests.get() == 2);
       port.whyCutOff = CUT_OFF;
 
       String answer = withId.get().body();

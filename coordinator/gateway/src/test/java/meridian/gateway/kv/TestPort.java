@@ -4,6 +4,7 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 import meridian.net.HostPort;
@@ -20,6 +21,9 @@ final class TestPort implements AutoCloseable {
 
   volatile Optional<String> whyCutOff = Optional.empty();
 
+  /// The number of requests that have been checked against [#whyCutOff].
+  final AtomicInteger checkedRequests = new AtomicInteger();
+
   TestPort(CallerConnectionPool callers) throws IOException {
     this(callers, MessageBudget.ofHeap(), PortLimits.DEFAULT);
   }
@@ -31,11 +35,27 @@ final class TestPort implements AutoCloseable {
         KeyValueServer.start(
             vertx,
             new KeyValueServer.Options(
-                new HostPort("127.0.0.1", 0), Optional.empty(), List.of(ORIGIN), () -> whyCutOff),
+                new HostPort("127.0.0.1", 0),
+                Optional.empty(),
+                List.of(ORIGIN),
+                this::askWhyCutOff),
             callers,
             budget,
             limits);
     client = JsonClient.at(server.port());
+  }
+
+  private Optional<String> askWhyCutOff() {
+    Optional<String> answer = whyCutOff;
+    if (StackWalker.getInstance().walk(frames -> frames.anyMatch(TestPort::checksRequest))) {
+      checkedRequests.incrementAndGet();
+    }
+    return answer;
+  }
+
+  private static boolean checksRequest(StackWalker.StackFrame frame) {
+    return frame.getClassName().equals(CutOffGuard.class.getName())
+        && frame.getMethodName().equals("check");
   }
 
   @Override
