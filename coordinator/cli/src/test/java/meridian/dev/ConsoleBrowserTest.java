@@ -50,6 +50,7 @@ class ConsoleBrowserTest {
       browser.await("#map", "\\d ms");
       browser.press("Start workload");
       browser.await("#totals", "Commits/s\\s+[1-9]");
+      browser.await("#throughput .u-legend", "Commits\\D{0,4}\\d");
       browser.screenshot("overview");
 
       browser.press("Slow disk on n3");
@@ -60,6 +61,8 @@ class ConsoleBrowserTest {
       browser.await("#hot-keys tbody tr", "sample-workload/hot");
       browser.await("#aborts tbody tr", "\\d");
       browser.screenshot("transactions");
+      browser.type("slow-filter", "no such key");
+      browser.await("#slow", "^None");
       browser.press("Remove hot key");
       browser.press("Normal disk on n3");
 

@@ -1,9 +1,11 @@
 package meridian.txn;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -37,6 +39,17 @@ public record LockClaim(Key key, LeaseId lease, Key place) {
               .formatted(key.size(), KEY_BYTES_MAX));
     }
     return new LockClaim(key, lease, placeAt(key, now, random));
+  }
+
+  /// Returns the lock to whose queue a key seems to belong. Only locks with text keys are
+  /// recognized, since no text contains the queue's separator.
+  public static Optional<Key> lockOfQueue(Key key) {
+    byte[] bytes = key.unsafeBytes();
+    return IntStream.of(bytes.length - 1, bytes.length - 1 - 2 * Long.BYTES)
+        .filter(end -> end > 0 && bytes[end] == QUEUE)
+        .mapToObj(end -> Key.wrap(Arrays.copyOf(bytes, end)))
+        .filter(lock -> !lock.toString().startsWith("0x"))
+        .findFirst();
   }
 
   private static Key placeAt(Key key, Timestamp time, long random) {

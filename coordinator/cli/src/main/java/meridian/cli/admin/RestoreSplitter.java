@@ -14,6 +14,7 @@ import meridian.admin.client.AdminClient;
 import meridian.backup.BackupException;
 import meridian.backup.cli.ShardSplitter;
 import meridian.client.Address;
+import meridian.client.Endpoint;
 import meridian.config.MapFile;
 import meridian.directory.MapJson;
 import meridian.directory.MapText;
@@ -26,24 +27,24 @@ import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.storage.tables.SplitKeyFinder;
 import meridian.tls.Certificates;
+import meridian.tls.Credentials;
 import picocli.CommandLine.Model.CommandSpec;
 
 /// Splits shards through the admin API before a restore, while they have nothing to copy.
 public final class RestoreSplitter implements ShardSplitter {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(4);
   private static final Duration SPLIT_TIMEOUT = Duration.ofMinutes(5);
 
   @Override
   public void split(Address cluster, List<KeyRange> gaps, CommandSpec command) {
-    var first = cluster.endpoints().getFirst();
     var certificates =
         Optional.of(cluster.tls())
             .filter(tls -> !tls.isNone())
             .map(tls -> Certificates.open(tls).current());
     var patient = new PatientRequest(command, SPLIT_TIMEOUT);
     try (var admin =
-        new AdminClient(
-            new HostPort(first.host(), first.port()), certificates, cluster.login(), TIMEOUT)) {
+        new AdminClient(server(cluster, certificates), certificates, cluster.login(), TIMEOUT)) {
       // From the last to the first, so that the shard to split is usually among the oldest.
       for (KeyRange gap : gaps.reversed()) {
         byte[] key = SplitKeyFinder.between(gap.start(), gap.end().orElseThrow()).unsafeBytes();
@@ -66,6 +67,22 @@ public final class RestoreSplitter implements ShardSplitter {
       Thread.currentThread().interrupt();
       throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
     }
+  }
+
+  /// Returns the first server that says it can serve, or else the first.
+  private static HostPort server(Address cluster, Optional<Credentials> certificates)
+      throws InterruptedException {
+    for (Endpoint endpoint : cluster.endpoints()) {
+      try (var probe =
+          new AdminClient(endpoint.address(), certificates, cluster.login(), PROBE_TIMEOUT)) {
+        if (probe.send(Routes.SERVING).whyCutOff().isEmpty()) {
+          return endpoint.address();
+        }
+      } catch (AdminException unfit) {
+        // The split reports the first server's error if no other serves.
+      }
+    }
+    return cluster.endpoints().getFirst().address();
   }
 
   private static boolean isAboutRights(AdminException failure) {

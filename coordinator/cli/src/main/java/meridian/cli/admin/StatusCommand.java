@@ -1,12 +1,14 @@
 package meridian.cli.admin;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
 import meridian.admin.HistoryRequest;
@@ -32,7 +34,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Shows the cluster's verdict and problems, and each shard's size, leader and lag.",
-      "The verdict combines the views of all servers that this machine reaches. The table has the replicas of those in --at."
+      "The verdict combines the views of all servers that this machine reaches."
     },
     footerHeading = "%nExample:%n",
     footer = "  meridian admin status --at 127.0.0.1:8101,127.0.0.1:8102 --check",
@@ -69,7 +71,7 @@ final class StatusCommand implements Callable<Integer> {
     private long applied;
     private boolean isLeaderless;
     private Optional<String> leaderlessObstacle = Optional.empty();
-    private final List<String> replicas = new ArrayList<>();
+    private final Map<String, Long> lags = new LinkedHashMap<>();
 
     /// Adds one replica's report. The leader's shard size takes precedence, since it is the most
     /// recent.
@@ -96,20 +98,29 @@ final class StatusCommand implements Callable<Integer> {
         applied = replica.applied();
         isLeaderless = replica.leaderless().orElse(false);
       }
-      replicas.add(node + ":" + replica.lag());
+      lags.put(node, replica.lag());
     }
 
-    /// @param leaders by shard, for those whose replicas in `--at` reach no leader
-    List<String> row(int number, Map<String, String> leaders) {
+    /// Adds what the servers that are not in `--at` have reported.
+    void add(ClusterStatus.Shard combined) {
+      if (leader.equals("none")) {
+        leader = combined.leader().orElse(leader);
+      }
+      combined.lag().forEach(lags::putIfAbsent);
+    }
+
+    List<String> row(int number) {
       return List.of(
           "s" + number,
           keys,
           stored,
-          (leader.equals("none") ? leaders.getOrDefault("s" + number, leader) : leader)
+          leader
               + leaderlessObstacle
                   .map(reason -> " (leaderless off: " + reason + ")")
                   .orElse(isLeaderless ? " (leaderless)" : ""),
-          String.join(" ", replicas));
+          lags.entrySet().stream()
+              .map(lag -> lag.getKey() + ":" + lag.getValue())
+              .collect(Collectors.joining(" ")));
     }
   }
 
@@ -164,11 +175,14 @@ final class StatusCommand implements Callable<Integer> {
 
   private void print(SortedMap<Integer, Shard> shards) {
     List<List<String>> rows = new ArrayList<>(List.of(TITLES));
-    Map<String, String> leaders = new TreeMap<>();
-    for (ClusterStatus.Shard shard : status.map(ClusterStatus::shards).orElse(List.of())) {
-      shard.leader().ifPresent(leader -> leaders.put(shard.shard(), leader));
-    }
-    shards.forEach((number, shard) -> rows.add(shard.row(number, leaders)));
+    Map<String, ClusterStatus.Shard> combined =
+        status.map(ClusterStatus::shards).orElse(List.of()).stream()
+            .collect(Collectors.toMap(ClusterStatus.Shard::shard, shard -> shard));
+    shards.forEach(
+        (number, shard) -> {
+          Optional.ofNullable(combined.get("s" + number)).ifPresent(shard::add);
+          rows.add(shard.row(number));
+        });
     format.print(
         status.map(RecordJson::pretty).orElse("{}"),
         format.isJson() || format.isCsv()

@@ -65,6 +65,35 @@ class PartitionedViewsTest {
   }
 
   @Test
+  void aViewOfAMinorityIsNotPresentedAsTheCluster() {
+    n2.stop(0);
+    answers.computeIfPresent(
+        "n1/status", (_, view) -> view.replace("'up': false", "'up': false, 'silent': true"));
+    String status = run(ExitCode.UNAVAILABLE, "status --check");
+    assertTrue(status.contains("only the view of n1, which may be cut off: n2 may be"), status);
+    assertFalse(status.contains("--replaces"), status);
+  }
+
+  @Test
+  void aServerThatOnlyOthersReachIsRunning() {
+    String witness =
+        "{'node': 'n3', 'up': true, 'report': {'health': {}, 'stats': {'peers': [{'node': 'n2', 'connected': true}]}}}, ";
+    n2.stop(0);
+    answers.computeIfPresent(
+        "n1/status", (_, view) -> view.replace("'servers': [", "'servers': [" + witness));
+    String status = run(ExitCode.UNAVAILABLE, "status --check");
+    assertTrue(status.contains("n2 in r is running, but is cut off from n1"), status);
+  }
+
+  @Test
+  void theTableHasTheReplicasOfAllServers() {
+    answers.computeIfPresent(
+        "n2/status", (_, view) -> view.replace("'members'", "'lag': {'n2': 4}, 'members'"));
+    String status = run(ExitCode.FAILED, "status --check");
+    assertTrue(status.contains("n1:0 n2:4"), status);
+  }
+
+  @Test
   void aRunningMajorityWithoutALeaderNeedsNoRecovery() {
     answers.put("n2/status", view("n2", "null", "No leader for s1"));
     assertFalse(run(ExitCode.UNAVAILABLE, "status --check").contains("recover"));

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import meridian.admin.BackupStatus;
@@ -55,6 +56,7 @@ public final class Diagnosis {
     this.shards = shards;
     up = servers.stream().filter(Server::up).map(Server::node).collect(Collectors.toSet());
     leading = shards.stream().flatMap(shard -> shard.leader().stream()).collect(Collectors.toSet());
+    checkView();
     checkLeaders();
     servers.forEach(this::checkCutOff);
     servers.forEach(this::checkServer);
@@ -103,6 +105,28 @@ public final class Diagnosis {
             .findFirst()
             .orElse(HEALTHY);
     return new ClusterStatus(cluster, atMillis, verdict, sorted, servers, shards, backups);
+  }
+
+  /// Warns that the reports may come from the small side of a partition.
+  private void checkView() {
+    List<String> silent = nodes(server -> server.silent().isPresent() && !server.up());
+    if (isMinorityView() && !silent.isEmpty()) {
+      add(
+          UNAVAILABLE,
+          "This is only the view of %s, which may be cut off: %s may be serving"
+              .formatted(String.join(", ", nodes(Server::up)), String.join(", ", silent)),
+          "Open the console of another server, or run `meridian admin status` on its machine, before you change anything.");
+    }
+  }
+
+  private boolean isMinorityView() {
+    return leading.isEmpty()
+        && !shards.isEmpty()
+        && shards.stream().noneMatch(this::hasRunningMajority);
+  }
+
+  private List<String> nodes(Predicate<Server> condition) {
+    return servers.stream().filter(condition).map(Server::node).toList();
   }
 
   private void checkLeaders() {
@@ -164,10 +188,7 @@ public final class Diagnosis {
 
   private void checkServer(Server server) {
     if (!server.up()) {
-      add(
-          DEGRADED,
-          "%s in %s does not respond".formatted(server.node(), server.region()),
-          remedyForAbsent(server));
+      checkAbsent(server);
     } else if (server.report().isEmpty()) {
       add(
           server.failed() ? DEGRADED : NOTICE,
@@ -187,14 +208,35 @@ public final class Diagnosis {
     }
   }
 
+  private void checkAbsent(Server server) {
+    String name = server.node() + " in " + server.region();
+    List<String> connected = nodes(other -> reaches(other, server.node()));
+    List<String> others =
+        nodes(other -> other.report().isPresent() && !connected.contains(other.node()));
+    if (connected.isEmpty()) {
+      add(DEGRADED, name + " does not respond", remedyForAbsent(server));
+    } else if (others.isEmpty()) {
+      add(
+          DEGRADED,
+          name + " does not respond",
+          "Other servers are still connected to it: check its load, and the network at %s."
+              .formatted(server.address()));
+    } else {
+      add(
+          DEGRADED,
+          "%s is running, but is cut off from %s".formatted(name, String.join(", ", others)),
+          "Check routes, firewalls and certificates between them. It is still connected to %s."
+              .formatted(String.join(", ", connected)));
+    }
+  }
+
   private String remedyForAbsent(Server server) {
-    if (servers.stream().anyMatch(other -> reaches(other, server.node()))) {
-      return "Other servers are still connected to it: check its load, and the network at %s."
-          .formatted(server.address());
+    if (server.silent().isPresent() && isMinorityView()) {
+      return "Check the network to %s, and then its host.".formatted(server.address());
     }
     String first =
         server.silent().isPresent()
-            ? "It may be running but cut off: check the network to %s, and then its host."
+            ? "It may be running but cut off: run `meridian admin status` from a machine that reaches %s, or check the network and its host."
             : "Check the process and the network at %s, and restart it.";
     return first.replace("%s", server.address())
         + " If its disk is lost, start a new server with --replaces "

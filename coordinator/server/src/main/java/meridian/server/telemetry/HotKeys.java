@@ -8,6 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.admin.NodeStats;
 import meridian.model.Key;
+import meridian.model.LeaseSpace;
+import meridian.txn.LockClaim;
 
 /// The keys that this node's clients have recently used or conflicted on most. Thread-safe.
 final class HotKeys {
@@ -48,11 +50,20 @@ final class HotKeys {
         .map(
             key ->
                 new NodeStats.KeyLoad(
-                    names.apply(key),
+                    name(key, names),
                     SAMPLE_EVERY * samples.getOrDefault(key, 0L),
                     Math.max(aborts.getOrDefault(key, 0L), waits.getOrDefault(key, 0L))))
         .sorted(Comparator.comparingLong(load -> -load.accesses() - load.conflicts()))
         .limit(SHOWN_MAX)
         .toList();
+  }
+
+  /// The internal keys of leases and locks would otherwise appear in hexadecimal.
+  private static String name(Key key, Function<Key, String> names) {
+    return LeaseSpace.contains(key)
+        ? "(a lease)"
+        : LockClaim.lockOfQueue(key)
+            .map(lock -> names.apply(lock) + " (queue of the lock)")
+            .orElseGet(() -> names.apply(key));
   }
 }

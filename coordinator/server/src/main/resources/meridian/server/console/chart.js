@@ -22,8 +22,15 @@ export function chart(id, lines) {
   const parent = byId(id);
   const grid = { stroke: "#8494a733", width: 1 };
   const axis = { stroke: () => getComputedStyle(parent).color, grid, ticks: grid };
-  /** @type {(format: (value: number) => string) => (plot: unknown, value: number | null) => string} */
-  const legend = (format) => (_, value) => (value === null ? "" : format(value));
+  /**
+   * Shows the value under the cursor, or else the latest.
+   * @type {(format: (value: number) => string) =>
+   *   (plot: { data: (number | null)[][] }, value: number | null, series: number, index: number | null) => string}
+   */
+  const legend = (format) => (plot, value, series, index) => {
+    const shown = index == null ? plot.data[series]?.at(-1) : value;
+    return shown == null ? "" : format(shown);
+  };
   /** @type {(plot: unknown, ticks: number[]) => string[]} */
   const values = (_, ticks) => ticks.map(time);
   const options = {

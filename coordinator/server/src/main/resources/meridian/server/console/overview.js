@@ -36,8 +36,13 @@ function totals(servers) {
   }).map(([name, value]) => html("div", "card", html("span", "muted", name), html("strong", "", value)));
 }
 
-/** @param {Server} server */
-function state({ up, silent, report, state }) {
+/** @type {(server: Server, node: string) => boolean} */
+const reaches = ({ report }, node) => report?.stats.peers.some((peer) => peer.connected && peer.node === node) ?? false;
+
+/** @type {(server: Server, servers: Server[]) => HTMLElement} */
+function state({ node, up, silent, report, state }, servers) {
+  const witnesses = servers.filter((other) => other.report).map((other) => reaches(other, node));
+  if (!up && witnesses.includes(true) && witnesses.includes(false)) return badge("degraded", "cut off");
   if (!up) return badge("unavailable", silent ? "unreachable" : "down");
   if (!report) return badge("notice", "up");
   if (report.health.trouble?.includes(" is cut off ")) return badge("degraded", "cut off");
@@ -45,14 +50,14 @@ function state({ up, silent, report, state }) {
   return state === "in" ? badge("healthy", "healthy") : badge("notice", state);
 }
 
-/** @type {(server: Server, shards: Shard[]) => import("./dom.js").Child[]} */
-function row(server, shards) {
+/** @type {(server: Server, servers: Server[], shards: Shard[]) => import("./dom.js").Child[]} */
+function row(server, servers, shards) {
   const led = shards.filter(({ leader }) => leader === server.node).map(({ shard }) => shard);
   const recent = server.report?.recent;
   return [
     server.node,
     server.region,
-    state(server),
+    state(server, servers),
     led.length > LEADERS_LISTED_MAX ? `${led.length} shards` : led.join(" ") || "–",
     recent ? number(perSecond([recent], ({ commits }) => commits)) : "–",
     duration(recent?.syncs ? recent.syncMicros / recent.syncs : undefined),
@@ -76,7 +81,7 @@ function resourceRow({ node, report }) {
 
 /** @type {Page} */
 export function overview({ servers, shards }, intervals) {
-  const rows = servers.map((server) => row(server, shards));
+  const rows = servers.map((server) => row(server, servers, shards));
   update(byId("totals"), ...totals(servers));
   update(byId("map"), regionMap(servers));
   update(byId("servers"), table(["Server", "Region", "State", "Leads", "Commits/s", "Log sync", "Version"], rows));

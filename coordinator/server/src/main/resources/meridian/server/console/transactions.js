@@ -5,6 +5,9 @@ import { sum } from "./samples.js";
 const HOT_KEYS_MAX = 10;
 const SLOW_MAX = 30;
 
+/** @type {SlowTransaction[]} */
+let slow = [];
+
 /** @param {Sample[]} samples */
 function aborts(samples) {
   const all = samples.flatMap((sample) => Object.entries(sample.aborts));
@@ -66,6 +69,18 @@ export function transactions({ servers }, intervals) {
   update(byId("lock-waits"), lockWaits(stats.flatMap((node) => node.lockWaits)));
   // The list stands still while the user reads a timeline.
   if (byId("slow").querySelector("[open]")) return;
-  const slow = stats.flatMap((node) => node.slowTransactions).sort((a, b) => b.startedMillis - a.startedMillis);
-  update(byId("slow"), ...(slow.length > 0 ? slow.slice(0, SLOW_MAX).map(timeline) : [html("p", "muted", "None.")]));
+  slow = stats.flatMap((node) => node.slowTransactions);
+  showSlow();
 }
+
+function showSlow() {
+  const [filter, order] = ["slow-filter", "slow-order"].map((id) => /** @type {HTMLInputElement} */ (byId(id)).value);
+  const field = order === "longest" ? "durationMicros" : "startedMillis";
+  const shown = slow
+    .filter(({ kind, outcome, keys }) => [kind, outcome, ...keys].some((text) => text.includes(filter)))
+    .sort((a, b) => b[field] - a[field])
+    .slice(0, SLOW_MAX);
+  update(byId("slow"), ...(shown.length > 0 ? shown.map(timeline) : [html("p", "muted", "None.")]));
+}
+
+byId("slow-choice").addEventListener("input", showSlow);
