@@ -20,8 +20,7 @@ final class ServerCodec {
       case Heartbeat heartbeat -> out.message(86, heartbeat, ServerCodec::heartbeat);
       case ServerLoad load -> out.message(85, load, ServerCodec::load);
       case Wake wake -> out.message(87, wake.shard(), (body, id) -> ModelCodec.shard(body, 1, id));
-      case Unreachable report ->
-          out.message(89, report.servers(), (body, all) -> ModelCodec.nodes(body, 1, all));
+      case Unreachable report -> out.message(89, report, ServerCodec::unreachable);
       case Settled settled ->
           out.message(88, settled.shards(), (body, all) -> body.list(1, all, ServerCodec::settled));
     }
@@ -32,9 +31,18 @@ final class ServerCodec {
       case 85 -> in.message(85, ServerCodec::load);
       case 87 -> in.message(87, body -> new Wake(ModelCodec.shard(body, 1)));
       case 88 -> in.message(88, body -> new Settled(body.list(1, ServerCodec::settled)));
-      case 89 -> in.message(89, body -> new Unreachable(ModelCodec.nodes(body, 1)));
+      case 89 -> in.message(89, ServerCodec::unreachable);
       default -> in.message(86, ServerCodec::heartbeat);
     };
+  }
+
+  private static void unreachable(WireWriter out, Unreachable report) {
+    ModelCodec.nodes(out, 1, report.servers());
+    ModelCodec.node(out, 2, report.coordinator());
+  }
+
+  private static Unreachable unreachable(WireReader in) throws BadMessage {
+    return new Unreachable(ModelCodec.nodes(in, 1), ModelCodec.node(in, 2));
   }
 
   private static void settled(WireWriter out, Settled.Shard shard) {

@@ -53,10 +53,16 @@ public sealed interface ServerMessage extends Message {
   /// A follower of a dormant shard has a reader, which needs recent closed timestamps (rule B14).
   record Wake(ShardId shard) implements ServerMessage {}
 
-  /// The servers that the sender cannot reach (rule B15). Requires cluster version 5.
-  record Unreachable(List<NodeId> servers) implements ServerMessage {
+  /// The nodes that the sender cannot reach (rule B15). Requires cluster version 5.
+  ///
+  /// @param coordinator the standalone coordinator whose report a server relays, or `NodeId.NONE`
+  record Unreachable(List<NodeId> servers, NodeId coordinator) implements ServerMessage {
     public Unreachable {
       servers = List.copyOf(servers);
+    }
+
+    public Unreachable(List<NodeId> servers) {
+      this(servers, NodeId.NONE);
     }
   }
 

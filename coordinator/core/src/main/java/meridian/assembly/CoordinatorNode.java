@@ -1,7 +1,7 @@
 package meridian.assembly;
 
-import java.util.function.UnaryOperator;
 import meridian.coordinate.Coordinator;
+import meridian.coordinate.CoordinatorHost;
 import meridian.model.Hlc;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -12,6 +12,8 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Reachability;
+import meridian.shard.placement.PartialPartitions;
+import meridian.storage.Feature;
 
 /// A standalone coordinator that runs beside an application. It has no shards and no disk state,
 /// and its clock follows the servers' clocks.
@@ -20,15 +22,19 @@ public final class CoordinatorNode implements Node {
   private final Hlc hlc;
   private final ClusterClock clusterClock;
   private final Reachability reachability;
+  private final PartialPartitions partitions;
+  private final CoordinatorHost host;
 
   /// @param servers how many servers the cluster has
   CoordinatorNode(
-      NodeId self, Coordinator coordinator, Hlc hlc, int servers, UnaryOperator<NodeId> serverOf) {
+      NodeId self, Coordinator coordinator, Hlc hlc, int servers, CoordinatorHost host) {
     this.coordinator = coordinator;
     this.hlc = hlc;
     this.reachability = new Reachability(self);
+    this.partitions = new PartialPartitions(self, reachability);
+    this.host = host;
     this.clusterClock = new ClusterClock(servers, false, Timestamp.ZERO);
-    clusterClock.groupBy(self, serverOf);
+    clusterClock.groupBy(self, host.serverOf());
   }
 
   public ClusterClock clusterClock() {
@@ -69,9 +75,17 @@ public final class CoordinatorNode implements Node {
       case Input.Tick _ -> {
         reachability.tick(coordinator.router()::servers, now);
         coordinator.setUnreachable(reachability.unreachable(), now, out);
+        if (isPartlyCutOff() && !host.isFederated() && host.isInUse().test(Feature.VERSION_5)) {
+          partitions.tick(coordinator.router().servers(), now, out);
+        }
       }
       case Input.Flushed _, Input.Mapped _, Input.Down _, Input.RoomLeft _ -> {}
     }
+  }
+
+  /// Whether other leaders could help this node (rule B15).
+  private boolean isPartlyCutOff() {
+    return !reachability.unreachable().isEmpty() && coordinator.whyCutOff().isEmpty();
   }
 
   @Override

@@ -46,7 +46,7 @@ public record NodeAssembly(
   /// @param servers the number of servers in the cluster file
   public CoordinatorNode standalone(int servers) {
     Hlc hlc = clock(Timestamp.ZERO);
-    return new CoordinatorNode(self, coordinator(hlc), hlc, servers, host.serverOf());
+    return new CoordinatorNode(self, coordinator(hlc), hlc, servers, host);
   }
 
   /// Builds only the shards of a server, for runs that step coordinators separately.

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import meridian.client.grpc.LargePacketProbe;
 import meridian.net.NetworkErrors;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
@@ -81,6 +82,12 @@ final class FrameStream {
     out.exceptionHandler(broken -> over(NetworkErrors.describe(broken)));
     // The stream reports the error too. Without a handler, Vert.x logs it as severe.
     connection.exceptionHandler(broken -> {});
+    probeLargePackets();
+  }
+
+  /// Holds back all later frames if the link drops large packets (rule C25).
+  void probeLargePackets() {
+    LargePacketProbe.send(connection);
   }
 
   /// Opens the server end of a stream.

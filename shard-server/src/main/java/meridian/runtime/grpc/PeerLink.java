@@ -46,6 +46,7 @@ final class PeerLink {
   private Greeting greeting;
   private Greeting told;
   private boolean isAdmitted;
+  private boolean awaitsPong;
 
   private long heardNanos = System.nanoTime();
 
@@ -149,6 +150,23 @@ final class PeerLink {
   /// Sends a frame without messages, subject to the emulated delay and partitions.
   void sendControl(byte[] control) {
     transmit(control, 0);
+  }
+
+  /// @param isLarge whether the ping must arrive only if the link carries large packets
+  void ping(boolean isLarge) {
+    if (isLarge && !wan.isCut(self, peer)) {
+      stream.probeLargePackets();
+    }
+    awaitsPong = true;
+    sendControl(PeerFrame.ofPing(System.nanoTime() | 1));
+  }
+
+  void onPong() {
+    awaitsPong = false;
+  }
+
+  boolean awaitsPong() {
+    return awaitsPong;
   }
 
   /// Records that data has arrived from the peer.

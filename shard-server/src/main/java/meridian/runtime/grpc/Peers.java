@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.identity.AdmissionVerdict;
 import meridian.identity.Gatekeeper;
@@ -483,6 +485,9 @@ final class Peers {
     if (frame.ping() != 0) {
       link.sendControl(PeerFrame.ofPong(frame.ping()));
     }
+    if (frame.pong() != 0) {
+      link.onPong();
+    }
     if (!link.isAdmitted()) {
       return;
     }
@@ -509,12 +514,19 @@ final class Peers {
     List.copyOf(diallers.values()).forEach(PeerDialler::checkSilence);
   }
 
+  /// A large message may have stalled one of a peer's streams. Small pings on the other stream
+  /// would hide that, so they become large while any ping is unanswered (rule C25).
   private void ping() {
+    Set<NodeId> late =
+        links().stream()
+            .filter(PeerLink::awaitsPong)
+            .map(PeerLink::peer)
+            .collect(Collectors.toSet());
     for (PeerLink link : links()) {
       if (link.silenceNanos() > SILENCE_NANOS_MAX) {
         link.abort("nothing was received for " + SILENCE_NANOS_MAX / 1_000_000_000L + " s");
       } else {
-        link.sendControl(PeerFrame.ofPing(System.nanoTime() | 1));
+        link.ping(late.contains(link.peer()));
       }
     }
   }

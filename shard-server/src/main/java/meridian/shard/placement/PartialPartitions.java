@@ -1,5 +1,6 @@
 package meridian.shard.placement;
 
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ import meridian.paxos.ServerMessage.Unreachable;
 ///
 /// A server that misses any other reports that periodically. One that misses none only answers such
 /// reports, so a healthy cluster sends nothing.
+///
+/// A standalone coordinator reports in the same way. The servers relay that to each server that it
+/// misses, which does not know its coordinators, and which then counts it as missed.
 public final class PartialPartitions {
   private static final long REPORT_MICROS = 250_000;
   private static final long EXPIRY_MICROS = 1_500_000;
@@ -25,14 +29,22 @@ public final class PartialPartitions {
   /// apart, which would look like a partial partition.
   static final long SETTLE_MICROS = 750_000;
 
+  /// How long a relayed report counts. Any longer, and a restarted server would be avoided because
+  /// a coordinator has reconnected to it a little later than the servers.
+  private static final long RELAYED_MICROS = 750_000;
+
   /// How long a server gets no leaders after a partial partition, whose link may fail again.
   static final long AVOID_MICROS = 30_000_000;
 
-  /// The servers that one server has missed during an interval.
+  /// The nodes that one server has missed during an interval.
   private record View(Set<NodeId> missed, long sinceMicros, long untilMicros) {
     View then(Set<NodeId> later, long nowMicros) {
       boolean continues = later.equals(missed) && isCurrent(nowMicros);
       return new View(later, continues ? sinceMicros : nowMicros, nowMicros);
+    }
+
+    List<NodeId> missedServers() {
+      return missed.stream().filter(NodeId::isServer).toList();
     }
 
     boolean isCurrent(long nowMicros) {
@@ -46,6 +58,7 @@ public final class PartialPartitions {
   private final Reachability reachability;
   private final Map<NodeId, View> views = new TreeMap<>();
   private final Map<NodeId, Long> avoidedUntilMicros = new TreeMap<>();
+  private final Map<NodeId, Long> coordinatorsMissedUntilMicros = new TreeMap<>();
   private View own = UNKNOWN;
   private long reportedMicros;
 
@@ -60,7 +73,7 @@ public final class PartialPartitions {
       return;
     }
     long micros = now.monotonicMicros();
-    own = own.then(reachability.unreachable(), micros);
+    own = own.then(missed(micros), micros);
     if (!own.missed.isEmpty() && micros - reportedMicros >= REPORT_MICROS) {
       reportedMicros = micros;
       var report = new Unreachable(List.copyOf(own.missed));
@@ -70,25 +83,51 @@ public final class PartialPartitions {
     }
   }
 
+  private Set<NodeId> missed(long nowMicros) {
+    if (coordinatorsMissedUntilMicros.isEmpty()) {
+      return reachability.unreachable();
+    }
+    coordinatorsMissedUntilMicros.values().removeIf(until -> until <= nowMicros);
+    Set<NodeId> all = new TreeSet<>(reachability.unreachable());
+    all.addAll(coordinatorsMissedUntilMicros.keySet());
+    return all;
+  }
+
   public void on(Unreachable m, NodeId from, Now now, Effects out) {
-    long micros = now.monotonicMicros();
+    if (!from.isServer()) {
+      m.servers().stream()
+          .filter(server -> !server.equals(self) && !reachability.unreachable().contains(server))
+          .forEach(server -> out.send(server, new Unreachable(List.of(server), from)));
+    } else if (!m.coordinator().equals(NodeId.NONE)) {
+      coordinatorsMissedUntilMicros.put(m.coordinator(), now.monotonicMicros() + RELAYED_MICROS);
+    } else {
+      onView(m, from, now.monotonicMicros(), out);
+    }
+  }
+
+  private void onView(Unreachable m, NodeId from, long micros, Effects out) {
     View theirs = views.getOrDefault(from, UNKNOWN).then(new TreeSet<>(m.servers()), micros);
     views.put(from, theirs);
     if (isSettled(theirs, micros) && !own.missed.containsAll(theirs.missed)) {
       avoidedUntilMicros.put(from, micros + AVOID_MICROS);
     }
-    if (!m.servers().isEmpty() && reachability.isKnown() && reachability.unreachable().isEmpty()) {
+    if (!m.servers().isEmpty() && reachability.isKnown() && missed(micros).isEmpty()) {
       out.send(from, new Unreachable(List.of()));
     }
   }
 
-  /// Whether a server reaches all that this one reaches, and more. This order has no cycles, so
-  /// leaders come to rest.
+  /// Whether a server reaches all that this one reaches, and more. Coordinators count only if both
+  /// reach the same servers. This order has no cycles, so leaders come to rest.
   public boolean reachesMore(NodeId server, Now now) {
     View theirs = views.getOrDefault(server, UNKNOWN);
     return isSettled(theirs, now.monotonicMicros())
-        && own.missed.size() > theirs.missed.size()
-        && own.missed.containsAll(theirs.missed);
+        && (own.missedServers().equals(theirs.missedServers())
+            ? isStrictSubset(theirs.missed, own.missed)
+            : isStrictSubset(theirs.missedServers(), own.missedServers()));
+  }
+
+  private static boolean isStrictSubset(Collection<NodeId> part, Collection<NodeId> whole) {
+    return whole.size() > part.size() && whole.containsAll(part);
   }
 
   /// Whether a server has recently missed one that this server reached.

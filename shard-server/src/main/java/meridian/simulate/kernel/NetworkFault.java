@@ -2,8 +2,6 @@ package meridian.simulate.kernel;
 
 import java.time.Duration;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.OptionalInt;
 
 /// A fault at a server that leads a shard, and the longest pauses that it may cause.
 public enum NetworkFault {
@@ -17,31 +15,27 @@ public enum NetworkFault {
   FORGOTTEN(3_000, 5_000),
   /// The server and one other cannot reach each other.
   PARTIAL(5_000, 5_000),
-  /// Large packets to and from the server's region are lost, but pings pass.
-  LARGE_PACKETS(10_000),
+  /// The server and a standalone coordinator cannot reach each other.
+  COORDINATOR(5_000, 5_000),
+  /// Large packets to and from the server's region are lost, but small ones pass.
+  LARGE_PACKETS(5_000, 5_000),
   /// All links between regions lose 5 % of their packets.
   LOSS(5_000, 5_000);
 
   private final int commitMillisMax;
-  private final OptionalInt eventMillisMax;
+  private final int eventMillisMax;
 
   NetworkFault(int commitMillisMax, int eventMillisMax) {
     this.commitMillisMax = commitMillisMax;
-    this.eventMillisMax = OptionalInt.of(eventMillisMax);
-  }
-
-  NetworkFault(int commitMillisMax) {
-    this.commitMillisMax = commitMillisMax;
-    this.eventMillisMax = OptionalInt.empty();
+    this.eventMillisMax = eventMillisMax;
   }
 
   public Duration commitPauseMax() {
     return Duration.ofMillis(commitMillisMax);
   }
 
-  /// Empty if servers cannot detect the fault, so that watches may stall and leases expire.
-  public Optional<Duration> eventPauseMax() {
-    return eventMillisMax.stream().mapToObj(Duration::ofMillis).findFirst();
+  public Duration eventPauseMax() {
+    return Duration.ofMillis(eventMillisMax);
   }
 
   public String label() {

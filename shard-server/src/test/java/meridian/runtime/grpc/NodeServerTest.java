@@ -417,7 +417,25 @@ class NodeServerTest {
     return new RepairRow(new ShardId(1), 1, new SnapshotRow(Key.utf8("k"), versions), Probe.CLOCK);
   }
 
-  /// B11: with less evidence, a broken stream or a one-way partition would depose a healthy leader.
+  /// C25: a link that drops large packets must not pass a greeting, or pings beside a stalled
+  /// stream.
+  @Test
+  @Tag("slow")
+  void greetingsAndLatePingsFollowALargePacket() throws Exception {
+    NodeServer a = nodes.start(A, probeA);
+    NodeServer b = nodes.start(B, probeB);
+    try (Relay relay = new Relay(b.port())) {
+      var relayed = new Cluster.Member(B, Nodes.region(B), Nodes.HOST, relay.port());
+      a.join(new Cluster(List.of(relayed))).await(10, TimeUnit.SECONDS);
+      Nodes.await(() -> probeA.lastMeasured.isPresent());
+      assertEquals(2, relay.largeSenders().size());
+
+      relay.largeSenders().clear();
+      relay.forget();
+      Nodes.await(() -> relay.largeSenders().stream().anyMatch(relay::isForgotten));
+    }
+  }
+
   @Test
   @Tag("slow")
   void aForgottenConnectionIsReplacedButASlowOneIsKept() throws Exception {
@@ -430,10 +448,10 @@ class NodeServerTest {
 
       relay.freeze();
       probeA.say(B, message(1));
-      Thread.sleep(2_500);
+      Nodes.await(() -> relay.connectionsAccepted() > 1);
       relay.goOn();
       probeB.hears(A, message(1));
-      Thread.sleep(1_000);
+      Nodes.await(() -> relay.connectionsOpen() == 1);
       assertEquals(1, a.counters().get(Meter.STREAMS_OPENED));
 
       long began = System.nanoTime();
@@ -445,6 +463,7 @@ class NodeServerTest {
     }
   }
 
+  /// B11: with less evidence, a broken stream or a one-way partition would depose a healthy leader.
   @Test
   void aServerIsDownOnlyIfItRefusesConnectionsAndHasNoStream() throws Exception {
     NodeServer a = nodes.start(A, probeA);

@@ -19,6 +19,8 @@ final class Relay implements AutoCloseable {
   /// smaller one would be slow.
   private static final int BUFFER_BYTES = 1024 * 1024;
 
+  private static final int PACKET_BYTES = 1_500;
+
   private final ServerSocket front;
   private final int port;
   private final ReentrantReadWriteLock moving = new ReentrantReadWriteLock();
@@ -26,6 +28,7 @@ final class Relay implements AutoCloseable {
   private final Queue<Socket> callers = new ConcurrentLinkedQueue<>();
 
   private final Set<Socket> forgotten = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> largeSenders = ConcurrentHashMap.newKeySet();
   private volatile int bytesPerMillisecond = Integer.MAX_VALUE;
 
   /// @param port the port to which connections are forwarded
@@ -61,6 +64,23 @@ final class Relay implements AutoCloseable {
     forgotten.addAll(callers);
   }
 
+  boolean isForgotten(Socket socket) {
+    return forgotten.contains(socket);
+  }
+
+  int connectionsAccepted() {
+    return callers.size();
+  }
+
+  long connectionsOpen() {
+    return callers.stream().filter(caller -> !caller.isClosed()).count();
+  }
+
+  /// The sockets that have sent more than a packet at once. The caller may clear the set.
+  Set<Socket> largeSenders() {
+    return largeSenders;
+  }
+
   /// Breaks the connections that are open.
   void reset() throws IOException {
     for (Socket caller : callers) {
@@ -89,6 +109,9 @@ final class Relay implements AutoCloseable {
     try (from;
         to) {
       for (int size = 0; size >= 0; size = read(from, buffer)) {
+        if (size > PACKET_BYTES) {
+          largeSenders.add(from);
+        }
         moving.readLock().lock();
         try {
           if (!forgotten.contains(from) && !forgotten.contains(to)) {

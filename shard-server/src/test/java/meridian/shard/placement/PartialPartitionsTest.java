@@ -21,7 +21,9 @@ class PartialPartitionsTest {
   private static final NodeId A = new NodeId(1);
   private static final NodeId B = new NodeId(2);
   private static final NodeId C = new NodeId(3);
+  private static final NodeId COORDINATOR = new NodeId(70_000);
   private static final List<NodeId> ALL = List.of(A, B, C);
+  private static final List<NodeId> NODES = List.of(A, B, C, COORDINATOR);
   private static final long STEP_MICROS = 50_000;
 
   private final Map<NodeId, Reachability> reach = new TreeMap<>();
@@ -32,7 +34,7 @@ class PartialPartitionsTest {
   private boolean hasPreferredC;
 
   PartialPartitionsTest() {
-    for (NodeId id : ALL) {
+    for (NodeId id : NODES) {
       reach.put(id, new Reachability(id));
       servers.put(id, new PartialPartitions(id, reach.get(id)));
     }
@@ -61,6 +63,32 @@ class PartialPartitionsTest {
     assertTrue(servers.get(B).reachesMore(C, now()));
     assertFalse(servers.get(C).reachesMore(A, now()));
     assertFalse(servers.get(A).isAvoided(C, now()));
+  }
+
+  @Test
+  void aServerThatACoordinatorMissesYieldsUntilTheLinkIsBack() {
+    isCut = (one, other) -> one.equals(A) && other.equals(COORDINATOR);
+    pass(3_000);
+    assertTrue(servers.get(A).reachesMore(C, now()));
+    assertTrue(servers.get(C).isAvoided(A, now()));
+    assertFalse(servers.get(B).reachesMore(C, now()));
+
+    isCut = (_, _) -> false;
+    pass(2_000);
+    reports = 0;
+    pass(1_000);
+    assertFalse(servers.get(A).reachesMore(C, now()));
+    assertEquals(0, reports);
+  }
+
+  @Test
+  void serversCountBeforeCoordinators() {
+    isCut =
+        (one, other) ->
+            (one.equals(A) && other.equals(B)) || (one.equals(C) && other.equals(COORDINATOR));
+    pass(3_000);
+    assertTrue(servers.get(A).reachesMore(C, now()));
+    assertFalse(servers.get(C).reachesMore(A, now()));
   }
 
   @Test
@@ -97,7 +125,7 @@ class PartialPartitionsTest {
   private void pass(long millis) {
     for (long end = micros + 1_000 * millis; micros < end; ) {
       micros += STEP_MICROS;
-      for (NodeId id : ALL) {
+      for (NodeId id : NODES) {
         ALL.stream().filter(other -> connects(id, other)).forEach(reach.get(id)::answeredPing);
         reach.get(id).tick(() -> Set.copyOf(ALL), now());
         var out = new Effects();

@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import meridian.client.grpc.Dial;
+import meridian.client.grpc.LargePacketProbe;
 import meridian.client.grpc.ReceiveTimeTracker;
 import meridian.model.Loops;
 import meridian.model.NodeId;
@@ -231,6 +232,7 @@ final class CoordinatorStream {
     }
 
     void greet() {
+      LargePacketProbe.send(request.connection());
       var frame = new WireWriter();
       ClientFrame.addHello(frame, self, region, Version.CURRENT);
       write(frame.toByteArray());

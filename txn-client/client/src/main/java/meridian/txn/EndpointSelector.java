@@ -39,6 +39,17 @@ final class EndpointSelector {
     /// preferred.
     private long avoidUntilMicros;
 
+    /// When it last answered a request other than Hello, and when it last left one unanswered.
+    private long servedAtMicros = -1;
+
+    private long stalledAtMicros = Long.MAX_VALUE;
+
+    /// How often it has stalled again, without serving in between, while another endpoint served.
+    private int relapses;
+
+    /// It is not preferred until then, even if it answers Hello.
+    private long distrustedUntilMicros;
+
     private long heardAtMicros = -1;
     private long downAtMicros = Long.MIN_VALUE;
 
@@ -94,6 +105,9 @@ final class EndpointSelector {
 
   private static final long GREETING_MICROS_MAX = 60_000_000;
 
+  /// The longest time for which an endpoint that answers only Hello gets no requests.
+  private static final long DISTRUST_MICROS_MAX = 60_000_000;
+
   private enum Phase {
     /// There is no stream.
     CLOSED,
@@ -131,7 +145,9 @@ final class EndpointSelector {
     for (int i = 0; i < endpoints.size(); i++) {
       Endpoint endpoint = endpoints.get(i);
       if (endpoint.phase == Phase.READY) {
-        if (nowMicros >= endpoint.avoidUntilMicros && !endpoint.isCutOff && !hasRefused.test(i)) {
+        if (nowMicros >= Math.max(endpoint.avoidUntilMicros, endpoint.distrustedUntilMicros)
+            && !endpoint.isCutOff
+            && !hasRefused.test(i)) {
           return OptionalInt.of(i);
         }
         boolean isBetter =
@@ -249,6 +265,30 @@ final class EndpointSelector {
     }
   }
 
+  /// Records a reply to a request other than Hello.
+  void onServed(int index, long nowMicros) {
+    Endpoint endpoint = endpoints.get(index);
+    endpoint.servedAtMicros = nowMicros;
+    endpoint.stalledAtMicros = Long.MAX_VALUE;
+    endpoint.relapses = 0;
+    endpoint.distrustedUntilMicros = 0;
+  }
+
+  /// Only a real request can test an endpoint that answers Hello and nothing else, so the tests
+  /// become rarer. An outage of the cluster does not count, since then no other endpoint serves.
+  private void onStall(Endpoint endpoint, long sinceMicros, long nowMicros) {
+    if (endpoint.aliveAtMicros >= sinceMicros
+        && !endpoint.isCutOff
+        && Loops.any(endpoints, other -> other.servedAtMicros > endpoint.stalledAtMicros)) {
+      endpoint.relapses++;
+      endpoint.distrustedUntilMicros =
+          nowMicros
+              + SessionConfig.doubled(
+                  config.reopenMicrosMax(), 2 * endpoint.relapses - 1, DISTRUST_MICROS_MAX);
+    }
+    endpoint.stalledAtMicros = nowMicros;
+  }
+
   void onDown(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     enter(endpoint, Phase.CLOSED, nowMicros);
@@ -291,11 +331,14 @@ final class EndpointSelector {
   /// Normally a stream is reopened only after repeated timeouts. If no healthy endpoint is left,
   /// all silent streams are marked for reopening now, since pending requests would miss their
   /// deadlines while waiting for more timeouts.
-  void onSilence(int index, long nowMicros) {
+  ///
+  /// @param sinceMicros when the unanswered request was sent
+  void onSilence(int index, long sinceMicros, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     if (endpoint.phase != Phase.READY || nowMicros < endpoint.avoidUntilMicros) {
       return;
     }
+    onStall(endpoint, sinceMicros, nowMicros);
     boolean isLongSilent = endpoint.failures >= SILENCES_MAX;
     avoid(endpoint, nowMicros);
     if (endpoints.stream().noneMatch(Endpoint::isTrusted)) {
@@ -342,7 +385,9 @@ final class EndpointSelector {
 
   boolean isHealthy(int index) {
     Endpoint endpoint = endpoints.get(index);
-    return !endpoint.isCutOff && (endpoint.isTrusted() || endpoint.hasRefreshed);
+    return !endpoint.isCutOff
+        && endpoint.relapses == 0
+        && (endpoint.isTrusted() || endpoint.hasRefreshed);
   }
 
   /// Opens all endpoints whose backoff has ended. It skips those that rejected the login, since

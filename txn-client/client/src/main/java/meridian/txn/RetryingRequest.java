@@ -344,7 +344,7 @@ final class RetryingRequest {
     }
     workUntilMicros = Math.min(workUntilMicros, leftMicros + workMicros);
     if (!requests.endpoints().wasHeardSince(endpoint, askedMicros)) {
-      requests.endpoints().onSilence(endpoint, nowMicros);
+      requests.endpoints().onSilence(endpoint, askedMicros, nowMicros);
     } else if (nowMicros < workUntilMicros) {
       sendLivenessProbe();
       awaitAnswer();
@@ -388,7 +388,7 @@ final class RetryingRequest {
             boolean hadLeft =
                 endpoints.drainedAtMicros(endpoint, timers.nowMicros()) <= askedMicros;
             if (hadLeft && !endpoints.wasHeardSince(endpoint, askedMicros)) {
-              endpoints.onSilence(endpoint, timers.nowMicros());
+              endpoints.onSilence(endpoint, askedMicros, timers.nowMicros());
             }
           });
     }

@@ -156,6 +156,9 @@ public final class Session {
     // A coordinator sends empty pages even if it gets nothing from its shards (rule C23).
     if (!(reply instanceof ClientMessage.Changes changes) || changes.page().advances()) {
       requests.endpoints().onHeard(endpoint, timers.nowMicros());
+      if (!(reply instanceof ClientMessage.Welcome)) {
+        requests.endpoints().onServed(endpoint, timers.nowMicros());
+      }
     }
     switch (reply) {
       case ClientMessage.Welcome welcome -> {

@@ -48,7 +48,7 @@ class LeaderRoutingTest {
 
   @Test
   void aSuspectLeaderIsAvoidedUntilItAnswersAGreeting() {
-    requests.endpoints().onSilence(1, 1);
+    requests.endpoints().onSilence(1, 1, 1);
     timers.advance(1 + LeaderRouting.REFRESH_MICROS);
     outputs.clear();
     assertEquals(List.of(0, 0), List.of(endpointFor("x"), endpointFor("x")));

@@ -81,7 +81,13 @@ class SessionDoubtTest extends SessionFixture {
       world.run(2 * SECOND);
       committed += result().end() instanceof TxnEnd.Committed ? 1 : 0;
     }
-    assertTrue(committed > 0, "the client never tried the other coordinator");
+    assertTrue(committed >= 24, "only " + committed + " of 30 reads have committed");
+
+    world.coordinator(0).busy(false);
+    world.run(60 * SECOND);
+    transact(TxnOptions.within(SECOND), attempt -> attempt.get(A, row -> attempt.commit()));
+    world.run(2 * SECOND);
+    assertEquals(0, client.sent().getLast().endpoint(), "the client has not returned");
   }
 
   /// C6: if the deadline passes before anything was sent, the transaction is certainly aborted.

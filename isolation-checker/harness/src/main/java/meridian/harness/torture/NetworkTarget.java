@@ -18,25 +18,33 @@ import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
+import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.harness.cluster.Processes;
 import meridian.harness.workload.Findings;
 import meridian.launch.ChildProcess;
 import meridian.launch.ProcessGroup;
+import meridian.model.Key;
+import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.simulate.kernel.Fault;
 import meridian.simulate.kernel.NetworkFault;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 
-/// Three servers with TLS and gateways on hosts of their own, started as in the deployment guide.
-/// Each partition is the next [NetworkFault] at the first shard's leader, and is measured.
+/// Three servers with gateways and a standalone coordinator, with TLS and on hosts of their own,
+/// started as in the deployment guide. Each partition is the next [NetworkFault] at the first
+/// shard's leader, and is measured.
 final class NetworkTarget implements ClusterUnderTest {
   static final int HTTP_PORT = 6101;
   static final int GATEWAY_HEALTH_PORT = 8201;
 
   private static final List<Integer> SERVERS = List.of(1, 2, 3);
+
+  /// The host of the standalone coordinator.
+  private static final int EDGE = 4;
+
   private static final List<NetworkFault> FAULTS = List.of(NetworkFault.values());
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration UNREADY_MAX = Duration.ofSeconds(3);
@@ -53,6 +61,8 @@ final class NetworkTarget implements ClusterUnderTest {
   private final Namespaces network;
   private final TlsFiles tls;
   private final List<RegionClients> regions = new ArrayList<>();
+  private Optional<Database> edge = Optional.empty();
+  private final PauseProbe edgeCommits = new PauseProbe(this::putThroughCoordinator);
   private final PauseTable pauses = new PauseTable();
   private final List<String> troubles = new CopyOnWriteArrayList<>();
   private final AtomicInteger faults = new AtomicInteger();
@@ -71,7 +81,7 @@ final class NetworkTarget implements ClusterUnderTest {
   static NetworkTarget start(Path folder) throws IOException, InterruptedException {
     var target = new NetworkTarget(Files.createDirectories(folder).toAbsolutePath());
     try {
-      target.network.create(SERVERS);
+      target.network.create(Stream.concat(SERVERS.stream(), Stream.of(EDGE)).toList());
       target.deploy();
       target.connect();
       return target;
@@ -110,10 +120,21 @@ final class NetworkTarget implements ClusterUnderTest {
           "n" + n, Namespaces.on(n, processes.thisRelease(Map.of())), command.split(" ", -1));
     }
     run("init --at %s:7101 --tls certs/ana".formatted(Namespaces.host(1)));
+    run("cert node --region r1 --host %s edge".formatted(Namespaces.host(EDGE)));
+    group.start(
+        "edge",
+        Namespaces.on(EDGE, processes.thisRelease(Map.of())),
+        "coordinator --cluster cluster.yaml --region r1 --listen %s:7400 --tls certs/edge"
+            .formatted(Namespaces.host(EDGE))
+            .split(" ", -1));
   }
 
   private void run(String command) throws IOException, InterruptedException {
-    processes.start("operator", command.split(" ", -1));
+    run(command, List.of());
+  }
+
+  private void run(String command, List<String> input) throws IOException, InterruptedException {
+    processes.startWithInput("operator", input, command.split(" ", -1));
     if (processes.exitCode("operator", START_TIMEOUT.toSeconds()) != 0) {
       throw new IOException("meridian " + command + " failed: see " + processes.log("operator"));
     }
@@ -139,6 +160,18 @@ final class NetworkTarget implements ClusterUnderTest {
     await(
         "commit through every gateway",
         () -> regions.stream().allMatch(region -> region.gatewayCommits.successes() > 0));
+    String coordinator = Namespaces.host(EDGE) + ":7400";
+    edge = Optional.of(Meridian.connect(coordinator, clientOptions(Options.defaults())));
+    edgeCommits.start();
+    await("commit through the coordinator", () -> edgeCommits.successes() > 0);
+    run("shell --connect %s --tls certs/ana".formatted(endpoints(0)), List.of("put 0/alice 50"));
+    run("shell --connect %s --tls certs/ana".formatted(coordinator), List.of("get 0/alice"));
+    run("admin status --at %s:8101 --tls certs/ana".formatted(Namespaces.host(1)));
+  }
+
+  private boolean putThroughCoordinator() {
+    edge.orElseThrow().put(Key.utf8("0/edge"), Value.EMPTY);
+    return true;
   }
 
   private void await(String goal, ChildProcess.Condition condition)
@@ -174,8 +207,12 @@ final class NetworkTarget implements ClusterUnderTest {
     int victim = leader();
     int other = (victim + random.nextInt(SERVERS.size() - 1)) % SERVERS.size() + 1;
     regions.forEach(region -> region.probes().forEach(PauseProbe::take));
+    var _ = edgeCommits.take();
     inject(fault, Namespaces.host(victim), Namespaces.host(other));
     measure(fault, victim);
+    if (fault == NetworkFault.LOSS && leader() != victim) {
+      troubles.add(fault.label() + ": the first shard's leader has moved");
+    }
     faults.incrementAndGet();
     return new Fault(fault.label() + " at n" + victim, network::heal);
   }
@@ -208,6 +245,10 @@ final class NetworkTarget implements ClusterUnderTest {
             yield List.of();
           }
           case PARTIAL -> List.of(from.formatted(victim, other), from.formatted(other, victim));
+          case COORDINATOR ->
+              List.of(
+                  from.formatted(victim, Namespaces.host(EDGE)),
+                  from.formatted(Namespaces.host(EDGE), victim));
           case LARGE_PACKETS ->
               List.of(
                   from.formatted(victim, servers) + " meta length > 1400",
@@ -233,10 +274,7 @@ final class NetworkTarget implements ClusterUnderTest {
     }
     String name = fault.label();
     pauses.add(name, "commits", fault.commitPauseMax(), longest(region -> region.commits));
-    fault
-        .eventPauseMax()
-        .ifPresent(
-            limit -> pauses.add(name, "watch events", limit, longest(region -> region.events)));
+    pauses.add(name, "watch events", fault.eventPauseMax(), longest(region -> region.events));
     switch (fault) {
       case CUT_OFF, ONE_WAY -> pauses.add(name, "until /readyz fails", UNREADY_MAX, untilUnready);
       case PARTIAL, LOSS -> {
@@ -249,10 +287,13 @@ final class NetworkTarget implements ClusterUnderTest {
           troubles.add(name + ": a gateway was not ready, although its server reached a majority");
         }
       }
+      case COORDINATOR ->
+          pauses.add(
+              name, "commits at the coordinator", fault.commitPauseMax(), edgeCommits.take());
       case BLACK_HOLE, FORGOTTEN, LARGE_PACKETS -> {}
     }
     regions.stream()
-        .filter(region -> !region.holdsLock() && fault.eventPauseMax().isPresent())
+        .filter(region -> !region.holdsLock())
         .forEach(
             region ->
                 troubles.add(name + ": the client of n" + region.server() + " lost its lock"));
@@ -304,6 +345,8 @@ final class NetworkTarget implements ClusterUnderTest {
   @Override
   public void close() {
     regions.forEach(RegionClients::close);
+    edgeCommits.close();
+    edge.ifPresent(Database::close);
     processes.close();
   }
 }

@@ -116,19 +116,21 @@ final class Connections {
     }
   }
 
+  /// Both ends begin a connection with a large packet (rule C25).
   private boolean isBlocked(NodeId one, NodeId other) {
-    return dropsAll.test(one, other) || dropsAll.test(other, one);
+    BiPredicate<NodeId, NodeId> drops = dropsAll.or(dropsLarge);
+    return drops.test(one, other) || drops.test(other, one);
   }
 
   private void stall(Pair pair) {
     boolean isNew = stalled.putIfAbsent(pair, world.nowMicros()) == null;
-    if (isNew && pair.high.isServer()) {
+    if (isNew && cluster.exists(pair.high)) {
       world.after(
           chance.between(0, RedialTimer.CHECK_MICROS), () -> check(pair, new RedialTimer()));
     }
   }
 
-  /// Acts for the transport of two servers. A client's session replaces its own connections.
+  /// Acts for the transport of two nodes. A client's session replaces its own connections.
   private void check(Pair pair, RedialTimer timer) {
     if (timer.isDue(world.nowMicros() - stalled.getOrDefault(pair, world.nowMicros()))) {
       redial(pair);

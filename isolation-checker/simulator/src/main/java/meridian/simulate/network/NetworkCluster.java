@@ -19,8 +19,11 @@ import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.Trace;
 
 /// Three regions, 40 ms apart, with the default settings. Each has a server and two clients: one
-/// that knows all servers, and one that knows only its own, as a server's gateway does.
+/// that knows all servers, and one that knows only its own, as a server's gateway does. The first
+/// region also has a standalone coordinator with one client.
 final class NetworkCluster extends SimulatedCluster {
+  static final NodeId COORDINATOR = new NodeId(70_000);
+
   private static final int REGIONS = 3;
   private static final long FAR_MICROS = 20_000;
   private static final long NEAR_MICROS = 100;
@@ -52,6 +55,14 @@ final class NetworkCluster extends SimulatedCluster {
           Stream.concat(Stream.of(home), servers.stream()).distinct().toList());
       addClient(new NodeId(FIRST_CLIENT + REGIONS + home.number()), List.of(home));
     }
+    var edge =
+        new NodeMachine(
+            COORDINATOR,
+            machine(home(COORDINATOR)).region(),
+            InitialClusterConfig.address(COORDINATOR.number()),
+            new SimDataDirectory());
+    world().add(COORDINATOR, new SimClock(0, 0), new SimDisk(edge), place(edge)).boot();
+    addClient(new NodeId(FIRST_CLIENT + 2 * REGIONS + 1), List.of(COORDINATOR));
     measure();
   }
 

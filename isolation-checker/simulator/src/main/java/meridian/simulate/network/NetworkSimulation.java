@@ -108,7 +108,8 @@ public final class NetworkSimulation implements Observer {
     cluster.clients().forEach(this::forgetPauses);
     inject();
     cluster.count(fault.label());
-    world.runUntil(beganMicros + (fault == NetworkFault.PARTIAL ? PARTIAL_MICROS : FAULT_MICROS));
+    boolean isPartial = fault == NetworkFault.PARTIAL || fault == NetworkFault.COORDINATOR;
+    world.runUntil(beganMicros + (isPartial ? PARTIAL_MICROS : FAULT_MICROS));
     cluster.clients().stream().filter(this::canReachMajority).forEach(this::checkPauses);
     checkServers(beganMicros);
     cluster.connections().heal();
@@ -118,7 +119,7 @@ public final class NetworkSimulation implements Observer {
     for (NetworkClient client : cluster.clients()) {
       Invariant.check(
           client.commits.take(world.nowMicros()) < SECONDS
-              && client.lastCoordinator().equals(home(client.id())),
+              && client.lastCoordinator().equals(client.endpoints().getFirst()),
           "%s does not commit at its nearest server after the fault",
           client.id());
     }
@@ -140,6 +141,9 @@ public final class NetworkSimulation implements Observer {
       case ONE_WAY -> connections.dropAll(isRemote.and((from, _) -> from.equals(victim)));
       case FORGOTTEN -> connections.stall((_, _) -> true);
       case PARTIAL -> connections.dropAll((from, to) -> from.equals(victim) && to.equals(other));
+      case COORDINATOR ->
+          connections.dropAll(
+              (from, to) -> from.equals(victim) && to.equals(NetworkCluster.COORDINATOR));
       case LARGE_PACKETS ->
           connections.dropLarge(
               isRemote.and((from, to) -> from.equals(victim) || to.equals(victim)));
@@ -151,20 +155,14 @@ public final class NetworkSimulation implements Observer {
     return switch (fault) {
       case CUT_OFF, BLACK_HOLE, ONE_WAY, LARGE_PACKETS ->
           !client.endpoints().equals(List.of(victim));
-      case FORGOTTEN, PARTIAL, LOSS -> true;
+      case FORGOTTEN, PARTIAL, COORDINATOR, LOSS -> true;
     };
   }
 
   private void checkPauses(NetworkClient client) {
     checkPause(client, "commit", client.commits, fault.commitPauseMax());
-    fault
-        .eventPauseMax()
-        .ifPresent(
-            limit -> {
-              checkPause(client, "event", client.events, limit);
-              Invariant.check(
-                  client.holdsLease(), "a client of %s has lost its lease", client.endpoints());
-            });
+    checkPause(client, "event", client.events, fault.eventPauseMax());
+    Invariant.check(client.holdsLease(), "a client of %s has lost its lease", client.endpoints());
   }
 
   private void checkPause(NetworkClient client, String kind, Pauses pauses, Duration limit) {
@@ -182,15 +180,17 @@ public final class NetworkSimulation implements Observer {
               firstCutOffMicros.orElse(Long.MAX_VALUE) - beganMicros <= CUT_OFF_MICROS_MAX,
               "%s has not reported in time that it is cut off",
               victim);
-      case PARTIAL -> {
+      case PARTIAL, COORDINATOR -> {
         Invariant.check(firstCutOffMicros.isEmpty(), "a server with a majority is cut off");
         Invariant.check(
             lastElectionMicros - beganMicros <= 1_000 * fault.commitPauseMax().toMillis(),
             "a leader has moved %s ms after the fault began",
             (lastElectionMicros - beganMicros) / 1_000);
       }
-      case LOSS ->
-          Invariant.check(firstCutOffMicros.isEmpty(), "a server with a majority is cut off");
+      case LOSS -> {
+        Invariant.check(firstCutOffMicros.isEmpty(), "a server with a majority is cut off");
+        Invariant.check(lastElectionMicros < beganMicros, "packet loss has moved a leader");
+      }
       case BLACK_HOLE, FORGOTTEN, LARGE_PACKETS -> {}
     }
   }

@@ -37,6 +37,11 @@ class NetworkSimulationTest {
   }
 
   @Test
+  void leadersMoveToWhereAStandaloneCoordinatorReachesThem() {
+    run(NetworkFault.COORDINATOR);
+  }
+
+  @Test
   void clientsCommitWhileALinkDropsLargePackets() {
     run(NetworkFault.LARGE_PACKETS);
   }
