@@ -48,6 +48,10 @@ final class PeerLink {
   private boolean isAdmitted;
   private boolean awaitsPong;
 
+  /// Whether a large ping is unanswered. It holds back the later ones, so they can be small.
+  private boolean isProbing;
+
+
   private long heardNanos = System.nanoTime();
 
   /// Creates the link for a stream on which hellos have been exchanged.
@@ -154,7 +158,8 @@ final class PeerLink {
 
   /// @param isLarge whether the ping must arrive only if the link carries large packets
   void ping(boolean isLarge) {
-    if (isLarge && !wan.isCut(self, peer)) {
+    if (isLarge && !isProbing && !wan.isCut(self, peer)) {
+      isProbing = true;
       stream.probeLargePackets();
     }
     awaitsPong = true;
@@ -163,6 +168,7 @@ final class PeerLink {
 
   void onPong() {
     awaitsPong = false;
+    isProbing = false;
   }
 
   boolean awaitsPong() {

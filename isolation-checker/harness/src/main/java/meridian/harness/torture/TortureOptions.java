@@ -27,7 +27,7 @@ final class TortureOptions {
   private static final int SECONDS_DEFAULT = 30;
   private static final int CLIENTS_DEFAULT = 3;
   private static final int RATE_DEFAULT = 400;
-  private static final int NETWORK_SECONDS_DEFAULT = 180;
+  private static final int NETWORK_SECONDS_DEFAULT = 210;
   private static final int NETWORK_RATE_DEFAULT = 30;
   private static final List<Nemesis> DEFAULT_NEMESES = List.of(Nemesis.KILL, Nemesis.PAUSE);
   private static final List<Nemesis> DEFAULT_NEMESES_IN_PROCESS =
@@ -80,7 +80,7 @@ final class TortureOptions {
   @Option(
       names = "--network",
       description =
-          "Run three servers with TLS and gateways in private network namespaces, apply each network fault in turn, and check the clients' pauses too. Needs root, iproute2 and nftables (default: 3m at --rate 30).")
+          "Run three servers with TLS and gateways in private network namespaces, apply each network fault in turn, and check the clients' pauses too. Needs root, iproute2 and nftables (default: 210s at --rate 30).")
   private boolean hasNetwork;
 
   @Option(
