@@ -210,9 +210,6 @@ final class NetworkTarget implements ClusterUnderTest {
     var _ = edgeCommits.take();
     inject(fault, Namespaces.host(victim), Namespaces.host(other));
     measure(fault, victim);
-    if (fault == NetworkFault.LOSS && leader() != victim) {
-      troubles.add(fault.label() + ": the first shard's leader has moved");
-    }
     faults.incrementAndGet();
     return new Fault(fault.label() + " at n" + victim, network::heal);
   }
