@@ -51,7 +51,6 @@ final class PeerLink {
   /// Whether a large ping is unanswered. It holds back the later ones, so they can be small.
   private boolean isProbing;
 
-
   private long heardNanos = System.nanoTime();
 
   /// Creates the link for a stream on which hellos have been exchanged.

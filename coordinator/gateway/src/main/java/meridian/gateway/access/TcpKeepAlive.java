@@ -51,8 +51,9 @@ public final class TcpKeepAlive {
         Objects.requireNonNullElse(new File("/proc/self/fd").list(), new String[0])) {
       try {
         var socket = new io.netty.channel.unix.Socket(Integer.parseInt(name));
-        if (socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) == 1
-            && socket.localAddress() instanceof InetSocketAddress address
+        InetSocketAddress address = socket.localAddress();
+        if (address != null
+            && socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) == 1
             && address.getPort() == listener.getLocalPort()) {
           socket.setIntOpt(IPPROTO_TCP, TCP_USER_TIMEOUT, Math.toIntExact(limit.toMillis()));
         }

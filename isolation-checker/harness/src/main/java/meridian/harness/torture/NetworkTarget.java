@@ -45,7 +45,6 @@ final class NetworkTarget implements ClusterUnderTest {
   /// The host of the standalone coordinator.
   private static final int EDGE = 4;
 
-  private static final List<NetworkFault> FAULTS = List.of(NetworkFault.values());
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration UNREADY_MAX = Duration.ofSeconds(3);
   private static final Duration POLL = Duration.ofMillis(50);
@@ -56,6 +55,7 @@ final class NetworkTarget implements ClusterUnderTest {
   /// The time in which clients return to their nearest servers before the next fault.
   private static final Duration REST = Duration.ofSeconds(8);
 
+  private final List<NetworkFault> kinds;
   private final ProcessGroup group;
   private final Processes processes;
   private final Namespaces network;
@@ -67,7 +67,8 @@ final class NetworkTarget implements ClusterUnderTest {
   private final List<String> troubles = new CopyOnWriteArrayList<>();
   private final AtomicInteger faults = new AtomicInteger();
 
-  private NetworkTarget(Path folder) {
+  private NetworkTarget(Path folder, List<NetworkFault> kinds) {
+    this.kinds = List.copyOf(kinds);
     this.group = new ProcessGroup(folder);
     this.processes = new Processes(group);
     this.network = new Namespaces(processes);
@@ -78,8 +79,9 @@ final class NetworkTarget implements ClusterUnderTest {
             folder.resolve("certs/ana.key"));
   }
 
-  static NetworkTarget start(Path folder) throws IOException, InterruptedException {
-    var target = new NetworkTarget(Files.createDirectories(folder).toAbsolutePath());
+  static NetworkTarget start(Path folder, List<NetworkFault> kinds)
+      throws IOException, InterruptedException {
+    var target = new NetworkTarget(Files.createDirectories(folder).toAbsolutePath(), kinds);
     try {
       target.network.create(Stream.concat(SERVERS.stream(), Stream.of(EDGE)).toList());
       target.deploy();
@@ -201,7 +203,7 @@ final class NetworkTarget implements ClusterUnderTest {
   @Override
   public Fault injectFault(Nemesis nemesis, Random random)
       throws IOException, InterruptedException {
-    NetworkFault fault = FAULTS.get(faults.get() % FAULTS.size());
+    NetworkFault fault = kinds.get(faults.get() % kinds.size());
     Thread.sleep(REST);
     await("grant locks", () -> regions.stream().allMatch(RegionClients::ensureLock));
     int victim = leader();
@@ -309,11 +311,11 @@ final class NetworkTarget implements ClusterUnderTest {
     var done =
         new TortureResult.WorkloadResult("pause probes", new OutcomeCounters(), new Findings());
     regions.forEach(region -> done.tally().committed().addAndGet(region.commits.successes()));
-    if (faults.get() < FAULTS.size()) {
+    if (faults.get() < kinds.size()) {
       done.findings()
           .unknown(
               "only %d of %d kinds of faults fit into the run"
-                  .formatted(faults.get(), FAULTS.size()));
+                  .formatted(faults.get(), kinds.size()));
     }
     troubles.addAll(pauses.excesses());
     return Optional.of(done);

@@ -15,6 +15,7 @@ import meridian.harness.jdbc.JdbcOptions;
 import meridian.harness.workload.Workloads;
 import meridian.model.Key;
 import meridian.net.HostPort;
+import meridian.simulate.kernel.NetworkFault;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -82,6 +83,14 @@ final class TortureOptions {
       description =
           "Run three servers with TLS and gateways in private network namespaces, apply each network fault in turn, and check the clients' pauses too. Needs root, iproute2 and nftables (default: 210s at --rate 30).")
   private boolean hasNetwork;
+
+  @Option(
+      names = "--network-faults",
+      split = ",",
+      paramLabel = "FAULT",
+      description =
+          "With --network, apply only these: cut-off, black-hole, one-way, forgotten, partial, coordinator, large-packets, loss.")
+  private List<String> networkFaultLabels = List.of();
 
   @Option(
       names = "--leaderless",
@@ -232,6 +241,7 @@ final class TortureOptions {
   Settings settings() {
     JdbcOptions.Shared shared = shared();
     int clients = shared.clients().orElse(CLIENTS_DEFAULT);
+    var _ = networkFaults();
     int rate = shared.rate().orElse(hasNetwork ? NETWORK_RATE_DEFAULT : RATE_DEFAULT);
     Duration time =
         shared
@@ -427,13 +437,24 @@ final class TortureOptions {
     return hasGateways ? GatewayTarget.start(cluster, folder) : cluster;
   }
 
+  private List<NetworkFault> networkFaults() {
+    List<NetworkFault> all = List.of(NetworkFault.values());
+    List<String> labels = all.stream().map(NetworkFault::label).toList();
+    if (!labels.containsAll(networkFaultLabels) || (!hasNetwork && !networkFaultLabels.isEmpty())) {
+      throw usageError("--network-faults needs --network, and takes " + String.join(", ", labels));
+    }
+    return networkFaultLabels.isEmpty()
+        ? all
+        : networkFaultLabels.stream().map(label -> all.get(labels.indexOf(label))).toList();
+  }
+
   boolean hasNetwork() {
     return hasNetwork;
   }
 
   private ClusterUnderTest cluster(Path folder) throws IOException, InterruptedException {
     if (hasNetwork) {
-      return NetworkTarget.start(folder);
+      return NetworkTarget.start(folder, networkFaults());
     }
     if (upgradeFrom.isPresent()) {
       return UpgradeTarget.start(folder, upgradeFrom.get());
