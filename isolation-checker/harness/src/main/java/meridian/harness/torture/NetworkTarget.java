@@ -166,7 +166,7 @@ final class NetworkTarget implements ClusterUnderTest {
     edge = Optional.of(Meridian.connect(coordinator, clientOptions(Options.defaults())));
     edgeCommits.start();
     await("commit through the coordinator", () -> edgeCommits.successes() > 0);
-    String shell = "shell --connect %s --tls certs/ana --timeout " + START_TIMEOUT.toSeconds();
+    String shell = "shell --connect %s --tls certs/ana --timeout 50";
     run(shell.formatted(endpoints(0)), List.of("put 0/alice 50"));
     run(shell.formatted(coordinator), List.of("get 0/alice"));
     run("admin status --at %s:8101 --tls certs/ana".formatted(Namespaces.host(1)));
