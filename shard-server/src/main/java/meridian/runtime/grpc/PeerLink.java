@@ -46,6 +46,10 @@ final class PeerLink {
   private Greeting greeting;
   private Greeting told;
   private boolean isAdmitted;
+  private boolean awaitsPong;
+
+  /// Whether a large ping is unanswered. It holds back the later ones, so they can be small.
+  private boolean isProbing;
 
   private long heardNanos = System.nanoTime();
 
@@ -149,6 +153,25 @@ final class PeerLink {
   /// Sends a frame without messages, subject to the emulated delay and partitions.
   void sendControl(byte[] control) {
     transmit(control, 0);
+  }
+
+  /// @param isLarge whether the ping must arrive only if the link carries large packets
+  void ping(boolean isLarge) {
+    if (isLarge && !isProbing && !wan.isCut(self, peer)) {
+      isProbing = true;
+      stream.probeLargePackets();
+    }
+    awaitsPong = true;
+    sendControl(PeerFrame.ofPing(System.nanoTime() | 1));
+  }
+
+  void onPong() {
+    awaitsPong = false;
+    isProbing = false;
+  }
+
+  boolean awaitsPong() {
+    return awaitsPong;
   }
 
   /// Records that data has arrived from the peer.
