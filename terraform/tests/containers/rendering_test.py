@@ -31,7 +31,7 @@ def gateway_pod(**values):
 
 class RenderingTest(unittest.TestCase):
     def test_scaling_out_fills_the_zones_in_turn_and_restarts_nothing(self):
-        before, after = render("--no-hooks"), render("--no-hooks", servers=8)
+        before, after = render("--no-hooks", "--is-upgrade"), render("--no-hooks", "--is-upgrade", servers=8)
         self.assertEqual([3, 3, 2], [each["replicas"] for each in server_sets(after)])
         self.assertEqual(pod_templates(before), pod_templates(after))
         self.assertEqual({"region": "b"}, yaml.safe_load(after["ConfigMap/shop"]["data"]["shop-server-b-2.yaml"]))
@@ -92,6 +92,11 @@ class RenderingTest(unittest.TestCase):
         self.assertNotEqual(server_sets(render())[1]["template"], sets[1]["template"])
         self.assertNotIn("Job/shop-init", objects)
         self.assertNotIn("Job/shop-init", render(init=False))
+
+    def test_init_awaits_every_further_server(self):
+        arguments = pod_templates(render(servers=5))["Job/shop-init"]["spec"]["initContainers"][0]["args"]
+        awaited = [each.split(".")[0] for each in arguments if each.startswith("--await-empty=")]
+        self.assertEqual(["--await-empty=shop-server-a-1", "--await-empty=shop-server-b-1"], awaited)
 
     def test_prefixes_stay_text(self):
         objects = render(initialUsers=[{"name": "app", "read": ["a: #b", "$(MERIDIAN_PASSWORD)"]}])

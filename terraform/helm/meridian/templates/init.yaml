@@ -1,5 +1,12 @@
 {{- if and .Values.init .Release.IsInstall }}
-{{- $steps := list (dict "name" "cluster" "args" (list "init" "--ignore-unreachable" "--timeout=30m")) }}
+{{- $init := list "init" "--ignore-unreachable" "--timeout=30m" }}
+{{- /* A further server may hold the last copy of a cluster. */}}
+{{- range $i, $zone := .Values.zones }}
+  {{- range untilStep 1 (int (include "meridian.zoneSize" (list $ $i))) 1 }}
+    {{- $init = append $init (printf "--await-empty=%s-server-%s-%d.%s:7101" $.Release.Name $zone . (include "meridian.serverDomain" $)) }}
+  {{- end }}
+{{- end }}
+{{- $steps := list (dict "name" "cluster" "args" $init) }}
 {{- $steps = append $steps (dict "name" "root" "args" (list "init-users" "--if-absent" "--password-file=/etc/passwords/root")) }}
 {{- range $i, $user := .Values.initialUsers }}
   {{- $args := list "admin" "user" "add" .name "--once" (print "--password-file=/etc/passwords/" .name) }}

@@ -49,7 +49,7 @@
   {{- end }}
 {{- end }}
 
-{{- /* `init` checks only the first server of each zone, but a further one may hold the last copy of a cluster. */}}
+{{- /* `init` checks only running servers, but the volume of a removed one may hold the last copy of a cluster. */}}
 {{- if and .Values.init .Release.IsInstall }}
   {{- range (lookup "v1" "PersistentVolumeClaim" .Release.Namespace "").items }}
     {{- if regexMatch (printf "^data-%s-server-.+-[1-9][0-9]*$" $.Release.Name) .metadata.name }}

@@ -25,6 +25,7 @@ import meridian.storage.Feature;
 /// @param holdsSoleReplica whether the cluster file gives this server the only replica of a shard
 /// @param groups the members that the cluster file gives each shard
 /// @param requiresInit whether only an operator may propose a new cluster (rule I7)
+/// @param mayKeepNumber whether this disk may take a lost one's number despite `requiresInit`
 /// @param peers the current greetings of connected servers that are not refused
 record DiskConfirmation(
     NodeId self,
@@ -32,6 +33,7 @@ record DiskConfirmation(
     boolean holdsSoleReplica,
     List<List<NodeId>> groups,
     boolean requiresInit,
+    boolean mayKeepNumber,
     SortedMap<NodeId, Greeting> peers) {
 
   /// Why this disk can never be confirmed, if the greetings show a reason.
@@ -53,7 +55,7 @@ record DiskConfirmation(
                       + " To create a new cluster, first stop all servers of the old one.")
                   .formatted(self, changed.get())));
     }
-    if (requiresInit && hadOtherDisk(own) && !holdsSoleReplica) {
+    if (requiresInit && hadOtherDisk(own) && !holdsSoleReplica && !mayKeepNumber) {
       // Taking the number would lock out the previous disk at once. If this server joins as a new
       // node instead, that disk stays valid until its replicas have been copied (rule I7).
       return Optional.of(

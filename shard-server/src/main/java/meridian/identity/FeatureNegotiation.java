@@ -22,8 +22,9 @@ import meridian.storage.Feature;
 /// once in a new cluster, and otherwise when the operator finishes the upgrade. Until then servers
 /// of this and the previous release run side by side.
 final class FeatureNegotiation {
+  /// `AUTOMATION` comes last, since it shows after a crash that the others were recorded.
   private static final List<Feature> OF_NEW_CLUSTERS =
-      List.of(Feature.AUTOMATION, Feature.LOAD_FOLLOWING, Feature.NEWEST_VERSION);
+      List.of(Feature.NEWEST_VERSION, Feature.LOAD_FOLLOWING, Feature.AUTOMATION);
 
   private final boolean isNew;
   private final Consumer<Feature> note;
@@ -101,6 +102,15 @@ final class FeatureNegotiation {
         use(feature);
       }
     }
+  }
+
+  /// Enables the supported features of a new cluster whose servers may have restarted.
+  ///
+  /// @param known the features that each of the other servers supports
+  void finishCreation(Collection<SortedSet<String>> known) {
+    OF_NEW_CLUSTERS.stream()
+        .filter(feature -> known.stream().allMatch(labels -> labels.containsAll(feature.labels())))
+        .forEach(this::use);
   }
 
   private static boolean isReady(Greeting server, Feature feature) {

@@ -10,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 
@@ -68,11 +69,13 @@ public final class Gatekeeper {
   private final FeatureNegotiation features;
   private final OldCopyDetector copies = new OldCopyDetector();
   private final SplitBrainDetector splitBrain = new SplitBrainDetector();
+  private final MovedServers moved;
   private final Set<Feature> requested = EnumSet.noneOf(Feature.class);
   private GatekeeperState memory;
   private Greeting greeting;
   private int greetedFeatures;
   private int rebuilds;
+  private boolean mayKeepNumber;
   private Optional<NodeRejectedException> dismissal = Optional.empty();
 
   /// All servers known to this node, including retired ones.
@@ -96,6 +99,7 @@ public final class Gatekeeper {
     this.self = seat.self();
     this.isNew = self.isServer() && !memory.identity().isConfirmed();
     this.store = store;
+    this.moved = new MovedServers(self);
     this.features = new FeatureNegotiation(noted, isNew, store::use);
     this.memory = memory;
     this.greeting = Greeting.of(noted, isNew, memory.identity());
@@ -119,6 +123,7 @@ public final class Gatekeeper {
         || !greeting.history().equals(copies.shown())
         || !greeting.recovery().equals(splitBrain.progress(epoch()))
         || greeting.rebuilds() != rebuilds
+        || !greeting.moved().equals(moved.announced())
         || !greeting.probes().equals(splitBrain.joinProbes(own()))
         || greetedFeatures != features.inUse().size()) {
       greetedFeatures = features.inUse().size();
@@ -128,7 +133,8 @@ public final class Gatekeeper {
                   copies.shown(),
                   splitBrain.progress(epoch()),
                   rebuilds,
-                  splitBrain.joinProbes(own()));
+                  splitBrain.joinProbes(own()),
+                  moved.announced());
     }
     return greeting;
   }
@@ -148,11 +154,13 @@ public final class Gatekeeper {
   /// Proposes a new cluster, unless one exists or a server of the cluster file is absent (rule I7).
   ///
   /// @param ignoresUnreachable whether to proceed although a `--join` address does not answer
+  /// @param empty the addresses of further servers, which must have asked to join
   /// @return why there is no cluster yet, or empty if this server belongs to one
-  public Optional<String> initialize(boolean ignoresUnreachable) {
+  public Optional<String> initialize(boolean ignoresUnreachable, List<HostPort> empty) {
     Optional<String> refusal =
         splitBrain
             .initRefusal(ignoresUnreachable)
+            .or(() -> splitBrain.awaitedJoinRequest(empty))
             .or(() -> confirmation().initRefusal(ignoresUnreachable));
     if (own().isBlank() && refusal.isPresent()) {
       return refusal;
@@ -162,6 +170,32 @@ public final class Gatekeeper {
       reevaluate();
     }
     return self.isServer() ? obstacle() : Optional.of("a coordinator cannot create a cluster");
+  }
+
+  /// Lets this empty disk take a lost one's number despite `--require-init`. The cluster has
+  /// refused to replace that disk, because a shard has not started yet (rule I7).
+  public void allowKeepingNumber() {
+    mayKeepNumber = true;
+  }
+
+  /// Records the address on which this server listens, if the map lists another (rule N18).
+  public void announceAddress(Optional<HostPort> address) {
+    moved.setOwn(address);
+    moved.update(admitted(), peers);
+  }
+
+  /// The servers to dial at another address than the map's, according to admitted peers.
+  public SortedMap<NodeId, HostPort> movedServers() {
+    return moved.learned();
+  }
+
+  /// Returns the history to store next, or empty if it must not advance yet (rule I9).
+  ///
+  /// @param seconds the time since the last call
+  public Optional<DiskHistory> nextHistory(int seconds) {
+    return copies.endsProbation(seconds, admitted().size(), absent().size())
+        ? Optional.of(copies.next())
+        : Optional.empty();
   }
 
   public OldCopyDetector copies() {
@@ -473,8 +507,9 @@ public final class Gatekeeper {
     }
     dismissal = dismissal.or(this::dismissalOfMember);
     if (dismissal.isEmpty() && own().isConfirmed()) {
-      shareFeatures();
+      learnFromAdmitted();
     }
+    moved.update(admitted(), peers);
   }
 
   private void dropRefused() {
@@ -483,7 +518,13 @@ public final class Gatekeeper {
 
   private DiskConfirmation confirmation() {
     return new DiskConfirmation(
-        self, seat.founders(), seat.holdsSoleReplica(), seat.groups(), seat.requiresInit(), peers);
+        self,
+        seat.founders(),
+        seat.holdsSoleReplica(),
+        seat.groups(),
+        seat.requiresInit(),
+        mayKeepNumber,
+        peers);
   }
 
   private Optional<NodeRejectedException> dismissalOfMember() {
@@ -518,24 +559,41 @@ public final class Gatekeeper {
     return Optional.empty();
   }
 
-  private void shareFeatures() {
+  private void learnFromAdmitted() {
     if (roster().hasIdentity()) {
       features.use(Feature.IDENTITIES);
     }
+    GatekeeperState next = memory;
     for (NodeId peer : admitted()) {
       Greeting theirs = peers.get(peer);
       if (theirs != null) {
-        keep(memory.knowing(peer, theirs.known()));
+        next = next.knowing(peer, theirs.known());
         features.heard(peer, theirs);
+        copies.onAdmitted(theirs);
         noteRebuilds(theirs.rebuilds());
       }
     }
+    if (isCreating(memory) && !isCreating(next)) {
+      features.finishCreation(next.known().values());
+    }
+    keep(next);
     // A replacement disk is new even if its cluster is in the middle of an upgrade.
     if (!roster().hasReplacedDisk(self)) {
       features.enableForNewCluster(others(), peers);
     }
 
     enableRequested();
+  }
+
+  /// Whether this server has founded its cluster, and has yet to admit another founder. Unlike
+  /// `isNew`, this survives a restart (rule I2).
+  private boolean isCreating(GatekeeperState state) {
+    return seat.founders().contains(self)
+        && roster().disk(self).filter(disk -> disk.generation() == 1).isPresent()
+        && !features.inUse().contains(Feature.AUTOMATION)
+        && seat.founders().stream()
+            .filter(founder -> !founder.equals(self) && !roster().isRetired(founder))
+            .anyMatch(founder -> !state.known().containsKey(founder));
   }
 
   private List<NodeId> admitted() {
@@ -583,6 +641,13 @@ public final class Gatekeeper {
     return lacking.isEmpty()
         ? Optional.empty()
         : Optional.of(FeatureNegotiation.outdated("the new server", lacking));
+  }
+
+  /// Records that the server at an address has asked to join, and so has no data.
+  public void onJoinRequest(HostPort address) {
+    if (own().isBlank()) {
+      splitBrain.onJoinRequest(address);
+    }
   }
 
   /// Records the disk of a new server that has joined through this one.

@@ -4,10 +4,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.storage.Feature;
 
 /// A node's description of itself, sent when a stream opens and whenever it changes.
@@ -16,6 +19,7 @@ import meridian.storage.Feature;
 /// @param inUse labels of the features that it uses
 /// @param isNew whether it took part in no cluster before this start
 /// @param rebuilds the highest rebuild serial that it has read or heard of (rule N33)
+/// @param moved the new addresses of the node and of its peers, if the map lists others (rule N18)
 public record Greeting(
     SortedSet<String> known,
     SortedSet<String> inUse,
@@ -24,7 +28,8 @@ public record Greeting(
     DiskHistory history,
     RecoveryProgress recovery,
     int rebuilds,
-    JoinProbes probes) {
+    JoinProbes probes,
+    SortedMap<NodeId, HostPort> moved) {
   /// The labels of all features that this release supports.
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
@@ -32,6 +37,7 @@ public record Greeting(
   public Greeting {
     known = Collections.unmodifiableSortedSet(new TreeSet<>(known));
     inUse = Collections.unmodifiableSortedSet(new TreeSet<>(inUse));
+    moved = Collections.unmodifiableSortedMap(new TreeMap<>(moved));
   }
 
   public Greeting(
@@ -44,11 +50,17 @@ public record Greeting(
         DiskHistory.NONE,
         RecoveryProgress.FINISHED,
         0,
-        JoinProbes.NONE);
+        JoinProbes.NONE,
+        new TreeMap<>());
   }
 
-  Greeting with(DiskHistory other, RecoveryProgress phase, int count, JoinProbes found) {
-    return new Greeting(known, inUse, isNew, identity, other, phase, count, found);
+  Greeting with(
+      DiskHistory other,
+      RecoveryProgress phase,
+      int count,
+      JoinProbes found,
+      SortedMap<NodeId, HostPort> addresses) {
+    return new Greeting(known, inUse, isNew, identity, other, phase, count, found, addresses);
   }
 
   /// Returns the greeting of a node of this release.

@@ -1,11 +1,14 @@
 package meridian.identity;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 
 /// Tracks the servers that may serve apart from this node: those at its `--join` addresses before
 /// it has a cluster, and those that a recovery has given up (rules I7, I10).
@@ -18,6 +21,9 @@ public final class SplitBrainDetector {
 
   /// The servers that have greeted from a rival epoch since this node started.
   private final SortedSet<NodeId> rivals = new TreeSet<>();
+
+  /// The addresses of the servers that have asked to join before this one had a cluster.
+  private final Set<String> joining = new TreeSet<>();
 
   private int finishedEpoch;
   private int runningEpoch;
@@ -65,6 +71,24 @@ public final class SplitBrainDetector {
     return own.isBlank()
         ? new JoinProbes(probes.containsValue(Optional.empty()), initRefusal(true).isPresent())
         : JoinProbes.NONE;
+  }
+
+  void onJoinRequest(HostPort address) {
+    if (joining.size() < NodeId.SERVER_MAX) {
+      joining.add(address.toString());
+    }
+  }
+
+  /// Names a server that may have data, since it has not asked to join. Its silence proves nothing:
+  /// it may still be starting.
+  Optional<String> awaitedJoinRequest(List<HostPort> servers) {
+    return servers.stream()
+        .filter(address -> !joining.contains(address.toString()))
+        .findFirst()
+        .map(
+            address ->
+                "the server at %s has not asked to join, and may have data: start it"
+                    .formatted(address));
   }
 
   /// Returns why a new cluster might not be the only one.

@@ -32,6 +32,11 @@ public interface NodeCertificateBinding {
     return false;
   }
 
+  /// Whether a joining server takes the place of `named`, or of one of its replacements.
+  default boolean replaces(NodeAdmission.Request joining, NodeId named) {
+    return false;
+  }
+
   /// Returns this node's proof that it owns a certificate, or an empty string if it has none.
   String proof(X509Certificate own);
 

@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -8,11 +9,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.entry.Command;
 import meridian.entry.Decision;
+import meridian.entry.LogEntry;
 import meridian.model.KeyRange;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
+import meridian.participant.leaderless.LeaderlessParticipant;
+import meridian.participant.recovery.FastPathRecovery;
 import meridian.paxos.Log;
 import meridian.state.ShardState;
 import meridian.state.StateMessage.Committed;
@@ -22,7 +26,8 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 
 /// What a replica would contribute to a recovery. It includes the unapplied log: a rebuild keeps
-/// that, and a restarted replica applies nothing until it has a leader.
+/// that, and a restarted replica applies nothing until it has a leader. It also includes the
+/// leaderless votes that a rebuild records.
 final class RecoveryEvidence {
   private static final int PAGE_OUTCOMES = 2_000;
   private static final int WRITES_SHOWN = 2;
@@ -43,8 +48,26 @@ final class RecoveryEvidence {
     this.map = state.map();
     state.prepared().values().forEach(prepared -> addVote(prepared.part()));
     Log log = replica.group().log();
+    List<LogEntry> unapplied = new ArrayList<>();
     for (long slot = log.slotFirst(); slot <= log.slotLast(); slot++) {
       read(log.get(slot).command(), slot > state.slot());
+      if (slot > state.slot()) {
+        unapplied.add(log.get(slot));
+      }
+    }
+    addLeaderlessVotes(unapplied);
+  }
+
+  private void addLeaderlessVotes(List<LogEntry> unapplied) {
+    LeaderlessParticipant leaderless = replica.participant().leaderless();
+    if (leaderless.voteCount() > 0 && state.isComplete()) {
+      try {
+        leaderless
+            .survivingParts(new FastPathRecovery(state, unapplied).validator())
+            .forEach(this::addVote);
+      } catch (CorruptRecord damaged) {
+        isPartial = true;
+      }
     }
   }
 

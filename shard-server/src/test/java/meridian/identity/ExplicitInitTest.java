@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.identity.World.Run;
+import meridian.net.HostPort;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ class ExplicitInitTest {
   private static List<Run> create(World world) {
     List<Run> all = world.found();
     assertTrue(all.stream().noneMatch(run -> run.identity().isConfirmed()));
-    var _ = all.getLast().gate().initialize(false);
+    var _ = all.getLast().gate().initialize(false, List.of());
     world.settle();
     return all;
   }
@@ -32,7 +33,7 @@ class ExplicitInitTest {
       List<Run> all = create(world(size));
       long cluster = all.getFirst().cluster();
       for (Run run : all) {
-        assertEquals(Optional.empty(), run.gate().initialize(false));
+        assertEquals(Optional.empty(), run.gate().initialize(false, List.of()));
         assertEquals(cluster, run.cluster());
       }
     }
@@ -43,7 +44,8 @@ class ExplicitInitTest {
     World world = world(5);
     List<Run> four = Stream.of(1, 2, 3, 4).map(world::startEmpty).toList();
     world.meet(four);
-    assertEquals(Optional.of("it is waiting for [n5]"), four.getFirst().gate().initialize(false));
+    assertEquals(
+        Optional.of("it is waiting for [n5]"), four.getFirst().gate().initialize(false, List.of()));
     world.settle();
     assertEquals(0, four.getFirst().cluster());
   }
@@ -58,16 +60,16 @@ class ExplicitInitTest {
 
     other.onProbe("host:7101", Optional.empty());
     world.meet(all);
-    assertTrue(asked.initialize(false).orElseThrow().contains("--join address of n3"));
+    assertTrue(asked.initialize(false, List.of()).orElseThrow().contains("--join address of n3"));
     other.onProbe(
         "host:7101",
         Optional.of(new SplitBrainDetector.Answer(survivor.id(), survivor.gate().greeting())));
     world.meet(all);
-    assertTrue(asked.initialize(true).orElseThrow().contains("--join address of n3"));
+    assertTrue(asked.initialize(true, List.of()).orElseThrow().contains("--join address of n3"));
 
     other.onProbe("host:7101", Optional.empty());
     world.meet(all);
-    var _ = asked.initialize(true);
+    var _ = asked.initialize(true, List.of());
     world.settle();
     assertEquals(Optional.empty(), asked.obstacle());
   }
@@ -91,7 +93,7 @@ class ExplicitInitTest {
     World world = world(3);
     List<Run> all = List.of(1, 2, 3).stream().map(world::startEmpty).toList();
     world.meet(all);
-    var _ = all.getFirst().gate().initialize(false);
+    var _ = all.getFirst().gate().initialize(false, List.of());
 
     world.stop(all.toArray(Run[]::new));
     world.meet(all.stream().map(world::restart).toList());
@@ -109,5 +111,31 @@ class ExplicitInitTest {
     all.forEach(run -> run.volume().noted.retainAll(List.of(Feature.IDENTITIES)));
     world.meet(all.stream().map(world::restart).toList());
     assertEquals(List.of(Feature.IDENTITIES), List.copyOf(all.getFirst().volume().noted));
+  }
+
+  @Test
+  void theCommandWaitsUntilFurtherServersHaveAskedToJoin() {
+    World world = world(3);
+    Gatekeeper asked = world.found().getFirst().gate();
+    List<HostPort> further = List.of(HostPort.parse("d:7101"), HostPort.parse("e:7101"));
+    asked.onJoinRequest(further.getFirst());
+    assertTrue(asked.initialize(true, further).orElseThrow().contains("e:7101 has not asked"));
+    world.settle();
+    assertTrue(asked.obstacle().isPresent());
+    asked.onJoinRequest(further.getLast());
+    var _ = asked.initialize(true, further);
+    world.settle();
+    assertEquals(Optional.empty(), asked.initialize(true, List.of(HostPort.parse("f:7101"))));
+  }
+
+  @Test
+  void anEmptyDiskKeepsItsNumberIfTheClusterCannotReplaceIt() {
+    World world = world(3);
+    List<Run> all = create(world);
+    world.stop(all.get(2));
+    Run empty = world.startEmpty(3);
+    empty.gate().allowKeepingNumber();
+    world.meet(all.get(0), all.get(1), empty);
+    assertTrue(world.talk(all.get(0), empty));
   }
 }

@@ -244,4 +244,20 @@ class FeaturesTest {
             .anyMatch(
                 noted -> noted.containsAll(List.of(Feature.AUTOMATION, Feature.NEWEST_VERSION))));
   }
+
+  @Test
+  void aRestartBeforeTheLastFounderArrivesDoesNotCostTheDefaults() {
+    World five = new World(5, 1);
+    List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
+    five.meet(four);
+    five.stop(four.toArray(Run[]::new));
+    List<Run> servers = new ArrayList<>(four.subList(0, 3).stream().map(five::restart).toList());
+    five.meet(servers);
+    assertFalse(usesNewestVersion(servers.getFirst()), "n5 may run an earlier release");
+    servers.add(five.startEmpty(5));
+    five.meet(servers);
+    for (Run server : servers) {
+      assertTrue(usesNewestVersion(server) && server.gate().greeting().uses(Feature.AUTOMATION));
+    }
+  }
 }

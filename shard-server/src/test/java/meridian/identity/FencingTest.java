@@ -221,4 +221,35 @@ class FencingTest {
     Optional<String> damaged = advance(all.get(0)).map(text -> text.replace("own 0 1", "own 0 3"));
     assertThrows(StoreUnusable.class, () -> DiskHistory.atStart(damaged, 1));
   }
+
+  @Test
+  void aCopyStoresNoMarkUntilItHasServedWithAPeer() {
+    Run copy = restart(all.get(1), Optional.empty());
+    assertEquals(Optional.empty(), copy.gate().nextHistory(60));
+    world.meet(all.get(0), copy);
+    assertEquals(Optional.empty(), copy.gate().nextHistory(9));
+    assertTrue(copy.gate().nextHistory(1).isPresent());
+    world.stop(all.get(0));
+    assertTrue(copy.gate().nextHistory(1).isPresent());
+  }
+
+  @Test
+  void aServerNeedsNoProbationOnceAllPeersHaveAdmittedIt() {
+    assertTrue(all.get(0).gate().nextHistory(1).isPresent());
+  }
+
+  @Test
+  void aPeerThatNeverAdmittedACopyAdmitsTheOriginal() {
+    Run original = restart(all.get(1), Optional.empty());
+    Optional<String> current = advance(original);
+    Run copy = restart(original, Optional.empty());
+    IntStream.range(0, 5).forEach(_ -> advance(copy));
+    world.stop(all.get(2));
+    Run unconfirmed = world.startEmpty(3);
+    world.meet(unconfirmed, copy);
+    assertFalse(world.talk(unconfirmed, copy));
+    Run back = restart(copy, current);
+    world.meet(all.get(0), unconfirmed, back);
+    assertTrue(world.talk(unconfirmed, back));
+  }
 }

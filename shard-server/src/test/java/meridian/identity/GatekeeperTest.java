@@ -9,12 +9,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.identity.NodeRejectedException.Reason;
 import meridian.identity.World.Run;
 import meridian.identity.World.Volume;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.net.HostPort;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
@@ -443,5 +445,27 @@ class GatekeeperTest {
     }
     volume.roster = Optional.empty();
     assertThrows(StoreUnusable.class, () -> world.start(1, volume));
+  }
+
+  @Test
+  void onlyAdmittedPeersPassOnANewAddressAndOnlyWhileItIsAnnounced() {
+    var three = new World(3, 1);
+    List<Run> servers = three.found();
+    Run moved = three.join(4, servers.get(0));
+    Run other = three.join(5, servers.get(0));
+    var address = HostPort.parse("elsewhere:7101");
+    moved.gate().announceAddress(Optional.of(address));
+    three.meet(servers.get(0), moved);
+    three.meet(servers.get(0), other);
+    assertEquals(Map.of(moved.id(), address), other.gate().movedServers());
+
+    three.stop(servers.get(2));
+    Run unconfirmed = three.startEmpty(3);
+    three.meet(servers.get(0), unconfirmed);
+    assertEquals(Map.of(), unconfirmed.gate().movedServers());
+
+    moved.gate().announceAddress(Optional.empty());
+    three.settle();
+    assertEquals(Map.of(), other.gate().movedServers());
   }
 }

@@ -12,6 +12,7 @@ import meridian.config.ConfigSources;
 import meridian.config.EnrollmentConfig;
 import meridian.config.FederationFormat;
 import meridian.config.JoinOptions;
+import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.config.NodeCount;
 import meridian.exit.ExitCode;
@@ -184,6 +185,13 @@ public final class ServerCommand implements Callable<Integer> {
           .printf("meridian: %s has lost its disk, and joins under a new number%n", config.title())
           .flush();
       replace(told, config);
+      if (JoinRecord.of(config.data().orElseThrow()).isEmpty()) {
+        spec.commandLine()
+            .getOut()
+            .printf(
+                "meridian: %s keeps its number, since a shard needs it to start%n", config.title())
+            .flush();
+      }
       return NodeLauncher.run(NodeConfig.server(told), false, spec);
     } catch (BadConfig | IOException | StoreUnusable | NodeRejectedException failure) {
       return ProcessFailure.report(failure, spec.commandLine().getErr());

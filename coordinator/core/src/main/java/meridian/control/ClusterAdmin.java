@@ -154,9 +154,27 @@ public final class ClusterAdmin {
     }
     local.use(Feature.CONFIGURATIONS);
     record(order);
+    int count = order.members().size();
+    if (local
+            .map()
+            .shard(order.shard())
+            .filter(
+                shard ->
+                    shard.configuration() == order.present() && shard.members().size() != count)
+            .isPresent()
+        && count > 0) {
+      limitReplicas(order.shard(), count);
+    }
     local.order(order);
     if (isFirst) {
       local.recordEvent("an operator asked to place " + order.shard() + " on " + order.members());
+    }
+  }
+
+  /// Makes an operator's replica count override the one from before a recovery (rule N26).
+  public void limitReplicas(ShardId id, int count) throws ChangeRefusedException {
+    if (count < RecoveryState.wantedReplicas(local.map(), id)) {
+      local.change(map -> RecoveryState.limited(map, id, count));
     }
   }
 

@@ -22,6 +22,7 @@ import meridian.paxos.PaxosMessage;
 public final class ClusterMapSync {
   private final ControlPlaneHost host;
   private final LocalClusterMap local;
+  private Optional<HostPort> announced = Optional.empty();
 
   public ClusterMapSync(ControlPlaneHost host, LocalClusterMap local) {
     this.host = host;
@@ -37,6 +38,7 @@ public final class ClusterMapSync {
     if (!local.isInDirectory()) {
       return;
     }
+    announceAddress();
     local.refresh();
     if (host.self().isEmpty()) {
       return;
@@ -55,6 +57,25 @@ public final class ClusterMapSync {
       if (replica.serves()) {
         recordMigrations(replica);
       }
+    }
+  }
+
+  /// Tells peers this node's address while the map lists another (rule N18).
+  private void announceAddress() {
+    Optional<HostPort> address =
+        host.self()
+            .flatMap(local.routingMap()::node)
+            .filter(own -> own.disk() != 0)
+            .flatMap(
+                own -> host.address().filter(at -> at.port() != 0 && !at.equals(own.address())));
+    if (!address.equals(announced)) {
+      var _ =
+          host.askGatekeeper(
+              gatekeeper -> {
+                gatekeeper.announceAddress(address);
+                return true;
+              });
+      announced = address;
     }
   }
 

@@ -53,9 +53,8 @@ record FirstReconfigurationCheck(ControlPlaneHost host, LocalClusterMap local) {
         ? ("%s has not started, and the cluster cannot change until then: check that its members"
                 + " reach each other, and repeat this command")
             .formatted(id)
-        : ("%1$s cannot start without %2$s, and the cluster cannot change until then: start %2$s"
-                + " with --cluster and --node, on an empty disk if necessary")
-            .formatted(id, MapText.names(silent));
+        : "%1$s cannot start without %2$s, and the cluster cannot change until then: start %2$s %3$s"
+            .formatted(id, MapText.names(silent), ServerEnrollment.NEEDS_FOUNDER);
   }
 
   /// Whether a shard may not have started, judging by its members' replies.

@@ -4,6 +4,7 @@ import static meridian.directory.RisingSettings.count;
 import static meridian.directory.RisingSettings.number;
 import static meridian.directory.RisingSettings.raised;
 
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -86,6 +87,13 @@ public final class RecoveryState {
   /// The replica count that a shard has yet to regain, or 0.
   public static int wantedReplicas(ClusterMap map, ShardId id) {
     return count(map, REPLICAS + id);
+  }
+
+  /// Returns the map in which a shard regains at most the replica count that an operator has set.
+  public static ClusterMap limited(ClusterMap map, ShardId id, int replicas) {
+    return replicas < wantedReplicas(map, id)
+        ? map.with(map.wishes().with(Map.of(REPLICAS + id, String.valueOf(replicas))))
+        : map;
   }
 
   /// Passes a source's count on to its planned target, which starts with the same few members.

@@ -63,8 +63,18 @@ public sealed interface ClusterRequest extends Request {
   ///
   /// @param members the new members, separated by commas
   /// @param first whether this is the first request, which records an event
-  record Members(String shard, int present, String members, @QueryParameters.Flag boolean first)
-      implements ClusterRequest {}
+  /// @param limit whether only to keep a rebuilt shard from regaining more replicas than these
+  record Members(
+      String shard,
+      int present,
+      String members,
+      @QueryParameters.Flag boolean first,
+      @QueryParameters.Flag boolean limit)
+      implements ClusterRequest {
+    public Members(String shard, int present, String members, boolean first) {
+      this(shard, present, members, first, false);
+    }
+  }
 
   /// Changes a node's lifecycle state.
   ///
@@ -93,7 +103,14 @@ public sealed interface ClusterRequest extends Request {
       implements ClusterRequest {}
 
   /// Creates the cluster.
-  record Init(@QueryParameters.Flag boolean ignoreUnreachable) implements ClusterRequest {}
+  ///
+  /// @param awaitEmpty the addresses of further servers, which must first ask to join
+  record Init(@QueryParameters.Flag boolean ignoreUnreachable, List<String> awaitEmpty)
+      implements ClusterRequest {
+    public Init(boolean ignoreUnreachable) {
+      this(ignoreUnreachable, List.of());
+    }
+  }
 
   /// Splits a shard.
   ///

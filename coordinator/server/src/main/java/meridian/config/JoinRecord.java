@@ -26,6 +26,7 @@ public record JoinRecord(
   private static final String IDENTITY = "identity";
   private static final String EPOCH = "epoch";
   private static final String KEY = "key";
+  private static final String KEEPS_NUMBER = "keeps-number";
 
   /// Reads the record from a data directory; empty unless the server has completed a join.
   public static Optional<JoinRecord> of(Path data) {
@@ -70,6 +71,17 @@ public record JoinRecord(
   private static JsonObject newDisk() {
     NodeKey key = NodeKey.generate();
     return JsonObject.of(DISK, key.fingerprint(), KEY, key.secret());
+  }
+
+  /// Records that the cluster cannot admit a new server yet, and needs this one under its old
+  /// number.
+  public static void keepNumber(Path data) {
+    DataDirectory.writeSecretFile(
+        data, FILE, readStored(data).orElseThrow().put(KEEPS_NUMBER, true).encode());
+  }
+
+  public static boolean keepsNumber(Path data) {
+    return readStored(data).filter(json -> json.containsKey(KEEPS_NUMBER)).isPresent();
   }
 
   /// Stores the cluster's response to the join request.

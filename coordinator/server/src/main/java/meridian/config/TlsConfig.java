@@ -52,6 +52,9 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
       long own = node.orElse(NodeId.NONE).number();
       long replaced =
           data.flatMap(JoinRecord::of).map(joined -> joined.replaces().number()).orElse(own);
+      // Peers check the key of a joined server instead of its certificate's number (rule I12).
+      boolean hasJoinedWithKey =
+          data.flatMap(JoinRecord::of).isPresent() && data.flatMap(JoinRecord::key).isPresent();
       Certificates certificates =
           Certificates.open(
               files,
@@ -61,7 +64,7 @@ public record TlsConfig(Optional<Certificates> certificates, boolean health) {
                       read,
                       cluster.get().name(),
                       region.get(),
-                      named -> named == own || named == replaced));
+                      named -> named == own || named == replaced || hasJoinedWithKey));
       return new TlsConfig(Optional.of(certificates), health);
     } catch (IllegalArgumentException wrong) {
       top.addError(FILES, String.valueOf(wrong.getMessage()));

@@ -20,6 +20,7 @@ import meridian.config.JoinOptions;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.config.TlsConfig;
+import meridian.control.ServerEnrollment;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
@@ -159,7 +160,8 @@ public record ClusterJoin(
   }
 
   /// Joins a server from the cluster file whose disk is empty as a new node, which replaces its old
-  /// id.
+  /// id. With `--require-init`, it keeps that id instead if a shard needs it for its first start
+  /// (rule I7).
   public static void replaceFounder(ConfigSources told, NodeConfig config)
       throws BadConfig, IOException {
     ConfigSection top = new ConfigSection(told.merged(KEYS), new ArrayList<>());
@@ -169,15 +171,24 @@ public record ClusterJoin(
             .filter(founder -> !founder.equals(self))
             .map(Cluster.Member::address)
             .toList();
-    new ClusterJoin(
+    var request =
+        new ClusterJoin(
             Stream.concat(JoinOptions.servers(top).stream(), others.stream()).distinct().toList(),
             NodeId.NONE,
             self.region(),
             self.address(),
             new Replaces.Server(self.id()),
             config.data().orElseThrow(),
-            config.tls().certificates().map(Certificates::current))
-        .join();
+            config.tls().certificates().map(Certificates::current));
+    try {
+      request.join();
+    } catch (IOException refused) {
+      if (!config.enrollment().requiresInit()
+          || !String.valueOf(refused.getMessage()).contains(ServerEnrollment.NEEDS_FOUNDER)) {
+        throw refused;
+      }
+      JoinRecord.keepNumber(request.data());
+    }
   }
 
   private static void checkFree(HostPort listen, Optional<HostPort> health) throws IOException {

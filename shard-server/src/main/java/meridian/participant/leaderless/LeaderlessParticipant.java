@@ -21,7 +21,9 @@ import meridian.participant.group.LeaderTask;
 import meridian.participant.group.Settings;
 import meridian.participant.migration.Resharding;
 import meridian.participant.vote.LeaderlessVotes;
+import meridian.participant.vote.SurvivingVotes;
 import meridian.participant.vote.TentativeVotes;
+import meridian.participant.vote.UnloggedVoteValidator;
 import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
@@ -137,6 +139,13 @@ public final class LeaderlessParticipant implements LeaderTask {
   /// Returns why the shard is leader-based despite its policy. Only the leader knows.
   public Optional<LeaderlessObstacle> obstacle() {
     return leader.flatMap(LeaderlessLeader::obstacle);
+  }
+
+  /// Returns the parts that a rebuild would record from this replica's votes (rule O17).
+  ///
+  /// @param validator validates against this replica's whole log, and cannot be used again
+  public List<TxnPart> survivingParts(UnloggedVoteValidator validator) {
+    return SurvivingVotes.predict(votes.stream().toList(), group, validator);
   }
 
   /// How many leaderless votes this replica holds.

@@ -144,10 +144,14 @@ public final class FastPathRecovery {
     return held;
   }
 
+  /// Returns a validator of votes against the log that was given to the constructor.
+  public UnloggedVoteValidator validator() {
+    return new UnloggedVoteValidator(shardState, tail, floors);
+  }
+
   private boolean mayHaveBeenChosen(TxnPart part) {
     // Adopt nothing if the log ends in a leaderless period. The fast path is off during a period,
     // and the log already has every transaction that it chose before the period (rule O16).
-    return tail.leaderless().isEmpty()
-        && new UnloggedVoteValidator(shardState, tail, floors).allows(part);
+    return tail.leaderless().isEmpty() && validator().allows(part);
   }
 }

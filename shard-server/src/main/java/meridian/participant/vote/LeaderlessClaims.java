@@ -324,11 +324,7 @@ public final class LeaderlessClaims {
     }
     voter.stopWaiting(part.txn());
     voter.release(part.txn());
-    voter.log(
-        part.isOnlyParticipant()
-            ? new Command.OnePhase(part, part.ts())
-            : new Command.Prepare(part, part.ts()),
-        out);
+    voter.log(SurvivingVotes.command(part), out);
     return true;
   }
 }

@@ -1,24 +1,31 @@
 package meridian.participant.vote;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import meridian.entry.Command;
+import meridian.entry.LeaderlessState;
 import meridian.entry.LeaderlessVote;
+import meridian.entry.LogEntry;
 import meridian.entry.Period;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.TxnId;
+import meridian.model.TxnPart;
+import meridian.participant.group.ReplicatedLog;
 import meridian.paxos.Log;
 import meridian.validation.RebuildCountCodec;
 import meridian.validation.UnloggedReadCodec;
 
 /// Selects the leaderless votes that a rebuilt shard records (rule O17). Any vote of a survivor may
 /// be an acknowledged commit, since the lost members were a majority.
-final class SurvivingVotes {
+public final class SurvivingVotes {
   /// What the survivors know of a vote's proof, strongest first.
   private enum Evidence {
     PROVEN,
@@ -71,6 +78,38 @@ final class SurvivingVotes {
             Comparator.comparing((LeaderlessVote vote) -> Evidence.of(vote, proven, survivors))
                 .thenComparing(vote -> vote.part().ts()))
         .toList();
+  }
+
+  /// Returns the parts that a rebuild from one replica is certain to record. Of more than three
+  /// members another may survive, whose vote can prevail over one that is not proven.
+  ///
+  /// @param validator validates against the replica's whole log; this method appends to it
+  /// @throws meridian.storage.CorruptRecord if a version that validation reads is damaged
+  public static List<TxnPart> predict(
+      List<LeaderlessVote> held, ReplicatedLog group, UnloggedVoteValidator validator) {
+    Optional<Period> period = validator.tail().leaderless().map(LeaderlessState::period);
+    List<LeaderlessVote> current =
+        held.stream().filter(vote -> period.equals(Optional.of(vote.proposal().period()))).toList();
+    boolean isSoleSurvivor = group.configuration().majority() <= 2;
+    List<TxnPart> recorded = new ArrayList<>();
+    long slot = group.log().slotLast();
+    for (LeaderlessVote vote : select(current, List.of(group.self()), slot)) {
+      TxnPart part = vote.part();
+      if (validator.allows(part)) {
+        validator.tail().appended(new LogEntry(++slot, group.logBallot(), command(part)));
+        if (isSoleSurvivor || vote.proposal().isProven()) {
+          recorded.add(part);
+        }
+      }
+    }
+    return recorded;
+  }
+
+  /// Returns the command that records a vote on a part.
+  static Command command(TxnPart part) {
+    return part.isOnlyParticipant()
+        ? new Command.OnePhase(part, part.ts())
+        : new Command.Prepare(part, part.ts());
   }
 
   /// Whether a read may have seen a lost commit, whose effects its transaction would keep in part.

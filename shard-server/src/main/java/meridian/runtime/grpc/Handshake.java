@@ -81,7 +81,8 @@ record Handshake(
                 named == number.number()
                     || wanted
                         .replaces()
-                        .equals(new NodeAdmission.Replaces.Server(new NodeId(named))),
+                        .equals(new NodeAdmission.Replaces.Server(new NodeId(named)))
+                    || claims.replaces(wanted, new NodeId(named)),
             wanted.region(),
             shown)
         .map(what -> refusal(number.isServer() ? number.toString() : "the new server", what));

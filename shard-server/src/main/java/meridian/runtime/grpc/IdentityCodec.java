@@ -10,6 +10,7 @@ import meridian.identity.NodeIdentity;
 import meridian.identity.RecoveryProgress;
 import meridian.identity.Roster;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
@@ -76,6 +77,29 @@ final class IdentityCodec {
                     body.smallNatural(3)))
         .filter(epoch -> !epoch.isFirst())
         .orElse(Epoch.FIRST);
+  }
+
+  static void addresses(WireWriter out, int field, SortedMap<NodeId, HostPort> addresses) {
+    addresses.forEach(
+        (server, address) ->
+            out.message(
+                field,
+                address,
+                (body, _) -> {
+                  ModelCodec.node(body, 1, server);
+                  body.text(2, address.toString());
+                }));
+  }
+
+  static SortedMap<NodeId, HostPort> addresses(WireReader in, int field) throws BadMessage {
+    SortedMap<NodeId, HostPort> addresses = new TreeMap<>();
+    try {
+      in.list(field, body -> Map.entry(ModelCodec.node(body, 1), body.text(2)))
+          .forEach(entry -> addresses.put(entry.getKey(), HostPort.parse(entry.getValue())));
+    } catch (IllegalArgumentException malformed) {
+      throw new BadMessage("a greeting has an invalid address: " + malformed.getMessage());
+    }
+    return addresses;
   }
 
   static void recovery(WireWriter out, RecoveryProgress progress) {

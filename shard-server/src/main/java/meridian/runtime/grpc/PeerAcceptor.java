@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
 import meridian.wire.BadMessage;
@@ -140,6 +141,8 @@ final class PeerAcceptor {
     }
 
     private void admit(NodeAdmission.Request wanted, NodeId number) {
+      peers.updateGatekeeper(
+          gate -> gate.onJoinRequest(new HostPort(wanted.host(), wanted.port())));
       Future<NodeAdmission.Granted> asked = admission.admit(wanted, number);
       loop.<NodeAdmission.Granted>future(onLoop -> asked.onComplete(onLoop))
           .map(

@@ -248,6 +248,7 @@ record PeerFrame(
     out.number(15, hello.greeting().rebuilds());
     out.flag(16, hello.greeting().probes().hasSilent());
     out.flag(17, hello.greeting().probes().hasCluster());
+    IdentityCodec.addresses(out, 18, hello.greeting().moved());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
@@ -275,7 +276,8 @@ record PeerFrame(
             in.optional(13, IdentityCodec::history).orElse(DiskHistory.NONE),
             in.optional(14, IdentityCodec::recovery).orElse(RecoveryProgress.FINISHED),
             in.smallNatural(15),
-            new JoinProbes(in.flag(16), in.flag(17)));
+            new JoinProbes(in.flag(16), in.flag(17)),
+            IdentityCodec.addresses(in, 18));
     return new Hello(protocol, node, cluster, region, greeting, proof, life, callee, siblingOf);
   }
 }

@@ -25,6 +25,7 @@ import meridian.identity.NodeIdentity;
 import meridian.identity.StreamAdmission;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.node.ClockStamp;
 import meridian.node.RedialTimer;
 import meridian.runtime.Cluster;
@@ -81,6 +82,11 @@ final class Peers {
 
   private final SortedMap<NodeId, PeerDialler> diallers = new TreeMap<>();
   private final SortedMap<NodeId, PeerStatus> status = new ConcurrentSkipListMap<>();
+
+  /// The dialled servers, at the addresses that the map lists.
+  private final Map<NodeId, Cluster.Member> listed = new HashMap<>();
+
+  private Map<NodeId, HostPort> moved = Map.of();
   private final AddressProbes probes;
   private final PeerAcceptor acceptor;
   private long pingTimer;
@@ -186,8 +192,18 @@ final class Peers {
     if (features.isConfirmed()) {
       probes.onConfirmed();
     }
+    followMovedServers();
     newcomers.absent(features.apply(Gatekeeper::absent));
     features.apply(Gatekeeper::dismissal).ifPresent(this::stop);
+  }
+
+  private void followMovedServers() {
+    Map<NodeId, HostPort> now = features.apply(Gatekeeper::movedServers);
+    if (!now.equals(moved)) {
+      moved = now;
+      // Later, since the caller may be a dialler that this would close.
+      loop.runOnContext(_ -> List.copyOf(listed.values()).forEach(this::dial));
+    }
   }
 
   private void showStatus(PeerLink link, String trouble) {
@@ -228,7 +244,13 @@ final class Peers {
   }
 
   /// Keeps a stream open to a server from now on; does nothing if there is one at that address.
-  void dial(Cluster.Member member) {
+  void dial(Cluster.Member asListed) {
+    listed.put(asListed.id(), asListed);
+    Cluster.Member member =
+        Optional.ofNullable(moved.get(asListed.id()))
+            .map(
+                at -> new Cluster.Member(asListed.id(), asListed.region(), at.urlHost(), at.port()))
+            .orElse(asListed);
     PeerDialler before = diallers.get(member.id());
     boolean isRetired = features.greeting().identity().roster().isRetired(member.id());
     if (isRetired || (before != null && before.isFor(member))) {
@@ -284,6 +306,7 @@ final class Peers {
   void close() {
     loop.owner().cancelTimer(pingTimer);
     loop.owner().cancelTimer(silenceTimer);
+    listed.clear();
     diallers.values().forEach(PeerDialler::close);
     probes.close();
     dialled.values().forEach(PeerLink::cancel);

@@ -22,11 +22,13 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
+import meridian.state.StateMessage;
 import org.junit.jupiter.api.Test;
 
 /// A rebuild keeps the commits that only the survivors' votes hold (rule O17).
@@ -173,5 +175,43 @@ class LeaderlessRebuildTest {
     fixture.heal();
     fixture.run(500, B, C);
     fixture.assertCommitted(part, B);
+  }
+
+  /// Returns the transactions that a recovery would list as torn, if another shard had committed
+  /// them.
+  private static List<TxnId> missingAt(LeaderlessFixture fixture, NodeId node, TxnPart part) {
+    fixture.send(new StateMessage.Inspect(SHARD, 1, Optional.empty(), List.of(part.txn())), node);
+    return fixture.delivered(StateMessage.Inspection.class).getLast().missing();
+  }
+
+  @Test
+  void aVoteThatTheRebuildRecordsIsNotReportedAsMissing() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart part = fixture.prove(fixture.ofTwoShards(put("1")), C, B);
+    assertEquals(List.of(part.txn()), missingAt(fixture, A, part));
+    assertEquals(List.of(), missingAt(fixture, B, part));
+    rebuild(fixture, B);
+    assertTrue(fixture.replica(B).shardState().prepared().containsKey(part.txn()));
+  }
+
+  @Test
+  void aVoteThatTheLogExcludesIsReportedAsMissing() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart part = fixture.ofTwoShards(put("1"));
+    assertTrue(fixture.votesFor(part, B));
+    fixture.net.lost =
+        is(LeaderlessMessage.VoteReport.class).and(letter -> letter.from().equals(B));
+    fixture.prepare(fixture.ofTwoShards(put("2")), fixture.all);
+    fixture.run(20, fixture.all);
+    assertEquals(1, fixture.voteCount(B));
+    assertEquals(List.of(part.txn()), missingAt(fixture, B, part));
+  }
+
+  @Test
+  void ofFiveMembersOnlyAProvenVoteIsCertainToBeRecorded() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    TxnPart part = fixture.prove(fixture.ofTwoShards(put("1")), D, E, B);
+    assertEquals(List.of(), missingAt(fixture, D, part));
+    assertEquals(List.of(part.txn()), missingAt(fixture, B, part));
   }
 }

@@ -1,6 +1,7 @@
 package meridian.cli.admin;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
@@ -62,6 +63,14 @@ public final class InitClusterCommand implements Callable<Integer> {
           "Do not wait for --join addresses outside the cluster file, such as a load balancer without healthy servers.")
   private boolean ignoresUnreachable;
 
+  @Option(
+      names = "--await-empty",
+      split = ",",
+      paramLabel = "HOST:PORT",
+      description =
+          "Further servers that could hold a cluster. Waits until each has asked the server of --at to join.")
+  private List<String> awaited = List.of();
+
   @Override
   public Integer call() throws InterruptedException {
     return FailureReporter.report(
@@ -75,7 +84,7 @@ public final class InitClusterCommand implements Callable<Integer> {
   private String create() throws AdminException, InterruptedException {
     // A new client for each attempt: only a running server shows whether its port uses TLS.
     try (AdminClient client = AdminClient.of(at, tls)) {
-      return client.send(Routes.INIT, new ClusterRequest.Init(ignoresUnreachable));
+      return client.send(Routes.INIT, new ClusterRequest.Init(ignoresUnreachable, awaited));
     } catch (AdminException failure) {
       if (FailureReporter.needsLogin(failure)) {
         return "the cluster exists, and has users";

@@ -374,6 +374,25 @@ final class ReplicaCommands {
       }
     }
 
+    /// A shard that already has this count gets no order, but may be due to regain more.
+    @Override
+    void begin() throws AdminException, InterruptedException {
+      List<String> members = members();
+      try {
+        if (members.size() == count) {
+          send(
+              Routes.MEMBERS,
+              new ClusterRequest.Members(
+                  MapFile.shard(shard).toString(), 0, String.join(",", members), false, true));
+        }
+      } catch (AdminException failure) {
+        // The previous release does not know the request.
+        if (failure.reason() != ErrorReason.INVALID_ARGUMENT) {
+          throw failure;
+        }
+      }
+    }
+
     private boolean hasMoved(List<String> before) throws AdminException, InterruptedException {
       List<String> now = members();
       return now.size() == before.size() && !now.containsAll(before);

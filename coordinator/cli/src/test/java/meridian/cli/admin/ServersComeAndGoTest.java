@@ -49,9 +49,13 @@ import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.directory.ClusterMap;
 import meridian.directory.RecoveryFinding;
+import meridian.directory.RecoveryState;
 import meridian.entry.Configuration;
 import meridian.exit.ExitCode;
+import meridian.identity.GatekeeperState;
+import meridian.identity.NodeIdentity;
 import meridian.identity.NodeRejectedException;
+import meridian.identity.Roster;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.ClusterEpoch;
 import meridian.model.ErrorReason;
@@ -77,6 +81,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.TextFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,7 +129,7 @@ class ServersComeAndGoTest {
     return "127.0.0.1:" + ports.get(machine - 1);
   }
 
-  private void found(int size) throws Exception {
+  private void writeClusterFile(int size) throws IOException {
     StringBuilder file = new StringBuilder("cluster: shop\nnodes:\n");
     for (int id = 1; id <= size; id++) {
       file.append(
@@ -133,6 +138,10 @@ class ServersComeAndGoTest {
     }
     Files.writeString(
         folder.resolve("cluster.yaml"), file + "shards: {count: 1, replicas: " + size + "}");
+  }
+
+  private void found(int size) throws Exception {
+    writeClusterFile(size);
     for (int id = 1; id <= size; id++) {
       founder(id);
     }
@@ -322,6 +331,79 @@ class ServersComeAndGoTest {
     stop("n1");
     founder(2);
     assertDismissed("n2", NodeRejectedException.Reason.FENCED);
+  }
+
+  @Test
+  void aRecoveredShardKeepsTheCountThatItsOperatorHasConfirmed() throws Exception {
+    found(3);
+    stop("n2", "n3");
+    run(new AdminCommand(), "recover --apply --fence n2,n3");
+    run(new AdminCommand(), "replicas s1 1");
+    ClusterMap map = node("n1").map().map();
+    assertTrue(RecoveryState.wantedReplicas(map, new ShardId(1)) <= 1);
+    assertEquals(3, RecoveryState.wantedReplicas(map, ShardId.DIRECTORY));
+  }
+
+  /// n2 has the directory's only replica, and n1 keeps its address.
+  @Test
+  void serversThatMoveAtOnceDialEachOtherThroughAThird() throws Exception {
+    found(1);
+    start("n2", joining(2));
+    start("n3", joining(3));
+    await(
+        () -> node("n2").map().map().node(N3).isPresent() && node("n3").map().isUp(new NodeId(2)));
+    run(new AdminCommand(), "move s0 n1 n2");
+    stop("n2", "n3");
+    start("n3", joining(5));
+    start("n2", joining(4));
+    await(
+        () ->
+            node("n3").map().map().node(N3).orElseThrow().address().toString().equals(address(5)));
+  }
+
+  @Test
+  void initWaitsUntilAFurtherServerHasAskedToJoin() throws Exception {
+    found(1);
+    loseDisk("n1");
+    start("n1", "cluster: cluster.yaml, node: 1, require-init: true");
+    String awaited = "--await-empty " + address(2);
+    String refusal = run(new InitClusterCommand(), awaited + " --timeout 1ms");
+    assertTrue(refusal.contains(address(2) + " has not asked to join"), refusal);
+    assertThrows(IOException.class, () -> start("n2", joining(2)));
+    assertEquals("the cluster is created", run(new InitClusterCommand(), awaited).strip());
+  }
+
+  /// The rosters are those of a creation that has stopped after it confirmed the disks.
+  @Test
+  void aDiskThatIsLostBeforeTheShardsHaveStartedKeepsItsNumber() throws Exception {
+    writeClusterFile(3);
+    var roster =
+        new Roster(
+            7,
+            new TreeMap<>(
+                Map.of(
+                    new NodeId(1),
+                    new Roster.Disk(1, true, 11),
+                    new NodeId(2),
+                    new Roster.Disk(1, true, 13),
+                    N3,
+                    new Roster.Disk(1, true, 15))));
+    String settings = "cluster: cluster.yaml, require-init: true, node: ";
+    for (int id = 1; id <= 2; id++) {
+      DataDirectory.writeFile(
+          folder.resolve("n" + id),
+          "ROSTER",
+          new GatekeeperState(new NodeIdentity(9 + 2L * id, 0, true, roster)).encode());
+      start("n" + id, settings + id);
+    }
+    String replacing = settings + "3, replaces: auto, join: '%s'".formatted(address(1));
+    start("n3", replacing);
+    assertDismissed("n3", NodeRejectedException.Reason.EMPTY_DISK);
+    ConfigSources told = told("n3", replacing);
+    ClusterJoin.replaceFounder(told, NodeConfig.server(told));
+    assertEquals(N3, start("n3", replacing).server().self());
+    put("new");
+    assertValue(3, "new");
   }
 
   @Test

@@ -334,7 +334,7 @@ final class HostedNodeFactory {
         NodeDriver.Settings.DEFAULT,
         config.tls().certificates(),
         directory.logins(),
-        NodeIdentityVerifier.of(config, controlPlane),
+        NodeIdentityVerifier.of(config, controlPlane, gatekeeper),
         colocation,
         Optional.empty());
   }

@@ -67,6 +67,9 @@ public final class NodeIdentitySetup {
             config.enrollment().requiresInit());
     var gatekeeper = new Gatekeeper(seat, memory, data.features(), store);
     gatekeeper.copies().stored(ProgressRecorder.load(where, RANDOM.nextLong() | 1));
+    if (JoinRecord.keepsNumber(where)) {
+      gatekeeper.allowKeepingNumber();
+    }
     if (config.cluster().ledger()) {
       gatekeeper.request(Feature.LEDGER);
     }

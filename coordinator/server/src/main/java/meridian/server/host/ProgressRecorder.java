@@ -2,6 +2,7 @@ package meridian.server.host;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import meridian.control.PeriodicTask;
@@ -18,10 +19,6 @@ final class ProgressRecorder {
 
   /// Each mark makes every peer recheck its streams, so large clusters record marks less often.
   private static final int PEERS_PER_SECOND = 8;
-
-  /// How long the first mark waits for absent peers. One of them may expose this directory as a
-  /// copy, whose mark would then make the others refuse the original.
-  private static final int PROBATION_SECONDS = 10;
 
   private final Path data;
   private final NodeServer server;
@@ -45,15 +42,16 @@ final class ProgressRecorder {
   }
 
   private void advance() throws ChangeRefusedException {
-    if (!server.features().isConfirmed()
-        || seconds++ % (1 + server.peers().size() / PEERS_PER_SECOND) != 0) {
+    int interval = 1 + server.peers().size() / PEERS_PER_SECOND;
+    if (!server.features().isConfirmed() || seconds++ % interval != 0) {
       return;
     }
     try {
-      if (seconds <= PROBATION_SECONDS && !ask(Gatekeeper::absent).isEmpty()) {
+      Optional<DiskHistory> due = ask(gatekeeper -> gatekeeper.nextHistory(interval));
+      if (due.isEmpty()) {
         return;
       }
-      DiskHistory next = ask(gatekeeper -> gatekeeper.copies().next());
+      DiskHistory next = due.get();
       DataDirectory.writeFile(data, FILE, next.encode());
       var _ =
           server.ask(

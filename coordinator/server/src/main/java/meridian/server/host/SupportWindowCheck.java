@@ -12,6 +12,7 @@ import meridian.config.NodeConfig;
 import meridian.directory.ClusterMap;
 import meridian.identity.Greeting;
 import meridian.identity.NodeRejectedException;
+import meridian.identity.Roster;
 import meridian.identity.SupportWindow;
 import meridian.model.NodeId;
 import meridian.runtime.grpc.ReleaseProbe;
@@ -43,7 +44,8 @@ final class SupportWindowCheck {
             config.region(),
             config.cluster().hash(),
             config.tls().certificates(),
-            new NodeIdentityVerifier(JoinRecord.key(where), map::node));
+            new NodeIdentityVerifier(
+                JoinRecord.key(where), () -> map, () -> Roster.NONE, () -> false));
     SortedMap<NodeId, Future<Optional<Greeting>>> answers = new TreeMap<>();
     for (ClusterMap.Node node : map.nodes().values()) {
       if (!node.id().equals(self)

@@ -1,12 +1,14 @@
 package meridian.server.http;
 
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Optional;
 import meridian.admin.ClusterRequest;
 import meridian.admin.HotKey;
 import meridian.admin.Routes;
 import meridian.config.MapFile;
 import meridian.directory.ChangeRefusedException;
+import meridian.net.HostPort;
 import meridian.server.host.HostedNode;
 
 /// Admin routes that work without the directory: creation, hot keys, leader pins and upgrades.
@@ -30,12 +32,13 @@ final class NodeRoutes {
         Routes.INIT,
         (_, request) -> {
           node.probeJoinAddresses(); // This request may arrive before the server has dialled.
+          List<HostPort> empty = request.awaitEmpty().stream().map(HostPort::parse).toList();
           String success =
               node.server().features().isConfirmed()
                   ? "the cluster exists"
                   : "the cluster is created";
           return node.server()
-              .askWithAll(gatekeeper -> gatekeeper.initialize(request.ignoreUnreachable()))
+              .askWithAll(gatekeeper -> gatekeeper.initialize(request.ignoreUnreachable(), empty))
               .compose(error -> answer(error.map(ChangeRefusedException::temporary), success));
         });
     handlers.async(

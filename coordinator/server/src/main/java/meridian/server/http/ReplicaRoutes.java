@@ -75,7 +75,11 @@ final class ReplicaRoutes {
         new ReplicaPlanner.MembershipOrder(
             MapFile.shard(request.shard()), request.present(), members);
     keeper.admin().requireShard(order.shard());
-    keeper.admin().order(order, request.first());
+    if (request.limit()) {
+      keeper.admin().limitReplicas(order.shard(), members.size());
+    } else {
+      keeper.admin().order(order, request.first());
+    }
     return Handlers.ACCEPTED;
   }
 

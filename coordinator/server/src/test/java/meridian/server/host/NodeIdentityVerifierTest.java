@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
@@ -35,6 +36,7 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.ClusterJoin;
 import meridian.server.NodeStarter;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +118,58 @@ class NodeIdentityVerifierTest {
     NodeKey key = JoinRecord.key(folder.resolve("seventh")).orElseThrow();
     String proof = key.prove(certificateOf(running.get(1)));
     assertFalse(NodeKey.isProven(key.fingerprint(), certificateOf(running.getLast()), proof));
+  }
+
+  /// Starts the only founder, and signs certificates with the number 2 for the other servers.
+  private String foundWithNumberedCertificates(String... others) throws Exception {
+    Authority authority = Authority.create(folder, "shop", DAY);
+    authority.signNode("first", "oregon", Optional.of(1L), List.of(), DAY);
+    for (String name : others) {
+      authority.signNode(name, "oregon", Optional.of(2L), List.of(), DAY);
+    }
+    int port = freePort();
+    start(
+        "first",
+        "node: 1, cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %d}]}"
+            .formatted(port));
+    return "region: oregon, join: '127.0.0.1:%d', listen: '127.0.0.1:%%d', ".formatted(port);
+  }
+
+  private void crashLast() {
+    NodeId id = running.getLast().server().self();
+    running.removeLast().crash();
+    while (running.getFirst().map().isUp(id)) {
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void anInheritedCertificateReplacesItsHeirButNoOtherServer() throws Exception {
+    String joins = foundWithNumberedCertificates("second", "third", "fourth");
+    String same = joins.formatted(freePort());
+    start("second", same + "node: 2");
+    crashLast();
+    awaitFirst(start("third", same + "replaces: n2"), PeerStatus::connected);
+    crashLast();
+    String why =
+        assertThrows(IOException.class, () -> start("fourth", same + "replaces: n1")).getMessage();
+    assertTrue(why.contains("belongs to another node"), why);
+    assertEquals(new NodeId(4), start("fourth", same + "replaces: auto").server().self());
+  }
+
+  /// A copy of n2's record of its join names another number.
+  @Test
+  @Tag("slow")
+  void aNumberedCertificateIsRefusedForANumberThatNoServerKnows() throws Exception {
+    String joins = foundWithNumberedCertificates("second", "ninth");
+    awaitFirst(start("second", joins.formatted(freePort()) + "node: 2"), PeerStatus::connected);
+    JsonObject joined = ChecksummedJson.read(folder.resolve("second"), "JOINED").orElseThrow();
+    Files.createDirectories(folder.resolve("ninth"));
+    Files.writeString(folder.resolve("ninth/JOINED"), joined.put("node", "n9").encode());
+    awaitFirst(
+        start("ninth", joins.formatted(freePort()) + "node: 9"),
+        first -> first.trouble().contains("belongs to another node"));
   }
 
   private static X509Certificate certificateOf(HostedNode node) {

@@ -150,7 +150,9 @@ public final class SimTransport {
   }
 
   SortedMap<NodeId, HostPort> dialled() {
-    return new TreeMap<>(dialled);
+    SortedMap<NodeId, HostPort> addresses = new TreeMap<>(dialled);
+    addresses.replaceAll(features.apply(Gatekeeper::movedServers)::getOrDefault);
+    return addresses;
   }
 
   /// Handles an unexpected server at a dialled address.

@@ -33,18 +33,14 @@ class ChangedAddressesTest {
         });
   }
 
-  /// The manual's remedy for a directory whose members have all moved.
+  /// The servers that have stayed have no replica of the directory.
   @Test
-  void oneMemberAtItsOldAddressReunitesTheDirectory() {
+  void aDirectoryWhoseMembersAllMoveReunitesThroughOtherServers() {
     play(
         (cluster, operator) -> {
           List<NodeId> moving = join(operator, 3);
           move(operator, ShardId.DIRECTORY, moving);
           restartElsewhere(cluster, operator, moving);
-          operator.pause(3 * SECONDS);
-          NodeId last = moving.getLast();
-          cluster.readdress(last, operator.map().node(last).orElseThrow().address());
-          operator.restart(List.of(last));
           awaitListedAddresses(cluster, operator, moving);
         });
   }

@@ -310,6 +310,23 @@ class PlannedRecoveryTest {
         });
   }
 
+  @Test
+  void anOperatorsReplicaCountOverridesTheOneFromBeforeTheRecovery() {
+    play(
+        5,
+        (cluster, operator) -> {
+          List<NodeId> lost = List.of(new NodeId(1), new NodeId(2), new NodeId(4));
+          lost.forEach(cluster::remove);
+          operator.pause(3 * SECONDS);
+          var recovery = new RecoveryEpisode(cluster, operator, lost);
+          recovery.recover(() -> {});
+          StalledChangeTest.move(operator, S1, List.of(SURVIVOR));
+          recovery.replaceLostServers(() -> {});
+          assertEquals(1, operator.map().shard(S1).orElseThrow().members().size());
+          assertEquals(5, operator.map().shard(S2).orElseThrow().members().size());
+        });
+  }
+
   private static Batch both(String name) {
     return new Batch().put(Key.utf8("a-" + name), ONE).put(Key.utf8("z-" + name), ONE);
   }
