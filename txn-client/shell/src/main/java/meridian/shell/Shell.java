@@ -1,5 +1,7 @@
 package meridian.shell;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -230,12 +232,6 @@ final class Shell implements AutoCloseable {
   }
 
   private Printer printer() {
-    return switch (format) {
-      case TABLE -> new TablePrinter(out, err, costs, style);
-      case JSON -> new JsonPrinter(out);
-      case CSV -> new CsvPrinter(out, err, false);
-      case SPREADSHEET -> new CsvPrinter(out, err, true);
-      case RAW -> new RawPrinter(out, err);
-    };
+    return new Printer(format, out, err, costs, style);
   }
 }

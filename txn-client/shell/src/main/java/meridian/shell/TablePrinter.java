@@ -1,83 +1,83 @@
 package meridian.shell;
 
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import meridian.client.Result;
-import meridian.terminal.DisplayWidth;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import meridian.terminal.TableLayout;
 
-/// Prints results as aligned, human-readable tables.
-final class TablePrinter implements Printer {
-  /// The maximum width of a table cell; wider cells are truncated. Other output formats never
-  /// truncate.
-  private static final int CELL_WIDTH_MAX = 60;
+/// Prints rows as an aligned table. The first rows of a ruled one determine the column widths, so
+/// any number of rows can be streamed; a wider cell later overflows its column.
+public final class TablePrinter implements RowPrinter {
+  private static final int ROWS_MEASURED = 1_000;
 
-  private static final double MICROS_PER_MILLI = 1_000.0;
+  public enum Look {
+    /// No line follows the header.
+    BARE,
+    RULED,
+    MARKDOWN
+  }
 
   private final PrintWriter out;
-  private final PrintWriter err;
-  private final PrintWriter costs;
-  private final AnsiStyle style;
+  private final List<Column> columns;
+  private final Look look;
+  private final UnaryOperator<String> headerStyle;
+  private final Function<Optional<String>, String> shown;
+  private final List<List<String>> waiting = new ArrayList<>();
+  private TableLayout layout = TableLayout.fixed();
 
-  /// @param costs receives transaction statistics
-  TablePrinter(PrintWriter out, PrintWriter err, PrintWriter costs, AnsiStyle style) {
+  /// @param shown returns the text of a cell
+  public TablePrinter(
+      PrintWriter out,
+      List<Column> columns,
+      Look look,
+      UnaryOperator<String> headerStyle,
+      Function<Optional<String>, String> shown) {
     this.out = out;
-    this.err = err;
-    this.costs = costs;
-    this.style = style;
+    this.columns = columns;
+    this.look = look;
+    this.headerStyle = headerStyle;
+    this.shown = look == Look.MARKDOWN ? shown.andThen(text -> text.replace("|", "\\|")) : shown;
+    waiting.add(columns.stream().map(Column::name).map(Optional::of).map(this.shown).toList());
   }
 
   @Override
-  public void print(Reply reply, boolean isTiming) {
-    Table table = reply.table();
-    if (table.line().isPresent()) {
-      out.println(table.line().get());
-    } else if (!table.columns().isEmpty()) {
-      printRows(table);
+  public void row(List<Optional<String>> cells) {
+    List<String> texts = cells.stream().map(shown).toList();
+    if (waiting.isEmpty()) {
+      out.println(line(texts));
+      return;
     }
-    out.flush();
-    if (isTiming) {
-      reply.cost().ifPresent(cost -> costs.println(style.faint(line(cost, reply.howRead()))));
-      costs.flush();
+    waiting.add(texts);
+    if (waiting.size() > ROWS_MEASURED && look != Look.BARE) {
+      end();
     }
   }
 
   @Override
-  public void print(Failure failure, String where) {
-    err.println(style.red("error: ") + where + failure.message());
-    err.flush();
+  public void end() {
+    if (waiting.isEmpty()) {
+      return;
+    }
+    boolean isMarkdown = look == Look.MARKDOWN;
+    List<Integer> widths = TableLayout.measure(waiting, isMarkdown ? 3 : 1);
+    layout = new TableLayout(widths, isMarkdown ? " | " : "  ", i -> columns.get(i).isNumber());
+    out.println(headerStyle.apply(line(waiting.removeFirst())));
+    if (look != Look.BARE) {
+      var rule = new ArrayList<String>();
+      for (int i = 0; i < widths.size(); i++) {
+        boolean isRight = isMarkdown && columns.get(i).isNumber();
+        rule.add("-".repeat(widths.get(i) - (isRight ? 1 : 0)) + (isRight ? ":" : ""));
+      }
+      out.println(line(rule));
+    }
+    waiting.forEach(row -> out.println(line(row)));
+    waiting.clear();
   }
 
-  private void printRows(Table table) {
-    List<List<String>> rows =
-        table.rows().stream().map(row -> row.stream().map(TablePrinter::cell).toList()).toList();
-    TableLayout layout =
-        TableLayout.fitting(Stream.concat(Stream.of(table.columns()), rows.stream()).toList());
-    out.println(style.bold(layout.line(table.columns())));
-    rows.forEach(row -> out.println(layout.line(row)));
-    out.println(style.faint("(" + rows.size() + (rows.size() == 1 ? " row)" : " rows)")));
-  }
-
-  private static String cell(Optional<String> content) {
-    String text = content.orElse("").replace("\n", "\\n").replace("\t", "\\t");
-    String shown = DisplayWidth.truncate(text, CELL_WIDTH_MAX);
-    return shown.equals(text) ? text : shown + "...(" + text.codePointCount(0, text.length()) + ")";
-  }
-
-  private static String line(Result<?> cost, String read) {
-    String when = cost.commitTimestamp().map(ts -> "committed at " + ts).orElse(read);
-    String shards = cost.shards().stream().map(Object::toString).collect(Collectors.joining(","));
-    String regions = cost.regions().stream().map(Object::toString).collect(Collectors.joining(","));
-    return "%s; %d attempt%s; shards %s%s; %.1f ms"
-        .formatted(
-            when,
-            cost.attempts(),
-            cost.attempts() == 1 ? "" : "s",
-            shards.isEmpty() ? "none" : shards,
-            regions.isEmpty() ? "" : " via " + regions,
-            cost.elapsed().toNanos() / MICROS_PER_MILLI / MICROS_PER_MILLI);
+  private String line(List<String> row) {
+    return look == Look.MARKDOWN ? "| " + layout.paddedLine(row) + " |" : layout.line(row);
   }
 }

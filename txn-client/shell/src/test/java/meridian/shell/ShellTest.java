@@ -18,6 +18,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
+import meridian.entry.Command;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -37,6 +38,24 @@ class ShellTest {
   void close() {
     shell.close();
     database.close();
+  }
+
+  @Test
+  void everyFormatPrintsItsRecordedOutput() throws IOException {
+    shell.run(
+        "put a ' x,\"y\"\\n'; put b '=1'; put c ''; put d 0x00ff; put 表 " + "w".repeat(70),
+        "",
+        false);
+    out.getBuffer().setLength(0);
+    for (Format format : Format.values()) {
+      shell.close();
+      shell = shell(format, ClusterCommands.NONE);
+      for (String command :
+          List.of("scan a", "scan 0xff", "get b", "get none", "put e 1", "bogus")) {
+        shell.run(command, "line 1: ", false);
+      }
+    }
+    RecordedOutput.assertEquals("key-value.txt", out + "errors:\n" + err);
   }
 
   @Test

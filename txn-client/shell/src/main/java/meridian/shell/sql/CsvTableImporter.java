@@ -13,6 +13,7 @@ import java.util.Optional;
 import meridian.backup.csv.CsvReader;
 import meridian.backup.csv.MalformedCsvException;
 import meridian.exit.ExitCode;
+import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import meridian.backup.csv.CsvReader;
+import meridian.shell.RowPrinter;
 import meridian.sql.catalog.ColumnDefinition;
 
 /// Rewrites the numbers and dates of a CSV file in their standard form. The first rows decide the

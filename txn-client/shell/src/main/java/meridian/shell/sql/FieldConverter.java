@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.shell.RowPrinter;
 import meridian.sql.catalog.ColumnDefinition;
 
 /// Converts the fields of a file for the columns of a table. H2 does the conversion; this class

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.backup.csv.CsvOptions;
 import meridian.exit.ExitCode;
 import meridian.shell.ClusterCommands;
+import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.sql.catalog.Catalog;
@@ -306,14 +307,7 @@ final class MetaCommands {
       shell.out().println(table.line().get());
       return;
     }
-    var printer = RowPrinter.of(shell.mode(), shell.out(), true);
-    List<RowPrinter.Column> columns =
-        table.columns().stream()
-            .map(name -> new RowPrinter.Column(name, RowPrinter.Kind.TEXT))
-            .toList();
-    printer.begin(columns);
-    table.rows().forEach(row -> printer.row(columns, row));
-    printer.end(columns);
+    shell.mode().printer(shell.out(), RowPrinter.columns(table), true).print(table);
   }
 
   /// Returns the output format names, for completion.

@@ -3,6 +3,7 @@ package meridian.shell.sql;
 import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import meridian.shell.RowPrinter;
 import meridian.sql.h2.DdlBatching;
 import meridian.terminal.StatusLine;
 

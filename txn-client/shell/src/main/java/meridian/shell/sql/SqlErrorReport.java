@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.exit.ExitCode;
+import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.sql.syntax.SqlError;
 

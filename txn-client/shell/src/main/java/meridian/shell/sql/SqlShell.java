@@ -1,5 +1,7 @@
 package meridian.shell.sql;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -17,6 +19,7 @@ import meridian.exit.ExitCode;
 import meridian.model.Limits;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
+import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.SchemaPrinter;
@@ -154,7 +157,7 @@ final class SqlShell implements AutoCloseable {
             return checked();
           }
           long count =
-              RowPrinter.of(mode, out, isForPeople && out.equals(terminal))
+              new QueryOutput(mode, out, isForPeople && out.equals(terminal), "0x")
                   .print(rows, sql, () -> isCancelled);
           note(count == 1 ? "1 row" : count + " rows", begun);
         }
@@ -249,7 +252,7 @@ final class SqlShell implements AutoCloseable {
       query.setFetchSize(Limits.PAGE_ROWS_MAX);
       try (ResultSet rows = query.executeQuery(sql);
           var csv = new PrintWriter(Files.newBufferedWriter(file, StandardCharsets.UTF_8))) {
-        TextPrinter.forCopy(csv).print(rows, sql, () -> isCancelled);
+        QueryOutput.forCopy(csv).print(rows, sql, () -> isCancelled);
         if (csv.checkError()) {
           throw new IOException("not all rows could be written");
         }

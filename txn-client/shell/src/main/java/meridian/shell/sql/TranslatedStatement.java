@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.shell.RowPrinter;
 
 /// The translation of one statement from another database's dump.
 ///

@@ -8,6 +8,7 @@ import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import meridian.shell.RecordedOutput;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -183,5 +184,26 @@ class SpreadsheetFilesTest {
       refuses("does not support", "i,s~1,a", option);
     }
     sql.failure("\\copy t to " + folder.resolve("out.csv") + " delimiter ';'");
+  }
+
+  @Test
+  void everyFormatPrintsItsRecordedOutput() throws Exception {
+    var printed = new StringBuilder();
+    try (var recorded = new TestShell(false)) {
+      recorded.run(
+          """
+          CREATE TABLE t (id INT PRIMARY KEY, "=a|b" TEXT, n DOUBLE PRECISION, ok BOOLEAN, b BYTEA, j JSON);
+          INSERT INTO t VALUES (-1, ' x,"y"|' || CHR(10), 'NaN', TRUE, X'00ff', JSON '{"k":[1]}');
+          INSERT INTO t (id, "=a|b") VALUES (2, ''), (3, '=表'), (40, 'z ');
+          """);
+      for (RowOutputMode mode : RowOutputMode.values()) {
+        printed.append(
+            recorded.run(
+                ".mode "
+                    + mode
+                    + "\nSELECT * FROM t ORDER BY id;\nSELECT id + 1 FROM t WHERE FALSE;\n.tables\n"));
+      }
+    }
+    RecordedOutput.assertEquals("sql.txt", printed.toString());
   }
 }

@@ -1,0 +1,95 @@
+package meridian.shell.sql;
+
+import java.io.PrintWriter;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import meridian.shell.RowPrinter;
+import meridian.shell.RowPrinter.Column;
+import meridian.shell.RowPrinter.Kind;
+import meridian.sql.dialect.Dialect;
+
+/// Prints the result of a query.
+///
+/// @param isForPeople whether the output is an interactive terminal
+/// @param bytesPrefix precedes binary values in hexadecimal
+record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, String bytesPrefix) {
+  /// H2's label for an unnamed expression.
+  private static final String NAMELESS = "?column?";
+
+  private static final int NAME_LENGTH_MAX = 40;
+
+  /// Returns an output of CSV that PostgreSQL's COPY can also read.
+  static QueryOutput forCopy(PrintWriter out) {
+    return new QueryOutput(RowOutputMode.CSV, out, false, "\\x");
+  }
+
+  /// Prints all rows.
+  ///
+  /// @param sql the query, whose text supplies the labels of unnamed expressions
+  /// @param isCancelled whether the user has cancelled the output
+  /// @return the number of rows
+  long print(ResultSet rows, String sql, BooleanSupplier isCancelled) throws SQLException {
+    ResultSetMetaData meta = rows.getMetaData();
+    List<String> selected = Dialect.selected(sql);
+    var columns = new ArrayList<Column>();
+    for (int i = 1; i <= meta.getColumnCount(); i++) {
+      String label = meta.getColumnLabel(i);
+      boolean hasText =
+          label.equals(NAMELESS)
+              && selected.size() == meta.getColumnCount()
+              && selected.get(i - 1).length() <= NAME_LENGTH_MAX;
+      columns.add(new Column(hasText ? selected.get(i - 1) : label, kind(meta, i)));
+    }
+    RowPrinter printer = mode.printer(out, columns, isForPeople);
+    long count = 0;
+    for (; rows.next(); count++) {
+      if (isCancelled.getAsBoolean()) {
+        throw new SQLException("cancelled after " + count + " rows", "57014");
+      }
+      var cells = new ArrayList<Optional<String>>();
+      for (int i = 1; i <= columns.size(); i++) {
+        cells.add(cell(rows, i, columns.get(i - 1)));
+      }
+      printer.row(cells);
+    }
+    printer.end();
+    return count;
+  }
+
+  private Optional<String> cell(ResultSet rows, int i, Column column) throws SQLException {
+    if (column.kind() == Kind.BYTES) {
+      return Optional.ofNullable(rows.getBytes(i))
+          .map(bytes -> bytesPrefix + HexFormat.of().formatHex(bytes));
+    }
+    return Optional.ofNullable(rows.getString(i));
+  }
+
+  private static Kind kind(ResultSetMetaData meta, int column) throws SQLException {
+    return switch (meta.getColumnTypeName(column)) {
+      case "JSON" -> Kind.JSON;
+      case "UUID" -> Kind.TEXT; // JDBC reports it as binary, but it is displayed as text
+      default ->
+          switch (meta.getColumnType(column)) {
+            case Types.SMALLINT,
+                Types.INTEGER,
+                Types.BIGINT,
+                Types.NUMERIC,
+                Types.DECIMAL,
+                Types.REAL,
+                Types.FLOAT,
+                Types.DOUBLE ->
+                Kind.NUMBER;
+            case Types.BOOLEAN -> Kind.TRUTH;
+            case Types.BINARY, Types.VARBINARY, Types.BLOB -> Kind.BYTES;
+            default -> Kind.TEXT;
+          };
+    };
+  }
+}
