@@ -42,16 +42,6 @@ final class CellNameVerifier {
     return Optional.empty();
   }
 
-  /// Returns whether two encodings of a version have the same header and checksums, except for at
-  /// most one flipped bit.
-  static boolean haveSameChecksums(byte[] content, byte[] other) {
-    int differing = 0;
-    for (int i = 0; i < START_BYTES; i++) {
-      differing += Integer.bitCount((content[i] ^ other[i]) & 0xff);
-    }
-    return differing <= 1;
-  }
-
   private static int headBytes(byte[] name) {
     return StateCellNames.isVersion(name) ? VersionContent.HEAD_BYTES : 0;
   }

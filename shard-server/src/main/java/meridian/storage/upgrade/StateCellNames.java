@@ -1,7 +1,6 @@
 package meridian.storage.upgrade;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -46,10 +45,6 @@ final class StateCellNames {
     return ofShard(BLOCK, shard, Long.BYTES).putLong(height).array();
   }
 
-  static boolean isTables(byte[] name) {
-    return name[0] == TABLES;
-  }
-
   static ShardId shardOf(byte[] name) {
     return new ShardId(ByteBuffer.wrap(name).getInt(1));
   }
@@ -57,13 +52,6 @@ final class StateCellNames {
   /// Returns the name prefix of a shard's outcomes.
   static byte[] outcomes(ShardId shard) {
     return ofShard(OUTCOME, shard, 0).array();
-  }
-
-  /// Returns a name that sorts after all outcomes of a shard.
-  static byte[] pastOutcomes(ShardId shard) {
-    byte[] past = ofShard(OUTCOME, shard, TXN_BYTES).array();
-    Arrays.fill(past, past.length - TXN_BYTES, past.length, (byte) 0xff);
-    return past;
   }
 
   /// Returns an outcome's name. Names sort like transaction IDs: the begin timestamp and
@@ -95,27 +83,9 @@ final class StateCellNames {
     return name[0] == VERSION;
   }
 
-  /// Returns the name prefix of a shard's garbage lists.
-  static byte[] garbageOf(ShardId shard) {
-    return ofShard(GARBAGE, shard, 0).array();
-  }
-
   /// Returns the name of one cell of the list of keys to collect when the horizon reaches `slot`.
   static byte[] garbage(ShardId shard, long slot, int number) {
     return ofShard(GARBAGE, shard, Long.BYTES + Integer.BYTES).putLong(slot).putInt(number).array();
-  }
-
-  static long slotOfGarbage(byte[] name) {
-    return ByteBuffer.wrap(name).getLong(name.length - Integer.BYTES - Long.BYTES);
-  }
-
-  static int numberOfGarbage(byte[] name) {
-    return ByteBuffer.wrap(name).getInt(name.length - Integer.BYTES);
-  }
-
-  /// Returns the name of the cell that holds the position of outcome collection.
-  static byte[] forgetting(ShardId shard) {
-    return ofShard(FORGETTING, shard, 0).array();
   }
 
   /// The prefix of the names of a shard's [HistoryBlocks].
@@ -131,17 +101,9 @@ final class StateCellNames {
     return ByteBuffer.wrap(name).getLong(PREFIX_BYTES);
   }
 
-  static long expiryOfHistory(byte[] name) {
-    return ByteBuffer.wrap(name).getLong(PREFIX_BYTES + Long.BYTES);
-  }
-
   /// Returns the name of a shard's list of [SortedRuns].
   static byte[] runs(ShardId shard) {
     return ofShard(RUNS, shard, 0).array();
-  }
-
-  static byte[] runBlocksOf(ShardId shard) {
-    return ofShard(RUN_BLOCK, shard, 0).array();
   }
 
   /// Returns the name of a run's block that ends with a version. The name of every version in a run
@@ -151,17 +113,6 @@ final class StateCellNames {
     return ofShard(RUN_BLOCK, shard, Long.BYTES + bytes)
         .putLong(run)
         .put(version, 0, bytes)
-        .array();
-  }
-
-  static byte[] runFiltersOf(ShardId shard) {
-    return ofShard(RUN_FILTER, shard, 0).array();
-  }
-
-  static byte[] runFilter(ShardId shard, long run, int number) {
-    return ofShard(RUN_FILTER, shard, Long.BYTES + Integer.BYTES)
-        .putLong(run)
-        .putInt(number)
         .array();
   }
 
