@@ -150,11 +150,19 @@ public final class ChildProcess implements AutoCloseable {
 
   /// Returns the last lines of the log.
   public String logTail() {
+    List<String> lines = logLines();
+    return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
+  }
+
+  public Optional<String> firstLineWith(String text) {
+    return logLines().stream().filter(line -> line.contains(text)).findFirst();
+  }
+
+  private List<String> logLines() {
     try {
-      List<String> lines = output().lines().toList();
-      return String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
+      return output().lines().toList();
     } catch (IOException unreadable) {
-      return "its log cannot be read: " + unreadable;
+      return List.of("its log cannot be read: " + unreadable);
     }
   }
 

@@ -32,7 +32,8 @@ class ServerClusterIT {
     long seed = Long.getLong("meridian.seed", System.nanoTime() % 1_000_000);
     System.out.println("seed " + seed + ", files in " + folder);
     Random random = new Random(seed);
-    try (ServerCluster cluster = ServerCluster.startWithCoordinator(folder, NODES);
+    try (ServerCluster cluster =
+            ServerCluster.start(folder, NODES, ServerCluster.Extra.COORDINATOR);
         Clients clients = new Clients(folder)) {
       clients.open(cluster.addresses(1));
       for (int i = 0; i < CLIENTS; i++) {

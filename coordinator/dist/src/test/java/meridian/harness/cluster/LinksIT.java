@@ -33,7 +33,7 @@ class LinksIT {
   @Test
   void whoIsCutOffCommitsNothingUntilThatIsMended() throws Exception {
     Options options = Options.defaults().withTimeout(LONG);
-    try (ServerCluster cluster = ServerCluster.startWithLinks(folder, 3);
+    try (ServerCluster cluster = ServerCluster.start(folder, 3, ServerCluster.Extra.LINKS);
         Database lonely = Meridian.connect(cluster.address(1), options);
         Database majority = Meridian.connect(cluster.address(2), options)) {
       for (String key : new String[] {"a", "j", "p", "z"}) {

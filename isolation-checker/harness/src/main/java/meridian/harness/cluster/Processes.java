@@ -65,13 +65,6 @@ public final class Processes implements AutoCloseable {
     group.start(name, thisRelease(Map.of()).redirectInput(input.toFile()), arguments);
   }
 
-  /// Starts a command of another release, given the directory of its jars.
-  public void startRelease(
-      String name, Path libraries, Map<String, String> environment, String... arguments)
-      throws IOException {
-    group.start(name, release(libraries, environment), arguments);
-  }
-
   /// The command that runs this release in a small JVM, without arguments.
   public ProcessBuilder thisRelease(Map<String, String> environment) {
     return isolated(launcher(environment.getOrDefault(JVM_OPTIONS, "")), environment);
@@ -134,6 +127,18 @@ public final class Processes implements AutoCloseable {
   /// The output of a process so far, across restarts.
   public String said(String name) throws IOException {
     return Files.exists(log(name)) ? Files.readString(log(name)) : "";
+  }
+
+  /// The end of a process's output.
+  public String logTail(String name) {
+    return group.get(name).logTail();
+  }
+
+  /// Describes an exit that the run has not caused, by its fatal error or else its last output.
+  public String unexpectedExit(String name) {
+    return name
+        + " exited unexpectedly: "
+        + group.get(name).firstLineWith("cannot go on").orElseGet(() -> logTail(name));
   }
 
   /// Waits until a process has printed the text.

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.federation.config.FederationSection;
@@ -76,11 +77,20 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  /// Whether to reserve an extra port, for a standalone coordinator or a spare server.
-  private enum Extra {
-    NOTHING,
+  /// An addition to the servers.
+  public enum Extra {
+    /// Their traffic is proxied by this process, so that it can partition them. Needs all addresses
+    /// of 127.0.0.0/16, which Linux has.
+    LINKS,
+
+    /// A standalone coordinator, at slot `nodes + 1`.
     COORDINATOR,
-    SPARE_SLOT
+
+    /// Slot `nodes + 1`, for a server that joins.
+    SPARE_SLOT,
+
+    /// A health port for each slot.
+    HEALTH
   }
 
   private ServerCluster(
@@ -100,76 +110,19 @@ public final class ServerCluster implements AutoCloseable {
   /// Writes the files and starts servers.
   ///
   /// @throws IOException if one of them does not start listening
-  public static ServerCluster start(Path folder, int nodes)
+  public static ServerCluster start(Path folder, int nodes, Extra... extras)
       throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.NOTHING, false, DEFAULT_SPLITS);
-  }
-
-  /// Starts servers whose traffic is proxied by this process, so that it can partition them. Needs
-  /// all addresses of 127.0.0.0/16, which Linux has.
-  public static ServerCluster startWithLinks(Path folder, int nodes)
-      throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.NOTHING, true, DEFAULT_SPLITS);
-  }
-
-  /// Starts servers and a standalone coordinator.
-  public static ServerCluster startWithCoordinator(Path folder, int nodes)
-      throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.COORDINATOR, false, DEFAULT_SPLITS);
-  }
-
-  /// Starts servers. If `withLinks` is set, their traffic is proxied so that they can be
-  /// partitioned.
-  ///
-  /// @param splits the first key of each shard but the first; empty for the default
-  public static ServerCluster start(
-      Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
-      throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.NOTHING, withLinks, splits.orElse(DEFAULT_SPLITS));
-  }
-
-  /// Starts servers with a spare slot, `nodes + 1`, for a server that joins.
-  public static ServerCluster startWithSpareSlot(
-      Path folder, int nodes, boolean withLinks, List<Key> splits)
-      throws IOException, InterruptedException {
-    return start(folder, nodes, Extra.SPARE_SLOT, withLinks, splits);
+    return start(folder, nodes, Topology.DISTANT_REGIONS, DEFAULT_SPLITS, Set.of(extras));
   }
 
   /// Starts servers in a topology.
+  ///
+  /// @param splits the first key of each shard but the first
   public static ServerCluster start(
-      Path folder,
-      int nodes,
-      Topology topology,
-      boolean withLinks,
-      boolean withSpareSlot,
-      boolean withHealth,
-      List<Key> splits)
+      Path folder, int nodes, Topology topology, List<Key> splits, Set<Extra> extras)
       throws IOException, InterruptedException {
-    return start(
-        folder,
-        nodes,
-        withSpareSlot ? Extra.SPARE_SLOT : Extra.NOTHING,
-        withLinks,
-        withHealth,
-        splits,
-        topology);
-  }
-
-  private static ServerCluster start(
-      Path folder, int nodes, Extra extra, boolean withLinks, List<Key> splits)
-      throws IOException, InterruptedException {
-    return start(folder, nodes, extra, withLinks, false, splits, Topology.DISTANT_REGIONS);
-  }
-
-  private static ServerCluster start(
-      Path folder,
-      int nodes,
-      Extra extra,
-      boolean withLinks,
-      boolean withHealth,
-      List<Key> splits,
-      Topology topology)
-      throws IOException, InterruptedException {
+    boolean withLinks = extras.contains(Extra.LINKS);
+    boolean withCoordinator = extras.contains(Extra.COORDINATOR);
     if (nodes < 1 || (nodes > NODES_MAX && !topology.isFederated())) {
       throw new IllegalArgumentException("expected 1 to " + NODES_MAX + " servers, not " + nodes);
     }
@@ -186,7 +139,7 @@ public final class ServerCluster implements AutoCloseable {
                     .toList(),
                 topology.isFederated()));
     List<Integer> ports = new ArrayList<>(launcher.ports());
-    if (extra != Extra.NOTHING && !topology.isFederated()) {
+    if ((withCoordinator || extras.contains(Extra.SPARE_SLOT)) && !topology.isFederated()) {
       ports.addAll(Processes.freePorts(1));
     }
     int peerOffset = topology.isFederated() ? FederationSection.PEER_PORT_OFFSET : 0;
@@ -197,9 +150,12 @@ public final class ServerCluster implements AutoCloseable {
             : Optional.empty();
     ServerCluster cluster =
         new ServerCluster(
-            launcher, ports, links, withHealth ? Processes.freePorts(ports.size()) : List.of());
+            launcher,
+            ports,
+            links,
+            extras.contains(Extra.HEALTH) ? Processes.freePorts(ports.size()) : List.of());
     try {
-      cluster.startAll(extra);
+      cluster.startAll(withCoordinator);
       return cluster;
     } catch (IOException | InterruptedException | RuntimeException failure) {
       cluster.close();
@@ -207,14 +163,14 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
-  private void startAll(Extra extra) throws IOException, InterruptedException {
+  private void startAll(boolean withCoordinator) throws IOException, InterruptedException {
     for (int slot = 1; links.isPresent() && slot <= ports.size(); slot++) {
       Files.writeString(folder.resolve(hosts(slot)), PartitionProxy.hosts(slot));
     }
     for (int node = 1; node <= nodes; node++) {
       startNode(node);
     }
-    if (extra == Extra.COORDINATOR) {
+    if (withCoordinator) {
       startCoordinator();
       processes.awaitSaid(COORDINATOR, ClusterLauncher.LISTENING);
     }
@@ -239,11 +195,6 @@ public final class ServerCluster implements AutoCloseable {
   /// The region of an initial server.
   public String regionOf(int node) {
     return launcher.spec().region(node);
-  }
-
-  /// The region of an initial server in the default topology.
-  public static String region(int node) {
-    return REGIONS.get(node - 1);
   }
 
   private static String hosts(int node) {

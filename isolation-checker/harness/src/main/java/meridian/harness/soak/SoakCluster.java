@@ -4,11 +4,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import meridian.harness.cluster.Processes;
 import meridian.launch.ClusterLauncher;
 import meridian.launch.ClusterSpec;
@@ -34,8 +34,6 @@ final class SoakCluster implements AutoCloseable {
 
   /// The startup timeout, long enough for a busy machine.
   static final long START_SECONDS_MAX = 90;
-
-  private static final int LOG_TAIL_CHARS = 300;
 
   private final Path folder;
   private final Processes processes;
@@ -139,21 +137,12 @@ final class SoakCluster implements AutoCloseable {
     processes.kill(name(node));
   }
 
-  /// Returns the servers that exited unexpectedly, each with its fatal error or log tail.
-  List<String> unexpectedExits() throws IOException {
-    List<String> casualties = new ArrayList<>();
-    for (int node = 1; node <= NODES; node++) {
-      if (!killed.contains(node) && !processes.isAlive(name(node))) {
-        String said = processes.said(name(node));
-        String words =
-            said.lines()
-                .filter(line -> line.startsWith("meridian: ") && line.contains("cannot go on"))
-                .findFirst()
-                .orElse(said.substring(Math.max(0, said.length() - LOG_TAIL_CHARS)).strip());
-        casualties.add(name(node) + " exited unexpectedly: " + words);
-      }
-    }
-    return casualties;
+  /// Returns the servers that exited unexpectedly, each with its log tail.
+  List<String> unexpectedExits() {
+    return IntStream.rangeClosed(1, NODES)
+        .filter(node -> !killed.contains(node) && !processes.isAlive(name(node)))
+        .mapToObj(node -> processes.unexpectedExit(name(node)))
+        .toList();
   }
 
   @Override

@@ -3,12 +3,15 @@ package meridian.harness.torture;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.harness.cluster.ServerCluster;
+import meridian.harness.cluster.ServerCluster.Extra;
 import meridian.harness.torture.Servers.Server;
 import meridian.model.Key;
 import meridian.simulate.kernel.Fault;
@@ -43,15 +46,17 @@ final class ProcessTarget implements ClusterUnderTest {
       List<ReconfigurationKind> changes)
       throws IOException, InterruptedException {
     Files.createDirectories(folder);
-    var cluster =
-        ServerCluster.start(
-            folder,
-            nodes,
-            topology,
-            nemeses.contains(Nemesis.PARTITION),
-            changes.contains(ReconfigurationKind.JOIN),
-            nemeses.contains(Nemesis.DAMAGE),
-            splits);
+    Set<Extra> extras = EnumSet.noneOf(Extra.class);
+    if (nemeses.contains(Nemesis.PARTITION)) {
+      extras.add(Extra.LINKS);
+    }
+    if (nemeses.contains(Nemesis.DAMAGE)) {
+      extras.add(Extra.HEALTH);
+    }
+    if (changes.contains(ReconfigurationKind.JOIN)) {
+      extras.add(Extra.SPARE_SLOT);
+    }
+    var cluster = ServerCluster.start(folder, nodes, topology, splits, extras);
     return new ProcessTarget(cluster, splits, !changes.isEmpty() || topology.isFederated());
   }
 

@@ -18,7 +18,6 @@ import meridian.net.HostPort;
 /// The current server processes of a cluster. Faults and reconfigurations act on them from
 /// different threads, so a server may be gone by the time that its fault is reverted.
 final class Servers {
-  private static final int LOG_TAIL_CHARS = 400;
   private static final Duration START_MAX = Duration.ofMinutes(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
@@ -197,17 +196,10 @@ final class Servers {
   private Optional<String> unexpectedExit(Server server) {
     boolean isExpected =
         isAlive(server) || killed.contains(server) || wasNotAdmitted(server) || hasRetired(server);
-    return isExpected
-        ? Optional.empty()
-        : Optional.of(server.name() + " exited unexpectedly; its log ends: " + logTail(server));
+    return isExpected ? Optional.empty() : Optional.of(processes.unexpectedExit(server.name()));
   }
 
   String logTail(Server server) {
-    try {
-      String said = processes.said(server.name());
-      return said.substring(Math.max(0, said.length() - LOG_TAIL_CHARS)).strip();
-    } catch (IOException unreadable) {
-      return "unreadable, " + unreadable.getMessage();
-    }
+    return processes.logTail(server.name());
   }
 }

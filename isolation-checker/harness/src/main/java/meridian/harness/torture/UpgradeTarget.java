@@ -260,7 +260,7 @@ final class UpgradeTarget implements ClusterUnderTest {
     return NODES.stream()
         .map(ClusterLauncher::name)
         .filter(name -> !processes.isAlive(name))
-        .map(name -> name + " is not running: see " + processes.log(name))
+        .map(processes::unexpectedExit)
         .toList();
   }
 

@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.checker.Level;
@@ -25,34 +24,6 @@ public record WorkloadRound(
     int transactions, Optional<String> violation, Optional<String> unknown) {
   private static final List<String> WORKLOADS = List.of("list-append", "bank", "register");
   private static final int CLIENTS = 2;
-
-  /// A cluster whose faults are injected externally.
-  private record ExternalTarget(List<String> endpoints) implements ClusterUnderTest {
-    @Override
-    public String description() {
-      return endpoints.size() + " servers";
-    }
-
-    @Override
-    public String endpoints(int client) {
-      int first = client % endpoints.size();
-      return String.join(",", endpoints.subList(first, endpoints.size()))
-          + endpoints.subList(0, first).stream().map(e -> "," + e).collect(Collectors.joining());
-    }
-
-    @Override
-    public Fault injectFault(Nemesis nemesis, Random random) {
-      throw new IllegalArgumentException("there is no " + nemesis.label());
-    }
-
-    @Override
-    public List<String> unexpectedFailures() {
-      return List.of();
-    }
-
-    @Override
-    public void close() {}
-  }
 
   /// Runs one round.
   ///
@@ -77,9 +48,9 @@ public record WorkloadRound(
             false);
     Files.createDirectories(folder);
     TortureResult result;
-    try (Recorder recorder = Recorder.to(settings.history())) {
-      result =
-          new Torture(new ExternalTarget(endpoints), settings, StatusLine.NONE, recorder).run();
+    try (Recorder recorder = Recorder.to(settings.history());
+        var target = ConnectedTarget.of(endpoints, false)) {
+      result = new Torture(target, settings, StatusLine.NONE, recorder).run();
     } catch (ClusterUnreachableException | MeridianException nothingCommits) {
       return new WorkloadRound(
           0, Optional.empty(), Optional.of(String.valueOf(nothingCommits.getMessage())));
