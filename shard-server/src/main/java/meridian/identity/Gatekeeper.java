@@ -10,7 +10,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.NodeId;
-import meridian.net.HostPort;
 import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 
@@ -156,7 +155,7 @@ public final class Gatekeeper {
   /// @param ignoresUnreachable whether to proceed although a `--join` address does not answer
   /// @param empty the addresses of further servers, which must have asked to join
   /// @return why there is no cluster yet, or empty if this server belongs to one
-  public Optional<String> initialize(boolean ignoresUnreachable, List<HostPort> empty) {
+  public Optional<String> initialize(boolean ignoresUnreachable, List<String> empty) {
     Optional<String> refusal =
         splitBrain
             .initRefusal(ignoresUnreachable)
@@ -179,13 +178,13 @@ public final class Gatekeeper {
   }
 
   /// Records the address on which this server listens, if the map lists another (rule N18).
-  public void announceAddress(Optional<HostPort> address) {
+  public void announceAddress(Optional<String> address) {
     moved.setOwn(address);
     moved.update(admitted(), peers);
   }
 
   /// The servers to dial at another address than the map's, according to admitted peers.
-  public SortedMap<NodeId, HostPort> movedServers() {
+  public SortedMap<NodeId, String> movedServers() {
     return moved.learned();
   }
 
@@ -644,7 +643,7 @@ public final class Gatekeeper {
   }
 
   /// Records that the server at an address has asked to join, and so has no data.
-  public void onJoinRequest(HostPort address) {
+  public void onJoinRequest(String address) {
     if (own().isBlank()) {
       splitBrain.onJoinRequest(address);
     }

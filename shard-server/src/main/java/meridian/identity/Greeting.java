@@ -10,7 +10,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import meridian.model.NodeId;
-import meridian.net.HostPort;
 import meridian.storage.Feature;
 
 /// A node's description of itself, sent when a stream opens and whenever it changes.
@@ -29,7 +28,7 @@ public record Greeting(
     RecoveryProgress recovery,
     int rebuilds,
     JoinProbes probes,
-    SortedMap<NodeId, HostPort> moved) {
+    SortedMap<NodeId, String> moved) {
   /// The labels of all features that this release supports.
   static final SortedSet<String> ALL =
       Collections.unmodifiableSortedSet(labels(EnumSet.allOf(Feature.class)));
@@ -59,7 +58,7 @@ public record Greeting(
       RecoveryProgress phase,
       int count,
       JoinProbes found,
-      SortedMap<NodeId, HostPort> addresses) {
+      SortedMap<NodeId, String> addresses) {
     return new Greeting(known, inUse, isNew, identity, other, phase, count, found, addresses);
   }
 

@@ -8,7 +8,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
-import meridian.net.HostPort;
 
 /// The addresses of servers that no longer listen where the map lists them. Two such servers cannot
 /// dial each other, and the directory may need both in order to record that. So each announces its
@@ -17,31 +16,31 @@ import meridian.net.HostPort;
 /// An address travels one hop only, so it disappears once its server stops announcing it.
 final class MovedServers {
   private final NodeId self;
-  private Optional<HostPort> own = Optional.empty();
-  private SortedMap<NodeId, HostPort> announced = Collections.emptySortedMap();
-  private SortedMap<NodeId, HostPort> learned = Collections.emptySortedMap();
+  private Optional<String> own = Optional.empty();
+  private SortedMap<NodeId, String> announced = Collections.emptySortedMap();
+  private SortedMap<NodeId, String> learned = Collections.emptySortedMap();
 
   MovedServers(NodeId self) {
     this.self = self;
   }
 
-  void setOwn(Optional<HostPort> address) {
+  void setOwn(Optional<String> address) {
     own = address;
   }
 
   /// The addresses for this node's greeting.
-  SortedMap<NodeId, HostPort> announced() {
+  SortedMap<NodeId, String> announced() {
     return announced;
   }
 
   /// The addresses that this node dials instead of the map's.
-  SortedMap<NodeId, HostPort> learned() {
+  SortedMap<NodeId, String> learned() {
     return learned;
   }
 
   void update(List<NodeId> admitted, Map<NodeId, Greeting> greetings) {
-    SortedMap<NodeId, HostPort> firstHand = new TreeMap<>();
-    SortedMap<NodeId, HostPort> all = new TreeMap<>();
+    SortedMap<NodeId, String> firstHand = new TreeMap<>();
+    SortedMap<NodeId, String> all = new TreeMap<>();
     for (NodeId peer : admitted) {
       Invariant.present(greetings.get(peer), "an admitted peer has not greeted")
           .moved()

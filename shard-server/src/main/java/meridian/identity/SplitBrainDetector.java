@@ -8,7 +8,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.model.NodeId;
-import meridian.net.HostPort;
 
 /// Tracks the servers that may serve apart from this node: those at its `--join` addresses before
 /// it has a cluster, and those that a recovery has given up (rules I7, I10).
@@ -73,17 +72,17 @@ public final class SplitBrainDetector {
         : JoinProbes.NONE;
   }
 
-  void onJoinRequest(HostPort address) {
+  void onJoinRequest(String address) {
     if (joining.size() < NodeId.SERVER_MAX) {
-      joining.add(address.toString());
+      joining.add(address);
     }
   }
 
   /// Names a server that may have data, since it has not asked to join. Its silence proves nothing:
   /// it may still be starting.
-  Optional<String> awaitedJoinRequest(List<HostPort> servers) {
+  Optional<String> awaitedJoinRequest(List<String> servers) {
     return servers.stream()
-        .filter(address -> !joining.contains(address.toString()))
+        .filter(address -> !joining.contains(address))
         .findFirst()
         .map(
             address ->

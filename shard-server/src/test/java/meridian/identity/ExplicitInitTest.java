@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.identity.World.Run;
-import meridian.net.HostPort;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
@@ -117,7 +116,7 @@ class ExplicitInitTest {
   void theCommandWaitsUntilFurtherServersHaveAskedToJoin() {
     World world = world(3);
     Gatekeeper asked = world.found().getFirst().gate();
-    List<HostPort> further = List.of(HostPort.parse("d:7101"), HostPort.parse("e:7101"));
+    List<String> further = List.of("d:7101", "e:7101");
     asked.onJoinRequest(further.getFirst());
     assertTrue(asked.initialize(true, further).orElseThrow().contains("e:7101 has not asked"));
     world.settle();
@@ -125,7 +124,7 @@ class ExplicitInitTest {
     asked.onJoinRequest(further.getLast());
     var _ = asked.initialize(true, further);
     world.settle();
-    assertEquals(Optional.empty(), asked.initialize(true, List.of(HostPort.parse("f:7101"))));
+    assertEquals(Optional.empty(), asked.initialize(true, List.of("f:7101")));
   }
 
   @Test

@@ -16,7 +16,6 @@ import meridian.identity.World.Run;
 import meridian.identity.World.Volume;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
-import meridian.net.HostPort;
 import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Node;
@@ -453,7 +452,7 @@ class GatekeeperTest {
     List<Run> servers = three.found();
     Run moved = three.join(4, servers.get(0));
     Run other = three.join(5, servers.get(0));
-    var address = HostPort.parse("elsewhere:7101");
+    var address = "elsewhere:7101";
     moved.gate().announceAddress(Optional.of(address));
     three.meet(servers.get(0), moved);
     three.meet(servers.get(0), other);

@@ -72,7 +72,7 @@ public final class ClusterMapSync {
       var _ =
           host.askGatekeeper(
               gatekeeper -> {
-                gatekeeper.announceAddress(address);
+                gatekeeper.announceAddress(address.map(HostPort::toString));
                 return true;
               });
       announced = address;

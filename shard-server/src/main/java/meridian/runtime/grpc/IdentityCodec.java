@@ -79,7 +79,7 @@ final class IdentityCodec {
         .orElse(Epoch.FIRST);
   }
 
-  static void addresses(WireWriter out, int field, SortedMap<NodeId, HostPort> addresses) {
+  static void addresses(WireWriter out, int field, SortedMap<NodeId, String> addresses) {
     addresses.forEach(
         (server, address) ->
             out.message(
@@ -87,15 +87,16 @@ final class IdentityCodec {
                 address,
                 (body, _) -> {
                   ModelCodec.node(body, 1, server);
-                  body.text(2, address.toString());
+                  body.text(2, address);
                 }));
   }
 
-  static SortedMap<NodeId, HostPort> addresses(WireReader in, int field) throws BadMessage {
-    SortedMap<NodeId, HostPort> addresses = new TreeMap<>();
+  static SortedMap<NodeId, String> addresses(WireReader in, int field) throws BadMessage {
+    SortedMap<NodeId, String> addresses = new TreeMap<>();
     try {
       in.list(field, body -> Map.entry(ModelCodec.node(body, 1), body.text(2)))
-          .forEach(entry -> addresses.put(entry.getKey(), HostPort.parse(entry.getValue())));
+          .forEach(
+              entry -> addresses.put(entry.getKey(), HostPort.parse(entry.getValue()).toString()));
     } catch (IllegalArgumentException malformed) {
       throw new BadMessage("a greeting has an invalid address: " + malformed.getMessage());
     }

@@ -142,7 +142,7 @@ final class PeerAcceptor {
 
     private void admit(NodeAdmission.Request wanted, NodeId number) {
       peers.updateGatekeeper(
-          gate -> gate.onJoinRequest(new HostPort(wanted.host(), wanted.port())));
+          gate -> gate.onJoinRequest(new HostPort(wanted.host(), wanted.port()).toString()));
       Future<NodeAdmission.Granted> asked = admission.admit(wanted, number);
       loop.<NodeAdmission.Granted>future(onLoop -> asked.onComplete(onLoop))
           .map(

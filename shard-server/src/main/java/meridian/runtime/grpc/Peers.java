@@ -86,7 +86,7 @@ final class Peers {
   /// The dialled servers, at the addresses that the map lists.
   private final Map<NodeId, Cluster.Member> listed = new HashMap<>();
 
-  private Map<NodeId, HostPort> moved = Map.of();
+  private Map<NodeId, String> moved = Map.of();
   private final AddressProbes probes;
   private final PeerAcceptor acceptor;
   private long pingTimer;
@@ -198,7 +198,7 @@ final class Peers {
   }
 
   private void followMovedServers() {
-    Map<NodeId, HostPort> now = features.apply(Gatekeeper::movedServers);
+    Map<NodeId, String> now = features.apply(Gatekeeper::movedServers);
     if (!now.equals(moved)) {
       moved = now;
       // Later, since the caller may be a dialler that this would close.
@@ -248,6 +248,7 @@ final class Peers {
     listed.put(asListed.id(), asListed);
     Cluster.Member member =
         Optional.ofNullable(moved.get(asListed.id()))
+            .map(HostPort::parse)
             .map(
                 at -> new Cluster.Member(asListed.id(), asListed.region(), at.urlHost(), at.port()))
             .orElse(asListed);

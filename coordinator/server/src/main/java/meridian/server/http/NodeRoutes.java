@@ -32,7 +32,8 @@ final class NodeRoutes {
         Routes.INIT,
         (_, request) -> {
           node.probeJoinAddresses(); // This request may arrive before the server has dialled.
-          List<HostPort> empty = request.awaitEmpty().stream().map(HostPort::parse).toList();
+          List<String> empty =
+              request.awaitEmpty().stream().map(at -> HostPort.parse(at).toString()).toList();
           String success =
               node.server().features().isConfirmed()
                   ? "the cluster exists"

@@ -151,7 +151,9 @@ public final class SimTransport {
 
   SortedMap<NodeId, HostPort> dialled() {
     SortedMap<NodeId, HostPort> addresses = new TreeMap<>(dialled);
-    addresses.replaceAll(features.apply(Gatekeeper::movedServers)::getOrDefault);
+    features
+        .apply(Gatekeeper::movedServers)
+        .forEach((server, at) -> addresses.replace(server, HostPort.parse(at)));
     return addresses;
   }
 
