@@ -158,7 +158,7 @@ class NodeIdentityVerifierTest {
     assertEquals(new NodeId(4), start("fourth", same + "replaces: auto").server().self());
   }
 
-  /// A copy of n2's record of its join names another number.
+  /// The data directory of n9 records a join that the cluster has never granted.
   @Test
   @Tag("slow")
   void aNumberedCertificateIsRefusedForANumberThatNoServerKnows() throws Exception {
@@ -166,7 +166,9 @@ class NodeIdentityVerifierTest {
     awaitFirst(start("second", joins.formatted(freePort()) + "node: 2"), PeerStatus::connected);
     JsonObject joined = ChecksummedJson.read(folder.resolve("second"), "JOINED").orElseThrow();
     Files.createDirectories(folder.resolve("ninth"));
-    Files.writeString(folder.resolve("ninth/JOINED"), joined.put("node", "n9").encode());
+    NodeKey key = NodeKey.generate();
+    joined.put("node", "n9").put("key", key.secret()).put("disk", key.fingerprint());
+    Files.writeString(folder.resolve("ninth/JOINED"), joined.encode());
     awaitFirst(
         start("ninth", joins.formatted(freePort()) + "node: 9"),
         first -> first.trouble().contains("belongs to another node"));
