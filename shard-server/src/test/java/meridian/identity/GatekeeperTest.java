@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.identity.NodeRejectedException.Reason;
 import meridian.identity.World.Run;
@@ -443,5 +444,27 @@ class GatekeeperTest {
     }
     volume.roster = Optional.empty();
     assertThrows(StoreUnusable.class, () -> world.start(1, volume));
+  }
+
+  @Test
+  void onlyAdmittedPeersPassOnANewAddressAndOnlyWhileItIsAnnounced() {
+    var three = new World(3, 1);
+    List<Run> servers = three.found();
+    Run moved = three.join(4, servers.get(0));
+    Run other = three.join(5, servers.get(0));
+    var address = "elsewhere:7101";
+    moved.gate().announceAddress(Optional.of(address));
+    three.meet(servers.get(0), moved);
+    three.meet(servers.get(0), other);
+    assertEquals(Map.of(moved.id(), address), other.gate().movedServers());
+
+    three.stop(servers.get(2));
+    Run unconfirmed = three.startEmpty(3);
+    three.meet(servers.get(0), unconfirmed);
+    assertEquals(Map.of(), unconfirmed.gate().movedServers());
+
+    moved.gate().announceAddress(Optional.empty());
+    three.settle();
+    assertEquals(Map.of(), other.gate().movedServers());
   }
 }

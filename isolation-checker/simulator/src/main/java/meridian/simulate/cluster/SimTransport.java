@@ -150,7 +150,11 @@ public final class SimTransport {
   }
 
   SortedMap<NodeId, HostPort> dialled() {
-    return new TreeMap<>(dialled);
+    SortedMap<NodeId, HostPort> addresses = new TreeMap<>(dialled);
+    features
+        .apply(Gatekeeper::movedServers)
+        .forEach((server, at) -> addresses.replace(server, HostPort.parse(at)));
+    return addresses;
   }
 
   /// Handles an unexpected server at a dialled address.
