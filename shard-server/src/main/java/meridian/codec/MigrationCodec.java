@@ -141,9 +141,10 @@ final class MigrationCodec {
     out.number(2, reply.id());
     out.flag(3, reply.isDone());
     node(out, 4, reply.leader());
+    out.flag(5, reply.needsCopy());
   }
 
   static TargetReply targetReply(WireReader in) throws BadMessage {
-    return new TargetReply(shard(in, 1), in.number(2), in.flag(3), node(in, 4));
+    return new TargetReply(shard(in, 1), in.number(2), in.flag(3), node(in, 4), in.flag(5));
   }
 }

@@ -411,7 +411,8 @@ public final class RecordCodec {
             tables.tombstones(),
             tables.chain(),
             tables.leaderless(),
-            tables.attachedSeal())
+            tables.attachedSeal(),
+            tables.attachedSlot())
         .write(out);
   }
 
@@ -448,6 +449,7 @@ public final class RecordCodec {
         end.hasLifetimes(),
         end.tombstones(),
         end.attachedSeal(),
+        end.attachedSlot(),
         end.chain(),
         end.leaderless());
   }

@@ -20,9 +20,14 @@ record ShardMetadataTrailer(
     List<RangeTombstone> tombstones,
     Optional<ChainState> chain,
     Optional<LeaderlessState> leaderless,
-    long attachedSeal) {
+    long attachedSeal,
+    long attachedSlot) {
   void write(WireWriter out) {
-    if (tombstones.isEmpty() && chain.isEmpty() && leaderless.isEmpty() && attachedSeal == 0) {
+    if (tombstones.isEmpty()
+        && chain.isEmpty()
+        && leaderless.isEmpty()
+        && attachedSeal == 0
+        && attachedSlot == 0) {
       out.message(hasLifetimes ? 15 : 14, origin, RecordCodec::ballot);
     } else {
       out.message(20, this, ShardMetadataTrailer::fields);
@@ -37,6 +42,7 @@ record ShardMetadataTrailer(
           List.of(),
           Optional.empty(),
           Optional.empty(),
+          0,
           0);
     }
     return in.has(15)
@@ -46,6 +52,7 @@ record ShardMetadataTrailer(
             List.of(),
             Optional.empty(),
             Optional.empty(),
+            0,
             0)
         : in.message(20, ShardMetadataTrailer::fields);
   }
@@ -57,6 +64,7 @@ record ShardMetadataTrailer(
     end.chain.ifPresent(chain -> LedgerCodec.write(out, 4, chain::write));
     out.optional(5, end.leaderless, LeaderlessRecordCodec::state);
     out.number(6, end.attachedSeal);
+    out.number(7, end.attachedSlot);
   }
 
   private static ShardMetadataTrailer fields(WireReader in) throws BadMessage {
@@ -66,6 +74,7 @@ record ShardMetadataTrailer(
         in.list(3, TombstoneCodec::tombstone),
         in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty(),
         in.optional(5, LeaderlessRecordCodec::state),
-        in.natural(6));
+        in.natural(6),
+        in.natural(7));
   }
 }

@@ -304,6 +304,11 @@ public sealed interface ParticipantMessage extends Message {
   /// Reports that the target has applied the request, or that this replica cannot log it now.
   ///
   /// @param leader the replica to ask next
-  record TargetReply(ShardId shard, long id, boolean isDone, NodeId leader)
-      implements ParticipantMessage {}
+  /// @param needsCopy whether the target could attach no parcel
+  record TargetReply(ShardId shard, long id, boolean isDone, NodeId leader, boolean needsCopy)
+      implements ParticipantMessage {
+    public TargetReply(ShardId shard, long id, boolean isDone, NodeId leader) {
+      this(shard, id, isDone, leader, false);
+    }
+  }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.entry.LogEntry;
@@ -42,23 +41,13 @@ final class ParcelHandler {
   /// Whether the store has the versions of that attachment.
   private boolean isInstalled;
 
-  /// The slot of the last attachment that the log or its archive may hold.
-  private long attachedSlot;
-
-  /// @param applied the entries that the log retains although the stored state has their effect
   ParcelHandler(
-      ShardReplica owner,
-      StateReader state,
-      SnapshotReceiver receiver,
-      StateRepairer repairer,
-      Stream<LogEntry> applied) {
+      ShardReplica owner, StateReader state, SnapshotReceiver receiver, StateRepairer repairer) {
     this.owner = owner;
     this.state = state;
     this.flusher = owner.flusher();
     this.receiver = receiver;
     this.repairer = repairer;
-    this.attachedSlot =
-        applied.filter(ParcelHandler::attaches).mapToLong(LogEntry::slot).max().orElse(0);
   }
 
   /// Returns the parcels that this node holds for this shard.
@@ -106,9 +95,6 @@ final class ParcelHandler {
   }
 
   void applied(LogEntry entry, Effects out) {
-    if (attaches(entry)) {
-      attachedSlot = entry.slot();
-    }
     // A partial state may have versions of later slots, or lack earlier ones (rule M5).
     if (entry.command() instanceof Command.Seal seal
         && owner.shardState().isComplete()
@@ -135,10 +121,6 @@ final class ParcelHandler {
 
   private StateFlush flushOf(StateFlush.Effect effect) {
     return StateFlush.of(owner.id(), flusher.flushedMetadata(), effect);
-  }
-
-  long attachedSlot() {
-    return attachedSlot;
   }
 
   /// Returns whether one of some unapplied entries attaches a parcel that this node lacks.

@@ -260,8 +260,12 @@ public final class ShardNode implements Node {
         close(replica, Configuration.DISSOLVED, out);
       }
     }
+    eraseUnwantedParcels(out);
+  }
+
+  private void eraseUnwantedParcels(Effects out) {
     for (Parcel parcel : state.parcels()) {
-      if (isUnwanted(parcel.seal(), map)) {
+      if (isUnwanted(parcel.seal(), layout.present().map())) {
         eraseIfUnheld(parcel.seal().target(), out);
       }
     }
@@ -415,9 +419,10 @@ public final class ShardNode implements Node {
       case Input.Tick tick -> tick(now, out);
       case Input.Flushed flushed when erasures.containsKey(flushed.shard()) ->
           erased(flushed.shard(), out);
-      case Input.Flushed flushed ->
-          addressed(flushed.shard())
-              .ifPresent(replica -> replica.flushed(flushed.slot(), now, out));
+      case Input.Flushed flushed -> {
+        addressed(flushed.shard()).ifPresent(replica -> replica.flushed(flushed.slot(), now, out));
+        eraseUnwantedParcels(out); // A lagging replica stores one after its migration has ended.
+      }
       case Input.Mapped mapped -> {
         layout.learn(mapped);
         followMap(now, out);

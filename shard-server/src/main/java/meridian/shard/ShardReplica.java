@@ -118,7 +118,8 @@ public final class ShardReplica implements StateMachine {
     long chunkBytes = SnapshotSender.pieceBytes(tuning.flushBytes());
     this.receiver = new SnapshotReceiver(owned.id(), this::nearest);
     this.sender = new SnapshotSender(owned.id(), state, chunkBytes);
-    this.repairer = new StateRepairer(owned.id(), this::repairers, state);
+    this.repairer =
+        new StateRepairer(owned.id(), this::repairers, state, () -> shardState().attachedSlot());
     ShardMetadata stored = state.tables(owned.id()).orElse(ShardMetadata.empty());
     this.flusher = new StateFlusher(this, layout, tuning, buffer, chains, sender, receiver, stored);
     this.synchronizer =
@@ -129,13 +130,7 @@ public final class ShardReplica implements StateMachine {
             receiver,
             repairer,
             new RecordSender(owned.id(), state, chunkBytes));
-    this.parcels =
-        new ParcelHandler(
-            this,
-            state,
-            receiver,
-            repairer,
-            recovered.entries().stream().filter(entry -> entry.slot() <= stored.slot()));
+    this.parcels = new ParcelHandler(this, state, receiver, repairer);
     this.tentatives = new TentativeVotes(owned.id(), recovered.tentatives());
     this.participant = newParticipant(new VersionStore(owned.id(), state), stored);
     this.changes = newChangeReads();
@@ -591,7 +586,7 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public long slotFirstForNewMembers() {
-    return parcels.attachedSlot() + 1;
+    return shardState().attachedSlot() + 1;
   }
 
   @Override

@@ -86,6 +86,7 @@ public final class ShardState {
 
   private boolean hasLifetimes;
   private long attachedSeal;
+  private long attachedSlot;
   private Optional<ChainRecorder> chain;
   private Optional<LeaderlessState> leaderless;
 
@@ -110,6 +111,7 @@ public final class ShardState {
     this.ownership = KeyOwnership.of(shard, tables.map());
     this.hasLifetimes = tables.hasLifetimes();
     this.attachedSeal = tables.attachedSeal();
+    this.attachedSlot = tables.attachedSlot();
     this.chain = tables.chain().map(ChainRecorder::new);
     this.leaderless = tables.leaderless();
   }
@@ -135,6 +137,7 @@ public final class ShardState {
         hasLifetimes,
         versions.tombstones().stream().toList(),
         attachedSeal,
+        attachedSlot,
         chain.map(ChainRecorder::state),
         leaderless);
   }
@@ -220,6 +223,7 @@ public final class ShardState {
   /// Takes over a parcel, whose versions the replica has already put into its store.
   private void attach(Parcel parcel) {
     attachedSeal = parcel.slot();
+    attachedSlot = slot;
     versions.attached(parcel.newest());
     versions.tombstones().attach(parcel, slot);
     ctsMax = Timestamp.max(ctsMax, parcel.newest());
@@ -234,6 +238,11 @@ public final class ShardState {
         new Parcel(
             seal, slot, ctsMax, horizon, hasLifetimes, versions.tombstones().within(seal.keys()));
     return new StateFlush.Effect.Seals(parcel, versions.unflushed(seal.keys()));
+  }
+
+  /// See [ShardMetadata#attachedSlot].
+  public long attachedSlot() {
+    return attachedSlot;
   }
 
   /// See [ShardMetadata#attachedSeal].

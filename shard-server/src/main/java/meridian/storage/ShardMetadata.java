@@ -33,6 +33,7 @@ import meridian.model.TxnPart;
 /// @param hasLifetimes whether the shard has ever stored a value with a lifetime
 /// @param attachedSeal the source's slot of the parcel that the open migration has last attached:
 ///   zero if there is none, and the maximum once copied rows have followed it (rule H17)
+/// @param attachedSlot this shard's slot of its last attachment, or zero
 /// @param chain present once the shard keeps a ledger
 /// @param leaderless present during a leaderless period
 public record ShardMetadata(
@@ -53,6 +54,7 @@ public record ShardMetadata(
     boolean hasLifetimes,
     List<RangeTombstone> tombstones,
     long attachedSeal,
+    long attachedSlot,
     Optional<ChainState> chain,
     Optional<LeaderlessState> leaderless) {
   /// The size of the field headers of an encoded read, write or participant.
@@ -145,6 +147,7 @@ public record ShardMetadata(
     copy.hasLifetimes = hasLifetimes;
     copy.tombstones = tombstones;
     copy.attachedSeal = attachedSeal;
+    copy.attachedSlot = attachedSlot;
     copy.chain = chain;
     copy.leaderless = leaderless;
     return copy;
@@ -169,6 +172,7 @@ public record ShardMetadata(
     private boolean hasLifetimes;
     private List<RangeTombstone> tombstones = List.of();
     private long attachedSeal;
+    private long attachedSlot;
     private Optional<ChainState> chain = Optional.empty();
     private Optional<LeaderlessState> leaderless = Optional.empty();
 
@@ -258,6 +262,7 @@ public record ShardMetadata(
           hasLifetimes,
           tombstones,
           attachedSeal,
+          attachedSlot,
           chain,
           leaderless);
     }

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
+import meridian.entry.Configuration;
 import meridian.entry.LogEntry;
 import meridian.entry.Parcel;
 import meridian.model.Key;
@@ -144,7 +145,7 @@ class ParcelTest {
       Version old =
           target(node).shardState().versions().asOf(Key.utf8("x"), first.ts()).orElseThrow();
       assertEquals(first.value(), old.value());
-      assertEquals(target(node).parcels().attachedSlot(), old.slot());
+      assertEquals(target(node).shardState().attachedSlot(), old.slot());
       assertFalse(fixture.machines.get(node).replica().shardState().hasAnyKeyIn(MOVED));
     }
     ShardMap split = target(A).shardState().map().orElseThrow();
@@ -415,6 +416,22 @@ class ParcelTest {
     fixture.lost = is(ParticipantMessage.AttachKeys.class);
     announce(SPLIT);
     runUntil(() -> !fixture.machines.get(A).state.parcels().isEmpty(), A, B, C);
+
+    var rebuilt = new Configuration(Configuration.REBUILD_STEP, List.of(A, B, C), List.of());
+    for (NodeId node : List.of(A, B, C)) {
+      deliverTo(
+          node,
+          new PaxosMessage.Members(TARGET, KeyRange.NONE, 0, rebuilt, PaxosMessage.Wish.KNOW));
+      var numbers = Map.of(TARGET, rebuilt.number());
+      fixture.step(
+          node, new Input.Mapped(SPLIT, List.of(A), Optional.empty(), Optional.empty(), numbers));
+    }
+    fixture.lost = fixture.lost.or(is(ParticipantMessage.CopyKeys.class));
+    runUntil(
+        () -> target(A).group().leading().filter(led -> led.configuration() > 1).isPresent(),
+        A,
+        B,
+        C);
 
     var handoff =
         new ParticipantMessage.KeysMigrated(

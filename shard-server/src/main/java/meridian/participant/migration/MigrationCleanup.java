@@ -81,7 +81,10 @@ final class MigrationCleanup {
   /// entries may start a ledger.
   private void trim(Group group, Voter voter, Effects out) {
     if (group.barrierChosen()) {
-      if (shardState.hasAnyKeyIn(rest)) {
+      if (shardState.hasAnyKeyIn(rest)
+          || shardState.versions().tombstones().stream()
+              .anyMatch(
+                  one -> shardState.ownership().isIncoming(one) && rest.covers(one.range()))) {
         voter.append(new Command.Trim(rest), out);
       }
       rest = KeyRange.NONE;

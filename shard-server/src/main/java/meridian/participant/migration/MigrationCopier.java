@@ -302,7 +302,11 @@ public final class MigrationCopier {
     return shardState.versions().asOf(key, version.ts()).isEmpty();
   }
 
+  /// Attached versions all have the attachment's slot, but each node's parcel had its own
+  /// uncollected versions. Only their timestamps identify those.
   private boolean isBehindHorizon(Version version) {
-    return version.slot() <= shardState.horizonSlot();
+    return version.slot() <= shardState.horizonSlot()
+        || (version.slot() <= shardState.attachedSlot()
+            && !version.ts().isAfter(shardState.horizon()));
   }
 }

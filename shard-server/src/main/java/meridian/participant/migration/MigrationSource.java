@@ -114,6 +114,9 @@ final class MigrationSource {
         hasCaughtUp = false;
       }
       offer.ifPresent(pending -> pending.accepted(m.id()));
+      if (m.needsCopy() && !isClosed) {
+        offersLeft = 0;
+      }
       acceptedBy = Optional.of(m.leader());
       acceptedMicros = now.monotonicMicros();
     }

@@ -164,7 +164,22 @@ final class MigrationTarget {
       ParticipantMessage.ToTarget request = applied.request();
       out.send(
           applied.from(),
-          new ParticipantMessage.TargetReply(request.from(), request.id(), true, group.self()));
+          new ParticipantMessage.TargetReply(
+              request.from(), request.id(), true, group.self(), needsCopy(request)));
     }
+  }
+
+  /// Answers the empty chunk with which a source checks the target before it closes its keys.
+  private boolean needsCopy(ParticipantMessage.ToTarget request) {
+    return request instanceof ParticipantMessage.CopyKeys m
+        && m.piece().rows().isEmpty()
+        && ParcelAttacher.mayUseReferences(group, shardState)
+        && (!group.blockingFullDisks().isEmpty()
+            || shardState
+                .ownership()
+                .migrations()
+                .plan()
+                .filter(plan -> attacher.hasCopiedRows(plan.keys()))
+                .isPresent());
   }
 }

@@ -43,6 +43,7 @@ record ParcelAttacher(Group group, ShardState shardState, Voter voter) {
         handoff.find(shardState.shard()).map(ShardMap.Shard::range).orElse(KeyRange.NONE);
     Optional<Parcel> lost =
         group.parcels().stream()
+            .filter(_ -> group.configuration().isAfterRebuild())
             .filter(
                 parcel -> owned.overlaps(parcel.keys()) && !group.keys().overlaps(parcel.keys()))
             .max(
@@ -51,6 +52,12 @@ record ParcelAttacher(Group group, ShardState shardState, Voter voter) {
             .filter(parcel -> !isAttached(parcel) && mayAttach(parcel));
     lost.ifPresent(parcel -> voter.append(new Command.Attach(parcel), out));
     return lost.isPresent();
+  }
+
+  /// Returns whether the open migration has copied rows here, which rules out every parcel.
+  boolean hasCopiedRows(KeyRange keys) {
+    return shardState.attachedSeal() == Long.MAX_VALUE
+        || (shardState.attachedSeal() == 0 && shardState.hasAnyKeyIn(keys));
   }
 
   boolean isAttached(Parcel parcel) {
@@ -64,8 +71,7 @@ record ParcelAttacher(Group group, ShardState shardState, Voter voter) {
         && group.barrierChosen()
         && shardState.isComplete()
         && !voter.tail().hasUnappliedCopyIn(parcel.keys())
-        && (shardState.attachedSeal() == 0
-            ? !shardState.hasAnyKeyIn(parcel.keys())
-            : shardState.attachedSeal() <= parcel.slot());
+        && !hasCopiedRows(parcel.keys())
+        && shardState.attachedSeal() <= parcel.slot();
   }
 }

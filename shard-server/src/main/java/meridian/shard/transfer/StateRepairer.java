@@ -2,6 +2,7 @@ package meridian.shard.transfer;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import meridian.entry.Ballot;
 import meridian.model.KeyRange;
@@ -46,6 +47,7 @@ public final class StateRepairer {
   private final ShardId shard;
   private final Supplier<List<NodeId>> peers;
   private final StateReader state;
+  private final LongSupplier attachedSlot;
   private Optional<Repair> repair = Optional.empty();
   private Optional<Request> request = Optional.empty();
   private Optional<Fetch> fetch = Optional.empty();
@@ -59,7 +61,10 @@ public final class StateRepairer {
   private long damageCount;
   private long repairsStored;
 
-  public StateRepairer(ShardId shard, Supplier<List<NodeId>> peers, StateReader state) {
+  /// @param attachedSlot the last attachment, whose versions are stored before its slot is flushed
+  public StateRepairer(
+      ShardId shard, Supplier<List<NodeId>> peers, StateReader state, LongSupplier attachedSlot) {
+    this.attachedSlot = attachedSlot;
     this.shard = shard;
     this.peers = peers;
     this.state = state;
@@ -154,7 +159,8 @@ public final class StateRepairer {
   /// Returns the highest slot that any stored data may reflect, or must reflect after a fetch.
   private long slotShown(ShardMetadata flushed) {
     return Math.max(
-        fetch.map(Fetch::slot).orElse(0L), Math.max(flushed.slot(), flushed.wholeFromSlot()));
+        Math.max(attachedSlot.getAsLong(), fetch.map(Fetch::slot).orElse(0L)),
+        Math.max(flushed.slot(), flushed.wholeFromSlot()));
   }
 
   /// Whether a chunk answers the pending request.

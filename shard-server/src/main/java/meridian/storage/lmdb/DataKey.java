@@ -82,7 +82,7 @@ final class DataKey {
         failure);
   }
 
-  /// Completes a rotation, after which only the first key opens the directory.
+  /// Completes a rotation, after which only the first key opens the directory, and logs the result.
   void rotateIfDue() throws IOException {
     if (!isUnderFirstKey) {
       write();
@@ -91,6 +91,8 @@ final class DataKey {
           "{0} now requires the first key in {1}.",
           directory,
           keys.file());
+    } else {
+      LOG.log(System.Logger.Level.INFO, "{0} is encrypted.", directory);
     }
   }
 

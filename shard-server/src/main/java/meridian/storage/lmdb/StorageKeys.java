@@ -33,6 +33,9 @@ public final class StorageKeys {
   ///
   /// @throws IllegalArgumentException if it is unreadable or malformed; the message quotes no key
   public static StorageKeys read(Path file) {
+    if (file.toString().matches("\\p{XDigit}{64}") && Files.notExists(file)) {
+      throw new IllegalArgumentException("expected a file, not a key: write the key into a file");
+    }
     List<String> lines = text(file).lines().map(String::strip).toList();
     List<StorageCipher> ciphers = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {

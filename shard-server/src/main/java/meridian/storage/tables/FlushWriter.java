@@ -111,7 +111,7 @@ final class FlushWriter {
     StoredParcel stored =
         Invariant.present(
             view.parcels().stream()
-                .filter(one -> one.parcel().equals(parcel))
+                .filter(one -> one.parcel().id() == parcel.id())
                 .findAny()
                 .orElse(null),
             "%s has no %s",

@@ -15,9 +15,11 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.storage.CorruptRecord;
 import meridian.storage.LogWrite;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
+import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 import meridian.storage.StoreUnusable;
 import meridian.storage.Version;
@@ -48,7 +50,27 @@ public record TableRecordStore(TableStore tables) implements RecordStore {
 
   @Override
   public void commit(List<LogWrite> batch) {
-    long slot = tables.tables(SHARD).map(ShardMetadata::slot).orElse(0L) + 1;
+    SortedMap<Key, Optional<byte[]>> values = valuesOf(batch);
+    // Most deleted records were only in the journal, and need no row.
+    values.entrySet().removeIf(row -> row.getValue().isEmpty() && !mayExist(row.getKey()));
+    tables.flush(nextFlush(values));
+  }
+
+  /// Adds records whose names are above all stored ones. Unlike commits, these leave nothing to
+  /// merge.
+  public void append(List<LogWrite> batch) {
+    SortedMap<Key, Optional<byte[]>> values = valuesOf(batch);
+    values.values().removeIf(Optional::isEmpty);
+    Key firstContent = key(CONTENTS, Key.EMPTY);
+    for (var space : List.of(values.headMap(firstContent), values.tailMap(firstContent))) {
+      if (!space.isEmpty()) {
+        var keys = RowSpan.of(KeyRange.of(space.firstKey(), space.lastKey().next()));
+        tables.flush(nextFlush(space).replacing(new StateExtent.Versions(keys)));
+      }
+    }
+  }
+
+  private static SortedMap<Key, Optional<byte[]>> valuesOf(List<LogWrite> batch) {
     SortedMap<Key, Optional<byte[]>> values = new TreeMap<>();
     for (LogWrite write : batch) {
       var put = (LogWrite.Put) write;
@@ -58,17 +80,19 @@ public record TableRecordStore(TableStore tables) implements RecordStore {
           key(NAMES, put.name()),
           put.content().map(bytes -> large.isPresent() ? new byte[0] : prefixed(INLINE, bytes)));
     }
+    return values;
+  }
+
+  private StateFlush nextFlush(SortedMap<Key, Optional<byte[]>> values) {
+    long slot = tables.tables(SHARD).map(ShardMetadata::slot).orElse(0L) + 1;
     List<SnapshotRow> rows = new ArrayList<>();
     values.forEach(
         (key, value) -> {
-          // Most deleted records were only in the journal, and need no row.
-          if (value.isPresent() || mayExist(key)) {
-            var version = new Version(new Timestamp(slot), slot, value.map(Value::wrap));
-            rows.add(new SnapshotRow(key, List.of(version)));
-          }
+          var version = new Version(new Timestamp(slot), slot, value.map(Value::wrap));
+          rows.add(new SnapshotRow(key, List.of(version)));
         });
     ShardMetadata metadata = ShardMetadata.builder().slot(slot).horizonSlot(slot).build();
-    tables.flush(new StateFlush(SHARD, rows, List.of(), List.of(), metadata));
+    return new StateFlush(SHARD, rows, List.of(), List.of(), metadata);
   }
 
   private boolean mayExist(Key key) {

@@ -24,7 +24,7 @@ record RecordConversion(long batchBytes) implements Conversion {
     forEachBatch(
         source,
         batch -> {
-          records.commit(List.copyOf(batch));
+          records.append(List.copyOf(batch));
           batch.forEach(put -> verify(records, put));
           progress.accept(Loops.sum(batch, LogWrite.Put::sizeBytes));
         });

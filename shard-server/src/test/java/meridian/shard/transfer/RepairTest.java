@@ -142,7 +142,7 @@ public class RepairTest {
   /// A peer's chunk replaces a whole range, so it must reflect all that this replica has flushed.
   @Test
   void aChunkIsTakenOnlyIfNoFlushHasOvertakenItsRequest() {
-    var repairer = new StateRepairer(SHARD, () -> List.of(B), new EmptyStateReader());
+    var repairer = new StateRepairer(SHARD, () -> List.of(B), new EmptyStateReader(), () -> 0);
     var start = new StateMessage.Cursor.Keys(Key.EMPTY);
     repairer.found(new CorruptRecord(SHARD, new StateExtent.Versions(RowSpan.ALL), "damaged"));
     ShardMetadata flushed = ShardMetadata.builder().slot(10).build();

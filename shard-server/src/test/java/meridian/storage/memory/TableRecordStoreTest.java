@@ -65,6 +65,20 @@ class TableRecordStoreTest {
   }
 
   @Test
+  void appendedRecordsLeaveNothingToMerge() {
+    var store = new TableRecordStore(disk.openState());
+    for (int i = 0; i < NAMES; i++) {
+      byte[] content = new byte[i % 2 * 400];
+      random.nextBytes(content);
+      store.append(List.of(new LogWrite.Put(RecordTable.name(i), Optional.of(content))));
+      model.put(RecordTable.name(i), Value.wrap(content));
+    }
+
+    assertEquals(0, refusedReads(store));
+    assertEquals(1, store.tables().usage().runsMax());
+  }
+
+  @Test
   void noFaultGivesAWrongAnswer() {
     fill();
     assertEquals(0, refusedReads(new TableRecordStore(disk.openState())));

@@ -308,6 +308,7 @@ class SourceRebuildTest {
     run.awaitLostLeader();
     run.split();
     run.awaitEndOfPlan();
+    run.awaitSurvivorOwning(NEW, OF_NEW);
     run.loseMajority();
     // The client hears the outcome from the other shard. A target without the write would abort the
     // attempt if it answered first.
@@ -446,6 +447,18 @@ class SourceRebuildTest {
 
     void awaitEndOfPlan() {
       operator.await("the end of the plan", () -> !operator.map().cuts().isChanging());
+    }
+
+    /// A survivor that has missed the seal must fetch the keys before it can be rebuilt.
+    void awaitSurvivorOwning(ShardId shard, Key key) {
+      operator.await(
+          "the survivor's keys",
+          () ->
+              replicas(cluster, shard)
+                  .filter(one -> one.group().self().equals(survivor))
+                  .anyMatch(
+                      one ->
+                          one.shard().range().contains(key) && one.obstacleToLeading().isEmpty()));
     }
 
     void await(CompletableFuture<?> result) {
