@@ -114,10 +114,11 @@ class PlannerTest {
         c,
         "create table job(id int primary key, queue int, due int, done boolean, name text)",
         "create index on job(due) where not done",
-        "create index on job(queue, id) where done",
+        "create index finished on job(queue, id) where done",
         "create index on job(lower(name))",
-        "create index on job(queue, name)",
-        "insert into job select x, mod(x, 2), 9000 - x, x < 2000, case when x < 1000 then 'N' || x end from system_range(1, 4000)");
+        "create index named on job(queue, name)",
+        "insert into job select x, mod(x, 2), 9000 - x, x < 2000, case when x < 1000 then 'N' || x end from system_range(1, 4000)",
+        "analyze job");
     checkRows("4000", 3, "select id from job where not done order by due nulls last limit 1");
     checkRows("1;3", 4, "select id from job where done and queue = 1 order by id limit 2");
     checkRows("n1;n10", 4, "select lower(name) from job order by lower(name) nulls last limit 2");
@@ -125,7 +126,7 @@ class PlannerTest {
     checkRows("10000;10000", 4, "select buyer from sale order by buyer desc nulls first limit 2");
     checkRows(
         "11", 11, "select count(*) from sale where id between 1 and 5 or id between 50 and 55");
-    checkRows("8", 20, "select count(*) from sale where id < 3 or buyer > 9998");
+    checkRows("5", 7, "select count(*) from job where id < 3 or id > 3997");
   }
 
   private void checkRows(String result, int rowsMax, String query) throws SQLException {

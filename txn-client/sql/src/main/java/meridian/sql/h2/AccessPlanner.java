@@ -112,8 +112,14 @@ final class AccessPlanner {
     KvTable table = known.table();
     List<Index> usable =
         table.getIndexes().stream().filter(index -> !known.searched(index).isEmpty()).toList();
+    Optional<ComputedIndexSearch> computed =
+        filter.getSelect() == null || Loops.any(usable, known::findsOneRow)
+            ? Optional.empty()
+            : ComputedIndexSearch.of(filter, filter.getSelect().getCondition());
     boolean hasChoice =
-        order.length > 1 || (usable.size() > 1 && !Loops.any(usable, known::findsOneRow));
+        order.length > 1
+            || (computed.isPresent() && !usable.isEmpty())
+            || (usable.size() > 1 && !Loops.any(usable, known::findsOneRow));
     TableStatistics statistics = hasChoice ? table.statistics() : table.cachedStatistics();
 
     double rowsLeft = known.rowsLeft(statistics);
@@ -154,10 +160,6 @@ final class AccessPlanner {
         }
       }
     }
-    Optional<ComputedIndexSearch> computed =
-        filter.getSelect() == null || Loops.any(usable, known::findsOneRow)
-            ? Optional.empty()
-            : ComputedIndexSearch.of(filter, filter.getSelect().getCondition());
     // Without an equality it may read most of the table, so it replaces only a scan that LIMIT does
     // not end early.
     if (computed.isPresent()
