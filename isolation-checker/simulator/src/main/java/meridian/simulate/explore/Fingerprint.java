@@ -47,6 +47,7 @@ record Fingerprint(long high, long low) {
       Set.of(
           // Derived on demand from the log, the members or the map.
           "meridian.shard.transfer.StateRepairer.peers",
+          "meridian.shard.transfer.StateRepairer.attachedSlot",
           "meridian.shard.transfer.SnapshotReceiver.nearest",
           "meridian.coordinate.routing.Router.servers",
           "meridian.shard.ClusterLayoutView.replicaCounts",
