@@ -13,7 +13,6 @@ import meridian.storage.ShardMetadata;
 ///
 /// @param metadata empty before the first flush, and after an erasure
 /// @param spaces the rows of each [Space], by its ordinal
-
 /// @param parcels the versions that other shards have left for this one
 record ShardView(
     Optional<ShardMetadata> metadata,

@@ -12,7 +12,6 @@ import meridian.model.Timestamp;
 /// @param bytes the size of the rows before compression
 /// @param historyBytes the part of `bytes` in the tree of older versions
 /// @param isCollected whether a merge has dropped every deletion that hides nothing
-
 /// @param overridesSlots whether `slotMax` replaces the slots of all rows, which another shard
 ///   wrote
 record Table(

@@ -83,9 +83,10 @@ class TableRecordStoreTest {
     fill();
     assertEquals(0, refusedReads(new TableRecordStore(disk.openState())));
     int refused = 0;
+    List<MemoryDisk.Fault> faults = List.of(MemoryDisk.Fault.values());
     for (int trial = 0; trial < 300; trial++) {
       MemoryDisk copy = disk.copy();
-      copy.damage(MemoryDisk.Fault.values()[trial % MemoryDisk.Fault.values().length], random);
+      copy.damage(faults.get(trial % faults.size()), random);
       refused += refusedReads(new TableRecordStore(copy.openState()));
     }
     assertTrue(refused > 0);

@@ -16,7 +16,6 @@ import meridian.model.Timestamp;
 /// a new value in a key whose existence it has checked. It reads everything again. If the body
 /// would see no difference, the same writes can be committed under a new ID without running the
 /// body (rule L15).
-
 final class CommitRetry {
   static final int RETRIES_MAX = 10;
 

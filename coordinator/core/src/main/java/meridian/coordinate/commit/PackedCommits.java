@@ -6,8 +6,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-/// Caches recent commits without programs, like an [OutcomeCache] but without an object for each.
-/// Cached outcomes survive young collections, and copying them would dominate a leader's pauses.
 import java.util.Optional;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.model.ShardId;
@@ -16,6 +14,8 @@ import meridian.model.TxnId;
 import meridian.node.Now;
 import meridian.state.ByteIndex;
 
+/// Caches recent commits without programs, like an [OutcomeCache] but without an object for each.
+/// Cached outcomes survive young collections, and copying them would dominate a leader's pauses.
 final class PackedCommits {
   /// What a coordinator must remember of a commit.
   record Commit(Timestamp ts, List<ShardId> participants) {}
