@@ -93,7 +93,7 @@ def costs(runs, load):
     columns = {
         "Messages": ("messages", 1),
         "Log syncs per node": ("syncsPerNode", 1),
-        "KB written": ("written", 1e-3),
+        "KB at the disk": ("device", 1e-3),
         "KB allocated": ("allocated", 1e-3),
         "Server CPU, µs": ("serverCpu", 1),
     }

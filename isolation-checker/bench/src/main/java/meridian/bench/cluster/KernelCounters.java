@@ -22,11 +22,15 @@ import java.util.stream.Stream;
 ///   be many times larger than the write
 /// @param passedBytes the bytes passed to write calls, including some on sockets
 /// @param readBytes the bytes read from storage
+/// @param deviceBytes the bytes written to all disks, by any process
 public record KernelCounters(
     Map<Path, OfThread> threads,
     OptionalLong dirtiedBytes,
     OptionalLong passedBytes,
-    OptionalLong readBytes) {
+    OptionalLong readBytes,
+    OptionalLong deviceBytes) {
+  private static final int WRITTEN_SECTORS_FIELD = 6;
+  private static final int SECTOR_BYTES = 512;
   private static final Pattern COMPILER = Pattern.compile("^Name:\\s+C[12] Compiler");
   private static final Pattern WAITS = Pattern.compile("(?m)^voluntary_ctxt_switches:\\s+(\\d+)");
   private static final Pattern PREEMPTIONS =
@@ -53,7 +57,23 @@ public record KernelCounters(
         read(task.resolve("status")).ifPresent(status -> threads.put(task, thread(task, status)));
       }
     }
-    return new KernelCounters(threads, sum(DIRTIED, io), sum(PASSED, io), sum(READ, io));
+    return new KernelCounters(
+        threads,
+        sum(DIRTIED, io),
+        sum(PASSED, io),
+        sum(READ, io),
+        deviceBytes(Path.of("/sys/block")));
+  }
+
+  /// Sums the writes of physical disks. Loop, RAID and mapped devices have no `device`, and would
+  /// count them twice.
+  static OptionalLong deviceBytes(Path blockDevices) {
+    return list(blockDevices).stream()
+        .filter(disk -> Files.exists(disk.resolve("device")))
+        .flatMap(disk -> read(disk.resolve("stat")).stream())
+        .map(stat -> stat.strip().split("\\s+", -1)[WRITTEN_SECTORS_FIELD])
+        .mapToLong(sectors -> SECTOR_BYTES * Long.parseLong(sectors))
+        .reduce(Long::sum);
   }
 
   private static OptionalLong sum(Pattern counter, List<String> files) {

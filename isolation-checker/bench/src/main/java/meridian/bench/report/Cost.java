@@ -22,7 +22,9 @@ public enum Cost {
   /// All context switches of servers and clients.
   SWITCHES("switches"),
   WRITTEN_BYTES("written"),
-  ALLOCATED_BYTES("allocated");
+  ALLOCATED_BYTES("allocated"),
+  /// Bytes that the machine's disks have received, which is comparable between stores.
+  DEVICE_BYTES("device");
 
   private final String column;
 

@@ -50,6 +50,7 @@ public record Costs(Map<Cost, Double> known) {
         case WAITS -> ofThreads(OfThread::waits);
         case SWITCHES -> ofThreads(thread -> thread.waits() + thread.preemptions());
         case WRITTEN_BYTES -> after.kernel().writtenSince(before.kernel());
+        case DEVICE_BYTES -> growth(usage -> usage.kernel().deviceBytes());
         case ALLOCATED_BYTES -> growth(ResourceUsage::allocatedBytes);
       };
     }
@@ -66,6 +67,7 @@ public record Costs(Map<Cost, Double> known) {
             WAITS,
             SWITCHES,
             WRITTEN_BYTES,
+            DEVICE_BYTES,
             ALLOCATED_BYTES ->
             (double) committed;
       };

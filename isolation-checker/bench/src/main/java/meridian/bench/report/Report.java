@@ -327,6 +327,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
             .<Object>map(OptionalLong::getAsLong)
             .orElse(""));
     fields.put("rate", run.plan().rate().isPresent() ? run.plan().rate().getAsInt() : "");
+    putCosts(fields, run, EnumSet.of(Cost.DEVICE_BYTES));
     return fields;
   }
 
