@@ -165,6 +165,7 @@ class ConsoleBrowserTest {
       browser.open(console.url());
       browser.await("#resources", "n3 [\\d,.]+ .iB of .* \\d+% of \\d+ core.* s");
       browser.await("#verdict", "^healthy");
+      browser.await("#storage", "n3 [\\d,.]+ \\w*B \\d+ .* complete pass(es)? 0 no");
       browser.screenshot("resources");
       browser.press("Statements");
       browser.await(

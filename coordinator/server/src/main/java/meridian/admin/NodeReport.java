@@ -17,7 +17,20 @@ public record NodeReport(
     List<Sample> history,
     Optional<List<FailingTask>> failingTasks,
     Optional<Resources> resources,
-    List<String> clientReleases) {
+    List<String> clientReleases,
+    Optional<Storage> storage) {
+  /// The state store of a server. The counters start at zero with each process.
+  ///
+  /// @param runs the most sorted runs of any shard, which grow while merges lag
+  /// @param damagedRanges the key ranges that await repair
+  public record Storage(
+      long fileBytes,
+      long runs,
+      long scrubbedBytes,
+      long scrubPasses,
+      long damagedRanges,
+      boolean encrypted) {}
+
   /// What the node's process uses.
   ///
   /// @param cpuPercent its recent share of all `cores`

@@ -42,6 +42,7 @@ import meridian.server.monitor.FeedLag;
 import meridian.server.monitor.SampleHistory;
 import meridian.server.monitor.ShardSummaries;
 import meridian.server.telemetry.ResourceGauge;
+import meridian.storage.lmdb.DiskTableStore;
 
 /// Collects the reports of all servers into the status of the cluster.
 final class StatusRoutes {
@@ -88,8 +89,19 @@ final class StatusRoutes {
                 node.history().select(request),
                 Optional.of(node.failingTasks()),
                 Optional.of(ResourceGauge.OF_PROCESS.read(node.config().data())),
-                node.server().clientReleases()),
+                node.server().clientReleases(),
+                node.telemetry().tables().map(this::storage)),
         false);
+  }
+
+  private NodeReport.Storage storage(DiskTableStore.Statistics tables) {
+    return new NodeReport.Storage(
+        tables.fileBytes(),
+        tables.usage().runsMax(),
+        tables.scrubbedBytes(),
+        tables.scrubPasses(),
+        tables.usage().damagedRanges(),
+        node.config().storageKeys().isPresent());
   }
 
   private Future<ClusterStatus> status(

@@ -174,12 +174,17 @@ public final class Telemetry implements AutoCloseable {
     scrape.add(MetricCatalog.QUEUE, driver.queuedWrites(), "log");
     scrape.add(MetricCatalog.QUEUE, driver.queuedFlushes(), "flush");
     cache.ifPresent(store -> add(scrape, store.usage()));
-    if (cache.isPresent() && cache.get().store() instanceof DiskTableStore tables) {
-      add(scrape, tables.statistics());
-    }
+    tables().ifPresent(tables -> add(scrape, tables));
     peers().forEach(peer -> add(scrape, peer));
     shards().forEach(shard -> add(scrape, shard));
     replicas.addTo(scrape);
+  }
+
+  /// Returns the totals of the state store, if the node has one on disk.
+  public Optional<DiskTableStore.Statistics> tables() {
+    return cache.isPresent() && cache.get().store() instanceof DiskTableStore tables
+        ? Optional.of(tables.statistics())
+        : Optional.empty();
   }
 
   private static void add(Scrape scrape, CachedStateStore.Usage usage) {

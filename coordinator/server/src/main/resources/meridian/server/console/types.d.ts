@@ -44,6 +44,15 @@ interface Resources {
   heapBytesMax: number;
 }
 
+interface StateStorage {
+  fileBytes: number;
+  runs: number;
+  scrubbedBytes: number;
+  scrubPasses: number;
+  damagedRanges: number;
+  encrypted: boolean;
+}
+
 interface SqlSession {
   pid: number;
   stateMillis: number;
@@ -83,6 +92,7 @@ interface Server {
     version: string;
     health: { fit: boolean; trouble?: string };
     resources?: Resources;
+    storage?: StateStorage;
     stats: {
       uptimeMillis: number;
       peers: Peer[];
