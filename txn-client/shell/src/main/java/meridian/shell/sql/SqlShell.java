@@ -1,7 +1,5 @@
 package meridian.shell.sql;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
