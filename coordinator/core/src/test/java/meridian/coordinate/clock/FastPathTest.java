@@ -263,6 +263,24 @@ class FastPathTest {
     assertTrue(leadMillis(put("c"), put("j")) >= 100);
   }
 
+  /// A proposal without a lead is late by its way to the leader, whatever the margin is.
+  @Test
+  void commitsThatAreNotDatedAheadDoNotInflateTheMargin() {
+    prove(1 + FastPathHeuristic.WINDOW, false);
+    for (int i = 0; i < 100; i++) {
+      fixture.pass(FastPathHeuristic.SUSPEND_MICROS / 100);
+      fixture.sent.clear();
+      fixture.commit(put("a"), put("i"));
+      TxnPart part = fixture.part(LOW);
+      long ts = Timestamp.max(part.ts(), fixture.clock().plusMillis(10)).packed();
+      voted(fixture, A, FIRST, TWO, vote(part, A, FIRST, ts));
+      voted(fixture, C, FIRST, TWO, CoordinatorFixture.yes(part, 4, ts));
+    }
+    assertEquals(List.of(A, B), askedNext());
+    long lead = leadMillis(put("c"), put("j"));
+    assertTrue(lead <= 50, "10 ms would do, but the commit is dated ahead by " + lead + " ms");
+  }
+
   private long leadMillis(Write... writes) {
     fixture.sent.clear();
     fixture.commit(writes);
