@@ -18,7 +18,6 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.fake.InMemoryTransport;
-import meridian.entry.Command;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Value;
