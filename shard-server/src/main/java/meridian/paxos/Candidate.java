@@ -41,6 +41,9 @@ final class Candidate {
   /// An extended deadline, while the awaited answer may be a large message in transit (rule P10).
   private long extendedMicros = Long.MIN_VALUE;
 
+  /// When to send the pre-vote again; never, once a replica has answered.
+  private long repeatMicros = Long.MAX_VALUE;
+
   private Phase phase = Phase.CANVASSING;
 
   private final TreeSet<NodeId> granted = new TreeSet<>();
@@ -83,6 +86,14 @@ final class Candidate {
   /// Extends the deadline although no answer has arrived, by at most `microsMax`.
   void extendUntil(long micros, long microsMax) {
     extendedMicros = Math.min(micros, dueMicros + microsMax);
+  }
+
+  void repeatAt(long micros) {
+    repeatMicros = micros;
+  }
+
+  boolean isToBeRepeated(Now now) {
+    return phase == Phase.CANVASSING && now.monotonicMicros() >= repeatMicros;
   }
 
   boolean isDue(Now now) {

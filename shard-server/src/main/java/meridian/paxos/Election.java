@@ -103,12 +103,30 @@ final class Election {
   /// Starts an attempt with a pre-vote.
   void startPreVote(Now now, Effects out) {
     Candidate attempt = begin(now);
-    for (NodeId node : membership.others()) {
-      ask(node, new PaxosMessage.PreVote(shard, attempt.ballot), out);
-    }
+    canvass(attempt, now, out);
     if (attempt.granted(membership.self())) {
       prepare(attempt, now, out);
     }
+  }
+
+  private void canvass(Candidate attempt, Now now, Effects out) {
+    attempt.repeatAt(now.monotonicMicros() + timing.heartbeatMicros());
+    for (NodeId node : membership.others()) {
+      ask(node, new PaxosMessage.PreVote(shard, attempt.ballot), out);
+    }
+  }
+
+  /// Repeats a pre-vote that no replica has answered, so that an election follows as soon as the
+  /// network works again. Such an attempt collides with none, and needs no pause (rule B6).
+  void repeatIfUnanswered(Now now, Effects out) {
+    running
+        .filter(attempt -> attempt.isToBeRepeated(now))
+        .filter(attempt -> attempt.configuration.equals(membership.newest()))
+        .ifPresent(
+            attempt -> {
+              attempt.continueUntil(dueMicros(now));
+              canvass(attempt, now, out);
+            });
   }
 
   /// Starts a ballot without a pre-vote, when this replica already leads or is the designated
@@ -123,6 +141,7 @@ final class Election {
 
   void on(PaxosMessage.PreVoteReply m, NodeId from, Now now, Effects out) {
     observeRound(m.promised().round());
+    running.ifPresent(attempt -> attempt.repeatAt(Long.MAX_VALUE));
     if (running.isEmpty() || !running.get().ballot.equals(m.ballot()) || !m.granted()) {
       return;
     }

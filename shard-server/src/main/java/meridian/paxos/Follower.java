@@ -40,6 +40,8 @@ final class Follower {
   /// The free space on this replica's disk.
   private DiskSpaceLevel room = DiskSpaceLevel.ENOUGH;
 
+  private boolean awaitsAttachment;
+
   /// This replica's random incarnation number; see `AskStanding`.
   private final long life;
 
@@ -86,6 +88,16 @@ final class Follower {
     return room;
   }
 
+  void awaitsAttachment(boolean awaits) {
+    awaitsAttachment = awaits;
+  }
+
+  /// A replica that waits for attached keys can follow but not lead, like one that is short of
+  /// space. It reports the same, so that no leader hands over to it (rule H18).
+  private DiskSpaceLevel reportedRoom() {
+    return awaitsAttachment && room == DiskSpaceLevel.ENOUGH ? DiskSpaceLevel.SCARCE : room;
+  }
+
   void room(DiskSpaceLevel left) {
     room = left;
   }
@@ -119,7 +131,7 @@ final class Follower {
   /// Tells the leader, without a vote, that this replica still follows it (rule P10).
   void sendKeepAlive(Effects out) {
     Ballot ballot = acceptor.promised();
-    out.send(ballot.leader(), new PaxosMessage.Accepted(shard, ballot, 0, 0, room));
+    out.send(ballot.leader(), new PaxosMessage.Accepted(shard, ballot, 0, 0, reportedRoom()));
     reportDamage(ballot.leader(), out);
   }
 
@@ -210,7 +222,7 @@ final class Follower {
   /// Acknowledges the whole log, or no slot if previously accepted entries are still missing.
   private void accepted(PaxosMessage.Accept m, NodeId to, Effects out) {
     long voted = damaged && !isAsLongAs(m) ? 0 : acceptor.log().slotLast();
-    var vote = new PaxosMessage.Accepted(shard, m.ballot(), voted, m.probe(), room);
+    var vote = new PaxosMessage.Accepted(shard, m.ballot(), voted, m.probe(), reportedRoom());
     out.send(to, vote);
     if (membership.isMajorityWithLeader(m.ballot())
         && chosenTracker.isNewProgress(m.ballot(), voted)) {

@@ -379,6 +379,7 @@ public final class Replica {
       return;
     }
     if (election.isRunning()) {
+      election.repeatIfUnanswered(now, out);
       if (election.isDue(now)) {
         election.end();
         suspicion.tryLater(now);
@@ -658,6 +659,9 @@ public final class Replica {
         learn(next.next(), out);
       }
     }
+    follower.awaitsAttachment(
+        applied < acceptor.chosenThrough()
+            && acceptor.log().get(applied + 1).command() instanceof Command.Attach);
   }
 
   // ---- leading

@@ -46,6 +46,7 @@ import meridian.node.Input;
 import meridian.paxos.Log;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture.Letter;
+import meridian.simulate.kernel.Machine;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
@@ -265,8 +266,8 @@ class ParcelMeetingsTest {
     failWithDifferentParcels(true);
   }
 
-  /// A and B hold the first parcel, and A and C the second. Each of B and C passes the other seal
-  /// with a snapshot. Then A fails.
+  /// A and B hold the first parcel. A second one would be held by A and C, since each of B and C
+  /// passes the other seal with a snapshot. Then A fails.
   private void failWithDifferentParcels(boolean isHandedOff) {
     fixture = new TransferFixture();
     fixture.machines.values().forEach(machine -> machine.disk.limitArchive(0));
@@ -285,9 +286,13 @@ class ParcelMeetingsTest {
     fixture.lost = slow;
     runUntil(() -> fixture.slot(C) >= fixture.slot(A) - 1);
     fixture.lost = slow.or(ofShard(SHARD, B)).or(acknowledgments.and(_ -> !isHandedOff));
-    runUntil(() -> target(A).shardState().attachedSlot() > first);
+    if (isHandedOff) {
+      awaitOwnership(MOVED, A);
+    } else {
+      fixture.lost = fixture.lost.or(is(ParticipantMessage.KeysMigrated.class));
+      runUntil(() -> copiedRows() > 0 || target(A).shardState().attachedSlot() > first);
+    }
     fixture.run(1_500_000, A, B, C);
-    assertEquals(isHandedOff, target(A).shard().range().covers(MOVED));
 
     fixture.lost = _ -> false;
     fixture.run(30_000_000, B, C);

@@ -81,6 +81,7 @@ public final class LedgerChainStarter implements LeaderTask {
         && group.hasMemoryForWrites()
         && group.blockingFullDisks().isEmpty()
         && shardState.isComplete()
+        && !group.hasUnflushedTrim()
         && shardState.slot() >= slotLogged;
   }
 

@@ -11,6 +11,7 @@ import meridian.model.Loops;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
+import meridian.model.Timestamp;
 import meridian.node.Effects;
 import meridian.participant.group.Group;
 import meridian.participant.vote.Voter;
@@ -57,7 +58,7 @@ final class MigrationTarget {
         boolean isAwaited = isAwaited(m, m.migrations());
         // Accept an empty chunk even without space: a rebuilt source serves nothing, not even
         // deletions, until it has an answer (rule N11).
-        boolean fits = m.piece().rows().isEmpty() || hasCapacity();
+        boolean fits = (m.piece().rows().isEmpty() && !precedesOffer(m)) || hasCapacity();
         if (!isAwaited || !fits) {
           return false;
         }
@@ -151,6 +152,12 @@ final class MigrationTarget {
     return request.ballot().map(ballot -> Configuration.rebuildFence(ballot.configuration()));
   }
 
+  /// Whether an empty chunk may be the check after which a source closes its keys for a parcel.
+  private boolean precedesOffer(ParticipantMessage.CopyKeys empty) {
+    return empty.piece().horizon().equals(Timestamp.ZERO)
+        && ParcelAttacher.mayUseReferences(group, shardState);
+  }
+
   private boolean hasCapacity() {
     return group.blockingFullDisks().isEmpty()
         && shardState.versions().unflushedBytes() < UNFLUSHED_BYTES_MAX;
@@ -174,12 +181,11 @@ final class MigrationTarget {
     return request instanceof ParticipantMessage.CopyKeys m
         && m.piece().rows().isEmpty()
         && ParcelAttacher.mayUseReferences(group, shardState)
-        && (!group.blockingFullDisks().isEmpty()
-            || shardState
-                .ownership()
-                .migrations()
-                .plan()
-                .filter(plan -> attacher.hasCopiedRows(plan.keys()))
-                .isPresent());
+        && shardState
+            .ownership()
+            .migrations()
+            .plan()
+            .filter(plan -> attacher.hasReceived(plan.keys()))
+            .isPresent();
   }
 }

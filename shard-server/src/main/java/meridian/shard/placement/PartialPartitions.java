@@ -19,8 +19,9 @@ import meridian.paxos.ServerMessage.Unreachable;
 /// A server that misses any other reports that periodically. One that misses none only answers such
 /// reports, so a healthy cluster sends nothing.
 ///
-/// A standalone coordinator reports in the same way. The servers relay that to each server that it
-/// misses, which does not know its coordinators, and which then counts it as missed.
+/// A standalone coordinator, or a server without replicas, reports in the same way. The servers
+/// relay that to each server that it misses, which does not watch it, and which then counts it as
+/// missed.
 public final class PartialPartitions {
   private static final long REPORT_MICROS = 250_000;
   private static final long EXPIRY_MICROS = 1_500_000;
@@ -32,6 +33,9 @@ public final class PartialPartitions {
   /// How long a relayed report counts. Any longer, and a restarted server would be avoided because
   /// a coordinator has reconnected to it a little later than the servers.
   private static final long RELAYED_MICROS = 750_000;
+
+  /// How long after its start a server ignores relayed reports, since coordinators must redial it.
+  private static final long REDIAL_MICROS = 3_000_000;
 
   /// How long a server gets no leaders after a partial partition, whose link may fail again.
   static final long AVOID_MICROS = 30_000_000;
@@ -61,6 +65,8 @@ public final class PartialPartitions {
   private final Map<NodeId, Long> coordinatorsMissedUntilMicros = new TreeMap<>();
   private View own = UNKNOWN;
   private long reportedMicros;
+  private Set<NodeId> holders = Collections.emptySortedSet();
+  private long redialledMicros = Long.MAX_VALUE;
 
   public PartialPartitions(NodeId self, Reachability reachability) {
     this.self = self;
@@ -69,6 +75,8 @@ public final class PartialPartitions {
 
   /// @param servers the servers that hold replicas
   public void tick(Set<NodeId> servers, Now now, Effects out) {
+    holders = servers;
+    redialledMicros = Math.min(redialledMicros, now.monotonicMicros() + REDIAL_MICROS);
     if (!reachability.isKnown()) {
       return;
     }
@@ -94,12 +102,14 @@ public final class PartialPartitions {
   }
 
   public void on(Unreachable m, NodeId from, Now now, Effects out) {
-    if (!from.isServer()) {
+    if (!from.isServer() || (!holders.contains(from) && m.coordinator().equals(NodeId.NONE))) {
       m.servers().stream()
           .filter(server -> !server.equals(self) && !reachability.unreachable().contains(server))
           .forEach(server -> out.send(server, new Unreachable(List.of(server), from)));
     } else if (!m.coordinator().equals(NodeId.NONE)) {
-      coordinatorsMissedUntilMicros.put(m.coordinator(), now.monotonicMicros() + RELAYED_MICROS);
+      if (now.monotonicMicros() >= redialledMicros) {
+        coordinatorsMissedUntilMicros.put(m.coordinator(), now.monotonicMicros() + RELAYED_MICROS);
+      }
     } else {
       onView(m, from, now.monotonicMicros(), out);
     }

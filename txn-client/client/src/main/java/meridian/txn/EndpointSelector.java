@@ -294,6 +294,7 @@ final class EndpointSelector {
     enter(endpoint, Phase.CLOSED, nowMicros);
     avoid(endpoint, nowMicros);
     endpoint.downAtMicros = nowMicros;
+    endpoint.distrustedUntilMicros = 0; // Its process may have been restarted.
     endpoint.loginRejection = Optional.empty();
   }
 
@@ -383,10 +384,10 @@ final class EndpointSelector {
     return OptionalInt.empty();
   }
 
-  boolean isHealthy(int index) {
+  boolean isHealthy(int index, long nowMicros) {
     Endpoint endpoint = endpoints.get(index);
     return !endpoint.isCutOff
-        && endpoint.relapses == 0
+        && nowMicros >= endpoint.distrustedUntilMicros
         && (endpoint.isTrusted() || endpoint.hasRefreshed);
   }
 

@@ -60,7 +60,9 @@ final class LeaderRouting {
       return home;
     }
     int target = endpoints.find(leader).orElse(home);
-    return endpoints.isHealthy(target) && endpoints.supports(target, request) ? target : home;
+    return endpoints.isHealthy(target, nowMicros) && endpoints.supports(target, request)
+        ? target
+        : home;
   }
 
   private void refresh(int home, LeaderHints hints, long nowMicros) {
@@ -71,7 +73,7 @@ final class LeaderRouting {
       if (known.isEmpty()) {
         // The server behind an address is unknown until its stream is open.
         endpoints.openAll(nowMicros);
-      } else if (!endpoints.isHealthy(known.getAsInt())) {
+      } else if (!endpoints.isHealthy(known.getAsInt(), nowMicros)) {
         greet(known.getAsInt());
       }
     }

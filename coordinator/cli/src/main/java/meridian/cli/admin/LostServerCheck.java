@@ -14,11 +14,16 @@ import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.admin.client.ServerProbe;
 import meridian.model.ErrorReason;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// Contacts the servers that a recovery or rebuild would give up. A survivor cannot tell a lost
 /// server from one beyond a partition, which may still commit. The operator's machine often can.
 final class LostServerCheck {
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec command;
+
   @Option(
       names = "--ignore-unidentified",
       description =
@@ -56,7 +61,16 @@ final class LostServerCheck {
             case ServerProbe.Reported(NodeReport report) -> reports.add(report);
             case ServerProbe.Unidentified(AdminException why) ->
                 doubts.put(target, why.getMessage());
-            case ServerProbe.Unreachable() -> {}
+            case ServerProbe.Unreachable(boolean isSilent) -> {
+              if (isSilent && lost.contains(target)) {
+                command
+                    .commandLine()
+                    .getErr()
+                    .printf(
+                        "warning: %s does not respond, and may be serving beyond a partition. Recovering here would then split the cluster. Power its host off, or check from another region.%n",
+                        target);
+              }
+            }
           }
         });
     refuseRunning(

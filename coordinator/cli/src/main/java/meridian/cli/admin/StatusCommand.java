@@ -1,6 +1,7 @@
 package meridian.cli.admin;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +17,11 @@ import meridian.admin.NodeShards;
 import meridian.admin.RecordJson;
 import meridian.admin.ReplicaStatus;
 import meridian.admin.Routes;
+import meridian.admin.client.ServerProbe;
 import meridian.config.ShardDescriptions;
 import meridian.directory.MapText;
 import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
 import meridian.storage.tables.ShardSizeScanner;
 import meridian.terminal.FormatOption;
 import picocli.CommandLine.Command;
@@ -106,7 +109,7 @@ final class StatusCommand implements Callable<Integer> {
       if (leader.equals("none")) {
         leader = combined.leader().orElse(leader);
       }
-      combined.lag().forEach(lags::putIfAbsent);
+      combined.lag().forEach((node, lag) -> lags.merge(node, lag, Math::max));
     }
 
     List<String> row(int number) {
@@ -129,11 +132,20 @@ final class StatusCommand implements Callable<Integer> {
     SortedMap<Integer, Shard> shards = new TreeMap<>();
     var views = new StatusCollector(admin, HistoryRequest.NONE);
     int code = ExitCode.OK;
+    Map<String, ServerProbe> probes = new HashMap<>();
+    if (addresses.size() > 1) {
+      addresses.forEach(address -> probes.put(address, admin.probe(address, Optional.empty())));
+    }
     for (String address : addresses) {
       int result =
           FailureReporter.report(
               spec,
               () -> {
+                // A request to a silent host would hold up the others for much longer.
+                if (probes.containsKey(address)
+                    && probes.get(address).await().equals(new ServerProbe.Unreachable(true))) {
+                  throw new AdminException(ErrorReason.UNAVAILABLE, address + " does not respond");
+                }
                 NodeShards node = admin.client(address).send(Routes.SHARDS);
                 for (ReplicaStatus replica : node.shards()) {
                   shards

@@ -125,7 +125,10 @@ public final class VoteRequester {
   /// @param fast whether the electorate's votes were the first proof
   void proven(TxnPart part, TxnStatus status, boolean asked, boolean fast, Now now) {
     if (status instanceof TxnStatus.Prepared prepared) {
-      ahead.prepared(part.shard(), part.ts(), prepared.ts(), now);
+      // A proposal without a lead says nothing about the margin.
+      if (asked || router.leaderless().isUsable(part.shard(), now)) {
+        ahead.prepared(part.shard(), part.ts(), prepared.ts(), now);
+      }
       if (asked) {
         gain.proven(part.shard(), fast, now.monotonicMicros());
       }

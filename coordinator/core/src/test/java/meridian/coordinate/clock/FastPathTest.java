@@ -252,6 +252,8 @@ class FastPathTest {
   /// C1: a watch reports a commit only once the clock has reached its timestamp.
   @Test
   void onlyACommitThatMayUseTheFastPathIsDatedAhead() {
+    prove(1, false);
+    fixture.sent.clear();
     fixture.commit(put("a"), put("i"));
     TxnPart raised = fixture.part(LOW);
     long late = raised.ts().plusMillis(199).packed();

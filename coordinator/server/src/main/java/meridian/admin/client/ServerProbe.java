@@ -28,7 +28,9 @@ public final class ServerProbe {
   public record Unidentified(AdminException failure) implements Result {}
 
   /// Nothing has accepted the connection.
-  public record Unreachable() implements Result {}
+  ///
+  /// @param isSilent whether the host has not even refused it, as behind a partition
+  public record Unreachable(boolean isSilent) implements Result {}
 
   /// How well a server suits a command, the best first.
   private enum Rank {
@@ -81,7 +83,7 @@ public final class ServerProbe {
       case Reported(NodeReport report) -> report.hasData() ? Rank.HAS_DATA : Rank.ANSWERS;
       case Unidentified(AdminException failure) ->
           failure.getCause() instanceof IOException ? Rank.SILENT : Rank.ANSWERS;
-      case Unreachable() -> Rank.SILENT;
+      case Unreachable _ -> Rank.SILENT;
     };
   }
 
@@ -93,7 +95,7 @@ public final class ServerProbe {
     } catch (AdminException failure) {
       return failure.getCause() instanceof ConnectException
               || failure.getCause() instanceof HttpConnectTimeoutException
-          ? new Unreachable()
+          ? new Unreachable(failure.getCause() instanceof HttpConnectTimeoutException)
           : new Unidentified(failure);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

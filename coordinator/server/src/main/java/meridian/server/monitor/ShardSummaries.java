@@ -62,7 +62,15 @@ public final class ShardSummaries {
         new TreeMap<>(replicas.getOrDefault(shard.shard(), new TreeMap<>()));
     members.keySet().retainAll(shard.members());
     SortedMap<String, Long> lag = new TreeMap<>();
-    members.forEach((node, replica) -> lag.put(node, replica.lag()));
+    // A cut-off replica does not know how far it lags.
+    long chosen = members.values().stream().mapToLong(ReplicaStatus::chosen).max().orElse(0);
+    members.forEach(
+        (node, replica) ->
+            lag.put(
+                node,
+                replica.leaderReached()
+                    ? replica.lag()
+                    : Math.max(replica.lag(), chosen - replica.applied())));
     List<String> changes = new ArrayList<>();
     shard
         .copying()
