@@ -191,10 +191,12 @@ record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
         planned
             .map(ComputedIndexSearch::hasEquality)
             .orElse(!IndexConditions.conditions(filter).isEmpty());
+    double share = planned.map(ComputedIndexSearch::selectivity).orElse(1.0);
     Stream<ComputedIndexSearch> others =
         isNarrow || filter.getJoin() != null || filter.getNestedJoin() != null
             ? Stream.empty()
             : ComputedIndexSearch.all(filter, select.getCondition())
+                .filter(other -> other.selectivity() <= share)
                 .sorted(Comparator.comparingDouble(ComputedIndexSearch::selectivity));
     return Stream.concat(planned.stream(), others)
         .map(
