@@ -120,6 +120,9 @@ class PlannerTest {
         "insert into job select x, mod(x, 2), 9000 - x, x < 2000, case when x < 1000 then 'N' || x end from system_range(1, 4000)",
         "analyze job");
     checkRows("4000", 3, "select id from job where not done order by due nulls last limit 1");
+    each(c, "create index on job(name)", "create index on job(id) where due < 5003");
+    checkRows(
+        "3998", 3, "select id from job where due < 5003 order by name nulls last, id limit 1");
     checkRows("1;3", 4, "select id from job where done and queue = 1 order by id limit 2");
     checkRows("n1;n10", 4, "select lower(name) from job order by lower(name) nulls last limit 2");
     checkRows("N1", 3, "select name from job where queue = 1 order by name nulls last limit 1");

@@ -64,7 +64,11 @@ record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
     return filter.getSelect().getSortOrder() == null
         || Loops.any(
             index.getIndexType().isScan() ? known.table().getIndexes() : List.of(index),
-            one -> of(filter, StoredOrder.of(one, known)).keys() > 0);
+            one -> {
+              IndexOrder order = of(filter, StoredOrder.of(one, known));
+              // A scan that must move its NULLs does not displace a partial index.
+              return order.keys > 0 && !(order.hasNullsHighest && index.getIndexType().isScan());
+            });
   }
 
   static boolean isSortedBy(TableFilter filter, ComputedIndexSearch search) {
