@@ -2,6 +2,7 @@ package meridian.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.TxnId;
@@ -25,6 +26,7 @@ public final class Effects {
   private final List<Send> sendsAhead = new ArrayList<>();
   private final List<StateFlush> flushes = new ArrayList<>();
   private final List<Contradiction> contradictions = new ArrayList<>();
+  private OptionalLong wakeMicros = OptionalLong.empty();
 
   /// Queues a log write. Writes become durable in order, atomically with the rest of their batch.
   public void write(LogWrite write) {
@@ -46,6 +48,16 @@ public final class Effects {
   /// vote or a decision causes this, so the node continues instead of halting (rule N12).
   public void contradiction(TxnId txn, String what) {
     contradictions.add(new Contradiction(txn, what));
+  }
+
+  /// Asks the driver to call `Node.finish` again within a delay, for work that cannot wait for the
+  /// next tick. The call may come earlier, so the node repeats the request in each turn.
+  public void wakeAfter(long micros) {
+    wakeMicros = OptionalLong.of(Math.min(micros, wakeMicros.orElse(micros)));
+  }
+
+  public OptionalLong wakeMicros() {
+    return wakeMicros;
   }
 
   public List<Contradiction> contradictions() {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import meridian.identity.NodeRejectedException;
@@ -101,6 +102,10 @@ public final class NodeDriver {
   /// suspect its peers before reading their messages. Pending ticks are coalesced.
   private boolean tickDue;
 
+  /// When the earliest turn that the node has requested is due.
+  private long wakeDueMicros = Long.MAX_VALUE;
+
+  private boolean isWoken;
   private boolean turnDue;
   private boolean framesDue;
   private boolean paused;
@@ -297,6 +302,20 @@ public final class NodeDriver {
     }
   }
 
+  /// Uses Netty's timers, since those of Vert.x count whole milliseconds.
+  private void wakeAfter(long micros, Now now) {
+    if (now.monotonicMicros() + micros < wakeDueMicros) {
+      wakeDueMicros = now.monotonicMicros() + micros;
+      var _ = loop.nettyEventLoop().schedule(this::wake, micros, TimeUnit.MICROSECONDS);
+    }
+  }
+
+  private void wake() {
+    wakeDueMicros = Long.MAX_VALUE;
+    isWoken = true;
+    scheduleTurn();
+  }
+
   private void tick() {
     tickDue = true;
     scheduleTurn();
@@ -337,7 +356,7 @@ public final class NodeDriver {
   private void turn() {
     // While the log is behind, leave inputs in the bounded inbox; their effects would queue without
     // bound.
-    boolean idle = inbox.isEmpty() && !tickDue;
+    boolean idle = inbox.isEmpty() && !tickDue && !isWoken;
     if (stopped || paused || idle || log.map(LogThread::isBehind).orElse(false)) {
       return;
     }
@@ -358,7 +377,9 @@ public final class NodeDriver {
         tickDue = false;
         node.step(new Input.Tick(), now, out);
       }
+      isWoken = false;
       node.finish(now, out);
+      out.wakeMicros().ifPresent(micros -> wakeAfter(micros, now));
       probe.turnEnded(inputs, now, out);
       carryOut(out, now);
       adjustTicks(hasTicked, now);

@@ -392,6 +392,14 @@ class NodeDriverTest {
   }
 
   @Test
+  void aNodeGetsTheTurnsThatItRequestsWithoutTicks() throws InterruptedException {
+    node.tickIntervalMicrosMax = TimeUnit.HOURS.toMicros(1);
+    node.wakeUps.set(20);
+    driver.start();
+    assertTrue(node.lastWakeUp.await(10, TimeUnit.SECONDS));
+  }
+
+  @Test
   void anIdleNodeGetsFrequentTicksAgainAfterAnInput() throws InterruptedException {
     node.tickIntervalMicrosMax = TimeUnit.HOURS.toMicros(1);
     driver.start();

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.commit.CoordinatorMessage.PromisedTo;
 import meridian.commit.ParticipantMessage.MapRequest;
 import meridian.entry.Ballot;
@@ -45,6 +47,12 @@ final class ScriptedNode implements Node {
   volatile int writesEach = 1;
   volatile boolean broken;
   volatile long tickIntervalMicrosMax;
+
+  /// How many further turns the node requests.
+  final AtomicInteger wakeUps = new AtomicInteger();
+
+  final CountDownLatch lastWakeUp = new CountDownLatch(1);
+
   volatile int stepsAtTick;
   private volatile int steps;
 
@@ -123,7 +131,13 @@ final class ScriptedNode implements Node {
   }
 
   @Override
-  public void finish(Now now, Effects out) {}
+  public void finish(Now now, Effects out) {
+    if (wakeUps.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+      out.wakeAfter(300);
+    } else {
+      lastWakeUp.countDown();
+    }
+  }
 
   @Override
   public Timestamp clock(Now now) {

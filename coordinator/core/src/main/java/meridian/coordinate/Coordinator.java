@@ -12,6 +12,7 @@ import meridian.commit.SequencerMessage;
 import meridian.coordinate.clock.ClockQuorum;
 import meridian.coordinate.clock.CommitWait;
 import meridian.coordinate.clock.MinimumProposalTimestamp;
+import meridian.coordinate.commit.CommitBatcher;
 import meridian.coordinate.commit.CommitCounts;
 import meridian.coordinate.commit.CommitHandler;
 import meridian.coordinate.commit.ContentionStats;
@@ -72,6 +73,7 @@ public final class Coordinator implements Node {
   private final VoteCollector collector;
   private final ContentionStats contention = new ContentionStats();
   private final LoadShedder shedder = new LoadShedder();
+  private final CommitBatcher batcher = new CommitBatcher();
   private final CommitHandler commits;
   private final ProgramHandler programs;
   private final ReadHandler fetches;
@@ -213,7 +215,7 @@ public final class Coordinator implements Node {
 
   /// Returns the number of transactions, programs and reads in flight.
   public int inFlight() {
-    return commits.inFlight() + programs.inFlight() + fetches.inFlight();
+    return batcher.waitingCount() + commits.inFlight() + programs.inFlight() + fetches.inFlight();
   }
 
   /// Whether no client awaits a reply and no shard awaits a decision.
@@ -241,15 +243,21 @@ public final class Coordinator implements Node {
 
   @Override
   public void step(Input input, Now now, Effects out) {
-    List<Effects.Send> replies = out.sendsAhead(); // Replies to clients do not wait for the disk.
-    int first = replies.size();
+    int first = out.sendsAhead().size();
     handle(input, now, out);
+    reviewReplies(first, now, out);
+  }
+
+  /// Passes the replies from index `first` on through the rules that apply to all of them.
+  private void reviewReplies(int first, Now now, Effects out) {
+    List<Effects.Send> replies = out.sendsAhead(); // Replies to clients do not wait for the disk.
     for (int i = first; i < replies.size(); i++) {
       replies.set(
           i,
           withoutLostSnapshot(
               withEpochOfOutcome(withoutUnprovenAbort(withHolderAlias(replies.get(i))))));
       shedder.sent(replies.get(i), now);
+      batcher.sent(replies.get(i), now);
     }
   }
 
@@ -377,6 +385,10 @@ public final class Coordinator implements Node {
 
   private void deliver(Input.Deliver deliver, Now now, Effects out) {
     switch (deliver.message()) {
+      case ClientMessage.Commit m when knowsTime && !isFederated -> {
+        batcher.add(m, deliver.from());
+        startDueCommits(now, out);
+      }
       case ClientMessage.Request m -> {
         if (knowsTime) {
           onRequest(m, deliver.from(), now, out);
@@ -396,6 +408,15 @@ public final class Coordinator implements Node {
       case LeaderlessMessage.ToCoordinator m -> onLeaderless(m, deliver.from(), now, out);
       case CoordinatorMessage m -> onShard(m, deliver.from(), now, out);
       default -> {}
+    }
+  }
+
+  /// A commit is authorized and dated only now, as if it had arrived later.
+  private void startDueCommits(Now now, Effects out) {
+    for (CommitBatcher.Waiting due : batcher.takeDue(now)) {
+      if (knowsTime) {
+        onRequest(due.commit(), due.client(), now, out);
+      }
     }
   }
 
@@ -551,7 +572,12 @@ public final class Coordinator implements Node {
   }
 
   @Override
-  public void finish(Now now, Effects out) {}
+  public void finish(Now now, Effects out) {
+    int first = out.sendsAhead().size();
+    startDueCommits(now, out);
+    reviewReplies(first, now, out);
+    batcher.endTurn(now, out);
+  }
 
   @Override
   public Timestamp clock(Now now) {

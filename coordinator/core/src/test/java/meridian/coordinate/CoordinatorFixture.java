@@ -8,6 +8,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -84,6 +85,10 @@ public final class CoordinatorFixture {
   private final Hlc hlc = new Hlc(Timestamp.ZERO, 500);
   public final Coordinator coordinator;
   public long epochId;
+
+  /// The delay after which the last step requested another turn.
+  public OptionalLong wakeMicros = OptionalLong.empty();
+
   private long micros = 1;
   private long requests;
   private long sequence;
@@ -212,6 +217,7 @@ public final class CoordinatorFixture {
     Effects out = new Effects();
     coordinator.step(input, now(), out);
     coordinator.finish(now(), out);
+    wakeMicros = out.wakeMicros();
     out.contradictions().forEach(found -> contradictions.add(found.what()));
     assertTrue(out.writes().isEmpty(), "a coordinator keeps nothing on disk");
     sent.addAll(out.sendsAhead());

@@ -57,6 +57,7 @@ final class SimNodeDriver {
 
   private Optional<Sync> syncing = Optional.empty();
 
+  private long wakeDueMicros = Long.MAX_VALUE;
   private boolean draining;
   private boolean stepping;
   private boolean flushing;
@@ -164,6 +165,20 @@ final class SimNodeDriver {
     }
   }
 
+  private void wakeAfter(long micros) {
+    long waitMicros = machine.clock().trueWait(micros);
+    if (world.nowMicros() + waitMicros < wakeDueMicros) {
+      wakeDueMicros = world.nowMicros() + waitMicros;
+      world.tally().count("requested wake-ups");
+      later(
+          waitMicros,
+          () -> {
+            wakeDueMicros = Long.MAX_VALUE;
+            wake();
+          });
+    }
+  }
+
   private void drain() {
     draining = false;
     Effects out = new Effects();
@@ -179,6 +194,7 @@ final class SimNodeDriver {
     node.finish(now, out);
     stepping = false;
     world.observers().forEach(observer -> observer.stepped(machine.id(), node));
+    out.wakeMicros().ifPresent(this::wakeAfter);
     emit(out);
     if (!ended && !inbox.isEmpty()) {
       wake();

@@ -9,13 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiPredicate;
+import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.paxos.FastPathSettings;
+import meridian.paxos.PaxosMessage;
 import meridian.shard.Tuning;
 import meridian.txn.Attempt;
 import meridian.txn.Moment;
@@ -47,12 +51,21 @@ class InheritedScanTest {
     cluster.run(SECONDS);
   }
 
+  private void drop(BiPredicate<NodeId, Message> isLost) {
+    cluster
+        .world
+        .network()
+        .tamper((from, _, message) -> isLost.test(from, message) ? List.of() : List.of(0L));
+  }
+
   /// The restarted elector holds a tentative vote, and has not applied the copies again.
   @Test
   void aCandidateFindsTheConflictAmongUnappliedCopies() {
     write(A, 1);
     var before = new Moment.Exactly(cluster.session(0).seen());
     write(A, 2);
+    // The source copies the keys once its offers of a parcel have failed.
+    drop((_, message) -> message instanceof ParticipantMessage.AttachKeys);
     servers.cede(1, 3, KEYS, List.of(LEADER, SERVERS.getLast(), ELECTOR), () -> {});
     servers.tellCoordinator();
     // The coordinator learns the target's electorate.
@@ -73,6 +86,8 @@ class InheritedScanTest {
     assertEquals(Value.number(1), attempt.buffer().get(A).orElseThrow().value());
     attempt.put(A, Value.number(11));
     attempt.put(Z, Value.number(1));
+    // Only the elector can become a candidate.
+    drop((from, message) -> message instanceof PaxosMessage.PreVote && !from.equals(ELECTOR));
     cluster.world.machine(LEADER).crash();
     attempt.commit();
     cluster.run(SECONDS / 10);
