@@ -210,7 +210,6 @@ public final class ShardState {
           i.rows().forEach(row -> extents.written(row.key()));
         }
         raiseHorizon(i.horizon());
-        attachedSeal = attachedSeal > 0 && !i.rows().isEmpty() ? Long.MAX_VALUE : attachedSeal;
       }
       case Command.StartChain start when chain.isEmpty() ->
           chain = Optional.of(ChainRecorder.start(shard, ownership.keys().orElse(start.keys())));

@@ -31,8 +31,8 @@ import meridian.model.TxnPart;
 /// @param horizon the earliest timestamp at which the state can still be read
 /// @param wholeFromSlot the state is partial until this slot has been applied
 /// @param hasLifetimes whether the shard has ever stored a value with a lifetime
-/// @param attachedSeal the source's slot of the parcel that the open migration has last attached:
-///   zero if there is none, and the maximum once copied rows have followed it (rule H17)
+/// @param attachedSeal the source's slot of the parcel that the open migration has attached, or
+///   zero (rule H17)
 /// @param attachedSlot this shard's slot of its last attachment, or zero
 /// @param chain present once the shard keeps a ledger
 /// @param leaderless present during a leaderless period

@@ -40,6 +40,7 @@ import meridian.shard.TransferFixture.Letter;
 import meridian.simulate.kernel.Machine;
 import meridian.state.StateMessage;
 import meridian.storage.Feature;
+import meridian.storage.StateStore;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -185,6 +186,35 @@ class ParcelTest {
   }
 
   @Test
+  void aFileOutlastsTheSourcesLastRowInIt() {
+    fixture.run(1_000_000, A, B, C);
+    put("x", 1);
+    fixture.run(11_000_000, A, B, C);
+    announce(SPLIT);
+    awaitOwnership(A, B, C);
+    runUntil(() -> !fixture.machines.get(A).replica().shardState().hasAnyKeyIn(MOVED), A, B, C);
+    fixture.run(500_000, A, B, C);
+    ALL.forEach(fixture::restart);
+    assertValue("x", 1, A, B, C);
+  }
+
+  @Test
+  void aParcelOutlastsAFlushBeforeItsAttachment() {
+    fixture = new TransferFixture();
+    start();
+    fixture.lost = is(ParticipantMessage.AttachKeys.class);
+    announce(SPLIT);
+    StateStore state = fixture.machines.get(C).state;
+    runUntil(() -> !state.parcels().isEmpty(), A, B, C);
+    List<Parcel> sealed = state.parcels();
+    long before = target(C).shardState().slot();
+    deliverTo(A, new PaxosMessage.TransferLeader(TARGET, B));
+    fixture.run(500_000, A, B, C);
+    assertTrue(target(C).shardState().slot() > before);
+    assertEquals(sealed, state.parcels());
+  }
+
+  @Test
   void rangeTombstonesMoveWithTheKeysAndAreSwept() {
     start();
     fixture.lost = is(ParticipantMessage.CopyKeys.class);
@@ -240,6 +270,7 @@ class ParcelTest {
 
   @Test
   void aFetchWaitsForAPeerThatHasAttachedTheParcel() {
+    fixture = new TransferFixture(); // A replica answers only once it has flushed.
     start();
     fixture.lost = ofShard(SHARD, C).or(is(ParticipantMessage.AttachKeys.class));
     announce(SPLIT);

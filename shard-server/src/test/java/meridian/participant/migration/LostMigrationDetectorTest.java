@@ -298,6 +298,7 @@ class LostMigrationDetectorTest {
   /// and its node lacks the map that shows the migration.
   @Test
   void aLeaderReportsNoOutcomeBeforeItsBarrier() {
+    fixture.useFeaturesExcept(Feature.VERSION_5); // Discarding the keys would flush the decision.
     TxnPart part = fixture.part(fixture.txn(), List.of(), put("h", "1"));
     fixture.prepare(part);
     fixture.decide(part.txn(), new Decision.Commit(part.ts()));
