@@ -186,19 +186,6 @@ class ParcelTest {
   }
 
   @Test
-  void aFileOutlastsTheSourcesLastRowInIt() {
-    fixture.run(1_000_000, A, B, C);
-    put("x", 1);
-    fixture.run(11_000_000, A, B, C);
-    announce(SPLIT);
-    awaitOwnership(A, B, C);
-    runUntil(() -> !fixture.machines.get(A).replica().shardState().hasAnyKeyIn(MOVED), A, B, C);
-    fixture.run(500_000, A, B, C);
-    ALL.forEach(fixture::restart);
-    assertValue("x", 1, A, B, C);
-  }
-
-  @Test
   void aParcelOutlastsAFlushBeforeItsAttachment() {
     fixture = new TransferFixture();
     start();

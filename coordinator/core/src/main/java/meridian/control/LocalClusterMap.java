@@ -143,36 +143,18 @@ public final class LocalClusterMap {
     }
   }
 
-  /// Reads the map from the directory's leader. The read may fail because neither this node nor the
-  /// leader has the other's current address. A node that peers cannot dial therefore tries to
-  /// update its map, and with it the addresses, from any replica before it rethrows the failure
-  /// (rule N18).
+  /// Reads the map from the directory's leader. A standalone coordinator may lack the leader's
+  /// address, and is never dialled. It therefore updates its map from any replica before it
+  /// rethrows a failure (rule N18).
   private ClusterMap readFromDirectory() {
     try {
       return directory.refresh();
     } catch (MeridianException noLeader) {
-      if (!isDialled()) {
-        ClusterMap recent = directory.peek();
-        // On a server, ignore this map if the directory was rebuilt in between. The server's own
-        // map may have entries that the rebuild has lost, and must not be replaced before they are
-        // written back to the directory (rule N9).
-        if (host.self().isEmpty()
-            || MapRecovery.generation(recent) == MapRecovery.generation(map)) {
-          take(recent);
-        }
+      if (host.self().isEmpty()) {
+        take(directory.peek());
       }
       throw noLeader;
     }
-  }
-
-  /// Whether peers can dial this node: it is a server that listens at its address in the map.
-  /// Always true for an initial server, whose address is fixed.
-  private boolean isDialled() {
-    return host.self()
-        .map(this::serverOf)
-        .flatMap(map()::node)
-        .filter(own -> own.disk() == 0 || host.address().stream().allMatch(own.address()::equals))
-        .isPresent();
   }
 
   /// Changes the map, and returns the result.

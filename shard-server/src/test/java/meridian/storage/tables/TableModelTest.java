@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.entry.Command;
+import meridian.entry.Parcel;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -75,6 +77,23 @@ class TableModelTest {
             .replacing(new StateExtent.Versions(new RowSpan(between, RowPosition.END))));
 
     assertEquals(Optional.empty(), store.version(SHARD, key, Timestamp.MAX));
+  }
+
+  @Test
+  void aFileOutlastsTheFirstOfTheShardsThatShareIt() {
+    var version = new Version(new Timestamp(10), 1, Optional.of(Value.number(1)));
+    slot = 1;
+    store.flush(flush(new TreeMap<>(Map.of(key(1), List.of(version)))));
+    ShardId target = Samples.shard(2);
+    var seal = new Command.Seal(1, target, 0, KeyRange.ALL);
+    var parcel = new Parcel(seal, slot, version.ts(), Timestamp.ZERO, false, List.of());
+    ShardMetadata source = store.tables(SHARD).orElseThrow();
+    store.flush(StateFlush.of(SHARD, source, new StateFlush.Effect.Seals(parcel, List.of())));
+    store.flush(
+        StateFlush.of(target, ShardMetadata.empty(), new StateFlush.Effect.Attaches(parcel, 1)));
+    store.flush(StateFlush.erasure(SHARD));
+    store = disk.openState();
+    assertEquals(Optional.of(version), store.version(target, key(1), Timestamp.MAX));
   }
 
   private void run(long seed, int steps) {

@@ -36,7 +36,10 @@ class InheritedScanTest {
   private static final NodeId LEADER = SERVERS.get(1);
 
   private final ThreeRegions cluster =
-      new ThreeRegions(1, Tuning.DEFAULT.withFastPath(FastPathSettings.NEAREST), ClockBound.NONE);
+      new ThreeRegions(
+          1,
+          Tuning.builder().fastPath(FastPathSettings.NEAREST).flushMicros(86_400 * SECONDS).build(),
+          ClockBound.NONE);
   private final FourServers servers = new FourServers(cluster);
 
   private void write(Key key, long value) {
@@ -65,7 +68,7 @@ class InheritedScanTest {
     var before = new Moment.Exactly(cluster.session(0).seen());
     write(A, 2);
     // The source copies the keys once its offers of a parcel have failed.
-    drop((_, message) -> message instanceof ParticipantMessage.AttachKeys);
+    drop((_, message) -> message instanceof ParticipantMessage.ParcelStored);
     servers.cede(1, 3, KEYS, List.of(LEADER, SERVERS.getLast(), ELECTOR), () -> {});
     servers.tellCoordinator();
     // The coordinator learns the target's electorate.
