@@ -469,7 +469,8 @@ class ControlPlaneTest {
           nodes(1, 2).forEach(cluster::remove);
           cluster.messageFaults().end();
           cluster.world().machine(n(3)).boot();
-          operator.pause(2 * SECONDS);
+          // Later, n4 would refuse the transaction for lack of a majority (rule C22).
+          operator.pause(SECONDS / 2);
           var blind = new Batch().add(keys.getFirst(), 1).add(keys.getLast(), 1);
           var early = client.start(db -> db.execute(blind));
           recover(operator, nodes(1, 2));
