@@ -17,31 +17,36 @@ public final class Log {
   /// This many applied entries stay decoded, since a follower may still need them.
   private static final int RECENT_ENTRIES = 32;
 
+  /// The number of slots whose entries are packed together.
+  private static final int PACKED_ENTRIES = 32;
+
   /// The largest applied entry that is kept in encoded form. Encoding a larger one would save no
   /// memory: it consists mostly of values, which it shares with the unflushed state.
   private static final int ENCODED_BYTES_MAX = 1_024;
 
-  private sealed interface Held {
-    LogEntry entry();
+  /// Stands for the entry of one slot, or for those of several.
+  sealed interface Held permits Decoded, PackedEntries {
+    LogEntry entry(long slot);
 
-    Ballot origin();
+    Ballot origin(long slot);
 
-    long sizeBytes();
+    long sizeBytes(long slot);
   }
 
-  private record Decoded(LogEntry entry, long sizeBytes) implements Held {
+  record Decoded(LogEntry entry, long sizeBytes) implements Held {
     @Override
-    public Ballot origin() {
+    public LogEntry entry(long slot) {
+      return entry;
+    }
+
+    @Override
+    public Ballot origin(long slot) {
       return entry.origin();
     }
-  }
 
-  @SuppressWarnings("ArrayRecordComponent") // the array is never compared or modified
-  private record Encoded(byte[] bytes, EntryFormat format, Ballot origin, long sizeBytes)
-      implements Held {
     @Override
-    public LogEntry entry() {
-      return format.entry(bytes);
+    public long sizeBytes(long slot) {
+      return sizeBytes;
     }
   }
 
@@ -79,12 +84,12 @@ public final class Log {
 
   /// The entry in a slot that is still held.
   public LogEntry get(long slot) {
-    return entries.get(index(slot)).entry();
+    return entries.get(index(slot)).entry(slot);
   }
 
   /// The size of an entry that is still held, without decoding it.
   public long sizeBytes(long slot) {
-    return entries.get(index(slot)).sizeBytes();
+    return entries.get(index(slot)).sizeBytes(slot);
   }
 
   private int index(long slot) {
@@ -94,17 +99,23 @@ public final class Log {
     return (int) (slot - cutThrough - 1);
   }
 
-  /// Replaces the entry `RECENT_ENTRIES` slots before the applied one with its encoding. Applied
-  /// entries are rarely read again, and the JVM's garbage collector would copy some twenty objects
-  /// for each.
+  /// Packs the applied entries that are no longer recent, a run at a time. They are rarely read
+  /// again, and the JVM's garbage collector would copy some twenty objects for each.
   void applied(long slotApplied, EntryFormat format) {
-    long slot = slotApplied - RECENT_ENTRIES;
-    if (holds(slot)
-        && entries.get(index(slot)) instanceof Decoded(LogEntry entry, long sizeBytes)
-        && sizeBytes <= ENCODED_BYTES_MAX) {
-      Ballot previous = originOf(slot - 1);
-      Ballot shared = previous.equals(entry.origin()) ? previous : entry.origin();
-      entries.set(index(slot), new Encoded(format.encode(entry), format, shared, sizeBytes));
+    long last = slotApplied - RECENT_ENTRIES;
+    if (last % PACKED_ENTRIES != 0 || !holds(last)) {
+      return;
+    }
+    List<Decoded> run = new ArrayList<>();
+    for (long slot = Math.max(slotFirst(), last - PACKED_ENTRIES + 1); slot <= last; slot++) {
+      if (entries.get(index(slot)) instanceof Decoded decoded
+          && decoded.sizeBytes() <= ENCODED_BYTES_MAX) {
+        run.add(decoded);
+      }
+    }
+    if (!run.isEmpty()) {
+      var packed = new PackedEntries(run, format);
+      run.forEach(decoded -> entries.set(index(decoded.entry().slot()), packed));
     }
   }
 
@@ -117,7 +128,7 @@ public final class Log {
 
   /// Returns the ballot that created a held entry, or the last entry truncated from the front.
   public Ballot originOf(long slot) {
-    return slot == cutThrough ? cutOrigin : entries.get(index(slot)).origin();
+    return slot == cutThrough ? cutOrigin : entries.get(index(slot)).origin(slot);
   }
 
   /// Returns the entries from a slot on, which must not be truncated: at most `entriesMax` entries

@@ -38,6 +38,8 @@ class LogTest {
     assertNotSame(entries.getFirst(), log.get(1));
     assertSame(entries.getLast(), log.get(100));
     isTheSame(entries, 0, log);
+    log.cut(10, Entries.B1);
+    isTheSame(entries, 10, log);
   }
 
   @Test
