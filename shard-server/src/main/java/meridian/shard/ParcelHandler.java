@@ -22,7 +22,8 @@ import meridian.storage.StateReader;
 /// from a peer if its node has none (rules H16 to H18).
 final class ParcelHandler {
   /// How long a target's replica waits for its node's source replica before it asks its peers.
-  private static final long WAIT_MICROS = 3_000_000;
+  /// Until it has the keys, it could not be the survivor of a rebuild.
+  private static final long WAIT_MICROS = 500_000;
 
   private final ShardReplica owner;
   private final StateReader state;
