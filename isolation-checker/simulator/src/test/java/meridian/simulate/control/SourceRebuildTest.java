@@ -95,9 +95,14 @@ class SourceRebuildTest {
           NodeId target = join(run.operator, 1).getFirst();
           move(run.operator, S2, List.of(target));
           run.client.call(run.operator, db -> db.add(OF_S1, 1));
-          run.cluster.setFull(target, true);
+          // A merge into a shard that is known to be full would be refused.
+          run.drop((from, to, m) -> m instanceof ParticipantMessage.CopyKeys);
           run.merge();
+          run.cluster.setFull(target, true);
+          run.operator.pause(SECONDS);
+          run.drop((from, to, m) -> false);
           run.operator.pause(2 * SECONDS);
+          assertTrue(run.operator.map().cuts().isChanging());
           run.loseMajority();
           run.rebuild(S1);
           assertEquals(Optional.of(ONE), run.get(OF_S1));

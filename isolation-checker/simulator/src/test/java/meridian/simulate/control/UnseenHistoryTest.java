@@ -161,10 +161,11 @@ class UnseenHistoryTest {
 
   @Test
   void aWaitingCommitIsNotSentAgainInAnotherEpoch() {
-    breakS1WithoutN3();
     var client = new ScriptedClient(cluster, N2);
+    loseMajorityOfS1(List.of(N1));
+    // Later, n2 would refuse the commit for lack of a majority (rule C22).
     var commit = client.start(db -> readAndWrite(db, List.of(IN_S2), IN_S1).commit());
-    operator.pause(SECONDS / 4);
+    operator.pause(3 * SECONDS);
     assertTrue(rebuild(N1, S1));
     operator.await("the commit", commit::isDone);
 
@@ -407,14 +408,19 @@ class UnseenHistoryTest {
     return breakS1WithoutN3(List.of(N1));
   }
 
-  /// Moves s1 to some servers and a new one, stops n3, and loses the new server, which it returns.
   private NodeId breakS1WithoutN3(List<NodeId> others) {
+    NodeId joined = loseMajorityOfS1(others);
+    operator.pause(3 * SECONDS);
+    return joined;
+  }
+
+  /// Moves s1 to some servers and a new one, stops n3, and loses the new server, which it returns.
+  private NodeId loseMajorityOfS1(List<NodeId> others) {
     NodeId joined = join(operator, 1).getFirst();
     move(operator, S1, Stream.concat(others.stream(), Stream.of(joined)).toList());
     operator.pause(2 * SECONDS);
     cluster.world().machine(N3).crash();
     cluster.remove(joined);
-    operator.pause(3 * SECONDS);
     return joined;
   }
 
