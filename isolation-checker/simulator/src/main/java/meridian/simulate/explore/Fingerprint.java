@@ -79,6 +79,8 @@ record Fingerprint(long high, long low) {
           "meridian.participant.maintenance.LedgerChainStarter",
           // Sheds only with more requests in flight than any exploration has.
           "meridian.coordinate.commit.LoadShedder",
+          // Delays only concurrent commits, and each coordinator has one.
+          "meridian.coordinate.commit.CommitBatcher",
           // No exploration claims a turn.
           "meridian.participant.turn.TurnQueues",
           "meridian.participant.turn.TurnMaintenance",

@@ -25,8 +25,10 @@ import meridian.shard.ShardNode;
 import meridian.shard.ShardReplica;
 import meridian.simulate.cluster.NodeAssemblyFactory;
 import meridian.simulate.kernel.DurableLogs;
+import meridian.simulate.kernel.StaticShardHost;
 import meridian.state.ShardState;
 import meridian.storage.EmptyStateReader;
+import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.StateFlush;
 import meridian.storage.Version;
@@ -46,6 +48,15 @@ abstract sealed class NodeProcess {
 
   private static final long HOUR_MILLIS = 3_600_000;
   private static final Timestamp START = Timestamp.ofMicros(START_MICROS);
+
+  /// Makes migrations copy their keys, as during an upgrade. A parcel needs a state store.
+  private static final StaticShardHost COPYING_HOST =
+      new StaticShardHost() {
+        @Override
+        public boolean isInUse(Feature feature) {
+          return feature != Feature.VERSION_5 && super.isInUse(feature);
+        }
+      };
 
   /// A random generator that always returns zero.
   static final class ZeroRandom implements RandomGenerator {
@@ -142,7 +153,7 @@ abstract sealed class NodeProcess {
               LogArchive.NONE,
               // Explorations are too short to flush, so all state derives from the log.
               new EmptyStateReader()),
-          NodeAssemblyFactory.HOST,
+          scenario.change().isPresent() ? COPYING_HOST : NodeAssemblyFactory.HOST,
           scenario.change().isPresent() ? new SequentialRandom() : new ZeroRandom(),
           now);
     }

@@ -163,7 +163,8 @@ class UnseenHistoryTest {
   void aWaitingCommitIsNotSentAgainInAnotherEpoch() {
     var client = new ScriptedClient(cluster, N2);
     loseMajorityOfS1(List.of(N1));
-    // Later, n2 would refuse the commit for lack of a majority (rule C22).
+    // The leader has resigned by now. Later, n2 would refuse the commit (rule C22).
+    operator.pause(SECONDS);
     var commit = client.start(db -> readAndWrite(db, List.of(IN_S2), IN_S1).commit());
     operator.pause(3 * SECONDS);
     assertTrue(rebuild(N1, S1));
