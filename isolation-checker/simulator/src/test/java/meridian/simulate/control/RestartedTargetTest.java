@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import meridian.commit.ParticipantMessage;
 import meridian.directory.ClusterMap.State;
 import meridian.model.Key;
 import meridian.model.Message;
@@ -31,6 +33,17 @@ class RestartedTargetTest {
   @Test
   @Tag("slow")
   void theTargetKeepsItsCommits() {
+    loseMajorityAfterSplit(message -> message instanceof ParticipantMessage.ParcelStored);
+  }
+
+  /// The survivor has missed the seal, and so has no parcel (rule H18).
+  @Test
+  @Tag("slow")
+  void theTargetKeepsTheKeysThatItHasFetched() {
+    loseMajorityAfterSplit(_ -> false);
+  }
+
+  private static void loseMajorityAfterSplit(Predicate<Message> isLost) {
     play(
         (cluster, operator) -> {
           var client = new ScriptedClient(cluster, LOST.getFirst());
@@ -40,7 +53,9 @@ class RestartedTargetTest {
           network.tamper(
               (from, to, message) -> {
                 boolean isCut = from.equals(SURVIVOR) != to.equals(SURVIVOR) && isMissed(message);
-                return cluster.admits(from, to) && !isCut ? List.of(0L) : List.of();
+                return cluster.admits(from, to) && !isCut && !isLost.test(message)
+                    ? List.of(0L)
+                    : List.of();
               });
           cluster.messageFaults().begin();
           cluster.messageFaults().withholdMaps(SURVIVOR, 90 * SECONDS);

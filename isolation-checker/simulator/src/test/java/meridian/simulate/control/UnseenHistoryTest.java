@@ -166,7 +166,7 @@ class UnseenHistoryTest {
     // The leader has resigned by now. Later, n2 would refuse the commit (rule C22).
     operator.pause(SECONDS);
     var commit = client.start(db -> readAndWrite(db, List.of(IN_S2), IN_S1).commit());
-    operator.pause(3 * SECONDS);
+    operator.pause(SECONDS / 4);
     assertTrue(rebuild(N1, S1));
     operator.await("the commit", commit::isDone);
 
