@@ -99,6 +99,7 @@ class CommitAdmissionTest {
   private boolean isAsked(Write write) {
     fixture.sent.clear();
     fixture.commit(write);
+    fixture.pass(CommitBatcher.INTERVAL_MICROS);
     return !fixture.take(ParticipantMessage.PrepareTxn.class).isEmpty();
   }
 
