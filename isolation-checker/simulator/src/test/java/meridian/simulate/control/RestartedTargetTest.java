@@ -17,6 +17,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.paxos.PaxosMessage;
+import meridian.shard.Tuning;
 import meridian.simulate.kernel.SimNetwork;
 import meridian.state.StateMessage;
 import org.junit.jupiter.api.Tag;
@@ -45,6 +46,8 @@ class RestartedTargetTest {
 
   private static void loseMajorityAfterSplit(Predicate<Message> isLost) {
     play(
+        3,
+        Tuning.builder().flushMicros(86_400 * SECONDS).build(),
         (cluster, operator) -> {
           var client = new ScriptedClient(cluster, LOST.getFirst());
           client.call(operator, db -> db.add(KEY, 1));

@@ -219,9 +219,12 @@ class StalledChangeTest {
   }
 
   static void play(int founders, BiConsumer<ControlCluster, SimOperator> schedule) {
+    play(founders, Tuning.DEFAULT, schedule);
+  }
+
+  static void play(int founders, Tuning tuning, BiConsumer<ControlCluster, SimOperator> schedule) {
     ControlCluster cluster =
-        new ControlCluster(
-            1, ControlPlan.of(founders, founders, Tuning.DEFAULT, 10_000), Trace.silent());
+        new ControlCluster(1, ControlPlan.of(founders, founders, tuning, 10_000), Trace.silent());
     try {
       SimOperator operator = new SimOperator(cluster, 25 * SECONDS);
       operator.awaitSetup();
