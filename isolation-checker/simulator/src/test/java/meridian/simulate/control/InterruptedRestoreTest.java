@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import meridian.backup.Ticker;
 import meridian.backup.job.SimulatedBackup;
 import meridian.client.Database;
@@ -18,6 +19,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.Trace;
+import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -65,6 +67,8 @@ class InterruptedRestoreTest {
     try (var backup = new SimulatedBackup(cluster.oracles().versions().newest(), rows)) {
       for (int stored : List.of(0, 1, KEYS.size())) {
         Key prefix = Key.utf8("to" + stored + "/");
+        // The first row has a commit of its own. The next commit must not overtake the crash.
+        dropCommits(commit -> commit.writes().size() > stored);
         var first =
             client.start(db -> restore(backup, prefix, db.withTimeout(Duration.ofSeconds(1))));
         while (values(prefix).size() < stored && !first.isDone()) {
@@ -76,6 +80,7 @@ class InterruptedRestoreTest {
         operator.await("the end of the first run", first::isDone);
         assertTrue(first.isCompletedExceptionally() || values(prefix).equals(KEYS));
         assertEquals(stored, values(prefix).size());
+        dropCommits(_ -> false);
 
         long written = client.call(operator, db -> restore(backup, prefix, db));
         operator.pause(SimOperator.SECONDS);
@@ -83,6 +88,18 @@ class InterruptedRestoreTest {
         assertEquals(KEYS, values(prefix));
       }
     }
+  }
+
+  private void dropCommits(Predicate<ClientMessage.Commit> isLost) {
+    cluster
+        .world()
+        .network()
+        .tamper(
+            (from, to, message) ->
+                !cluster.admits(from, to)
+                        || (message instanceof ClientMessage.Commit commit && isLost.test(commit))
+                    ? List.of()
+                    : List.of(0L));
   }
 
   /// Returns the values under a prefix, according to the chosen log entries.
