@@ -19,6 +19,7 @@ import meridian.state.StateMessage.SnapshotChunk;
 import meridian.state.StateMessage.SnapshotFetch;
 import meridian.state.StateMessage.SnapshotOffer;
 import meridian.storage.SnapshotRow;
+import meridian.storage.StateGap;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
@@ -101,6 +102,18 @@ final class StateCodec {
     out.message(2, offer.ballot(), RecordCodec::ballot);
     out.message(3, offer.tables(), RecordCodec::tables);
     out.optional(4, offer.configuration(), RecordCodec::configuration);
+    out.list(5, offer.gaps(), StateCodec::gapBound);
+  }
+
+  private static void gapBound(WireWriter out, StateGap.Bound bound) {
+    out.number(1, bound.slot());
+    out.message(2, bound.origin(), RecordCodec::ballot);
+    ModelCodec.ts(out, 3, bound.newest());
+  }
+
+  private static StateGap.Bound gapBound(WireReader in) throws BadMessage {
+    return new StateGap.Bound(
+        in.natural(1), in.message(2, RecordCodec::ballot), ModelCodec.ts(in, 3));
   }
 
   private static SnapshotOffer snapshotOffer(WireReader in) throws BadMessage {
@@ -108,7 +121,8 @@ final class StateCodec {
         shard(in, 1),
         in.message(2, RecordCodec::ballot),
         in.message(3, RecordCodec::tables),
-        in.optional(4, RecordCodec::configuration));
+        in.optional(4, RecordCodec::configuration),
+        in.list(5, StateCodec::gapBound));
   }
 
   private static void snapshotFetch(WireWriter out, SnapshotFetch fetch) {
@@ -117,6 +131,7 @@ final class StateCodec {
     out.number(3, fetch.slot());
     out.message(4, fetch.after(), StateCodec::cursor);
     out.number(5, fetch.piecesAhead());
+    out.flag(6, fetch.acceptsGaps());
   }
 
   private static SnapshotFetch snapshotFetch(WireReader in) throws BadMessage {
@@ -125,7 +140,8 @@ final class StateCodec {
         in.message(2, RecordCodec::ballot),
         in.natural(3),
         in.message(4, StateCodec::cursor),
-        in.smallNatural(5));
+        in.smallNatural(5),
+        in.flag(6));
   }
 
   private static void snapshotChunk(WireWriter out, SnapshotChunk chunk) {
@@ -138,6 +154,7 @@ final class StateCodec {
     out.list(7, chunk.outcomes(), RecordCodec::txnRecord);
     out.optional(8, chunk.next(), StateCodec::cursor);
     ModelCodec.ts(out, 9, chunk.horizon());
+    out.optional(10, chunk.gap(), StateCodec::gapBound);
   }
 
   private static SnapshotChunk snapshotChunk(WireReader in) throws BadMessage {
@@ -150,7 +167,8 @@ final class StateCodec {
         in.list(6, RecordCodec::row),
         in.list(7, RecordCodec::txnRecord),
         in.optional(8, StateCodec::cursor),
-        ModelCodec.ts(in, 9));
+        ModelCodec.ts(in, 9),
+        in.optional(10, StateCodec::gapBound));
   }
 
   private static void cursor(WireWriter out, Cursor cursor) {

@@ -164,8 +164,19 @@ public sealed interface CoordinatorMessage extends Message {
     /// own.
     public static final String DAMAGED = "a stored copy of these keys is damaged";
 
+    /// The same, from a leader that has asked its peers for a repair in vain (rule M33).
+    public static final String UNREPAIRABLE = DAMAGED + ", and no reachable replica can repair it";
+
+    /// What a client is told about such damage.
+    public static final String REMEDY =
+        "no reachable replica has an intact copy, so start the shard's other servers, or restore a backup";
+
     public boolean isDamage() {
-      return why.equals(DAMAGED);
+      return why.equals(DAMAGED) || isUnrepairable();
+    }
+
+    public boolean isUnrepairable() {
+      return why.equals(UNREPAIRABLE);
     }
   }
 

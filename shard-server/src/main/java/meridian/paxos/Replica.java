@@ -649,6 +649,18 @@ public final class Replica {
     applyChosen(now, out);
   }
 
+  /// Applies the log through a slot, if it holds the entry that a peer knows to be chosen there.
+  /// Logs that agree in one slot are equal up to it.
+  public void applyThrough(long slot, Ballot origin, Now now, Effects out) {
+    if (leader.isEmpty()
+        && slot > acceptor.chosenThrough()
+        && acceptor.log().matches(slot, origin)) {
+      acceptor.choose(slot);
+      acceptor.unstage();
+      applyChosen(now, out);
+    }
+  }
+
   /// Applies the chosen entries, until the state machine declines one.
   public void applyChosen(Now now, Effects out) {
     while (applied < acceptor.chosenThrough()

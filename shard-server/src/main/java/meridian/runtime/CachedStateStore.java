@@ -19,6 +19,8 @@ import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
 import meridian.storage.StateFlush;
+import meridian.storage.StateGap;
+import meridian.storage.StateReader;
 import meridian.storage.StateStore;
 import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
@@ -190,6 +192,16 @@ public final class CachedStateStore implements StateStore {
   @Override
   public List<CorruptRecord> damage(ShardId shard) {
     return store.damage(shard);
+  }
+
+  @Override
+  public List<StateGap> gaps(ShardId shard) {
+    return store.gaps(shard);
+  }
+
+  @Override
+  public StateReader ignoringGaps() {
+    return store.ignoringGaps();
   }
 
   @Override

@@ -46,6 +46,7 @@ final class LeaderMover {
   private long retryMicros;
 
   private long partitionRetryMicros;
+  private long damageRetryMicros;
 
   LeaderMover(ShardId shard, Tuning tuning, Replica replica, ClusterLayoutView layout) {
     this.layout = layout;
@@ -190,6 +191,22 @@ final class LeaderMover {
     retryMicros = now.monotonicMicros() + RETRY_MICROS;
     replica.on(
         new PaxosMessage.TransferLeader(shard, successor), replica.membership().self(), now, out);
+  }
+
+  /// Hands over to the source of a long repair, which can serve the damaged keys meanwhile (rule
+  /// M33).
+  void yieldToIntact(NodeId source, Now now, Effects out) {
+    boolean isPossible =
+        replica
+            .leader()
+            .filter(
+                leader ->
+                    isSettled(leader, now) && leader.isReady(source, now) && leader.hasRoom(source))
+            .isPresent();
+    if (isPossible && now.monotonicMicros() >= damageRetryMicros) {
+      damageRetryMicros = now.monotonicMicros() + RETRY_MICROS;
+      handOver(source, now, out);
+    }
   }
 
   private List<NodeId> successors(NearbyServers nearby, Now now) {

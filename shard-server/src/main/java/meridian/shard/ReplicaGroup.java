@@ -19,6 +19,7 @@ import meridian.paxos.Leader;
 import meridian.paxos.Log;
 import meridian.state.SettledShards;
 import meridian.storage.Feature;
+import meridian.storage.StateExtent;
 
 /// Gives a participant access to its shard's Paxos group, through the local replica.
 final class ReplicaGroup implements Group {
@@ -225,5 +226,15 @@ final class ReplicaGroup implements Group {
   @Override
   public List<Parcel> parcels() {
     return here.parcels().stored();
+  }
+
+  @Override
+  public boolean isUnrepairable(StateExtent damaged) {
+    return here.damage().isUnrepairable(damaged);
+  }
+
+  @Override
+  public boolean hasGaps() {
+    return here.hasGaps();
   }
 }

@@ -44,6 +44,7 @@ import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.RecoveredLog;
 import meridian.storage.ShardMetadata;
@@ -116,7 +117,8 @@ public final class ShardReplica implements StateMachine {
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer, scanPermit);
     long chunkBytes = SnapshotSender.pieceBytes(tuning.flushBytes());
-    this.receiver = new SnapshotReceiver(owned.id(), this::nearest);
+    this.receiver =
+        new SnapshotReceiver(owned.id(), this::nearest, () -> layout.isInUse(Feature.VERSION_5));
     this.sender = new SnapshotSender(owned.id(), state, chunkBytes);
     this.repairer =
         new StateRepairer(owned.id(), this::repairers, state, () -> shardState().attachedSlot());
@@ -423,7 +425,7 @@ public final class ShardReplica implements StateMachine {
         : StateMessage.Condition.IN_PIECES;
   }
 
-  private List<LogEntry> unapplied() {
+  List<LogEntry> unapplied() {
     Log log = group.log();
     return LongStream.rangeClosed(replica.applied() + 1, log.slotLast())
         .filter(log::holds)
@@ -481,7 +483,7 @@ public final class ShardReplica implements StateMachine {
     switch (kind) {
       case STATE -> flusher.stateStored(now, out);
       case CHUNK -> synchronizer.chunkStored(now, out);
-      case SEAL -> {}
+      case SEAL, GAPS -> {}
       case ATTACH -> parcels.installed(now, out);
       case REPAIR -> {
         if (repairer.repaired()) {
@@ -576,7 +578,14 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public boolean mayChangeMembers() {
-    return participant.leaderless().leadsWithoutPeriod() && !participant.isAttaching();
+    return participant.leaderless().leadsWithoutPeriod()
+        && !participant.isAttaching()
+        && !hasGaps();
+  }
+
+  /// Whether an absent member may hold the last copy of some rows (rule M32).
+  boolean hasGaps() {
+    return !state.gaps(id()).isEmpty();
   }
 
   @Override

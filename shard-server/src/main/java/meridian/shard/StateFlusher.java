@@ -45,6 +45,8 @@ final class StateFlusher {
     CHUNK,
     /// The replacement for damaged data.
     REPAIR,
+    /// The declaration that transfers may pass over some damage.
+    GAPS,
     /// A parcel for a migration's target.
     SEAL,
     /// The versions of a parcel.

@@ -1,7 +1,11 @@
 package meridian.shard;
 
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.entry.Command;
+import meridian.entry.Configuration;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
@@ -16,6 +20,7 @@ import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 
 /// Exchanges stored state with other replicas: snapshots for those that lag, and repairs for
@@ -30,6 +35,9 @@ final class StateSynchronizer {
 
   /// The peers' requests for repairs that wait for a flush of this replica.
   private final SortedMap<NodeId, StateMessage.SnapshotFetch> deferred = new TreeMap<>();
+
+  /// The damage to declare as a gap once the flush in progress has ended.
+  private Optional<StateExtent> pendingGap = Optional.empty();
 
   StateSynchronizer(
       ShardReplica owner,
@@ -55,7 +63,7 @@ final class StateSynchronizer {
       // forgotten (rule M4). If it stored a snapshot now and then restarted, its disk would no
       // longer be empty, and it would skip that step.
       case StateMessage.SnapshotOffer m when replica().isNewcomer() -> {}
-      case StateMessage.SnapshotChunk m when repairer.awaits(m) -> onRepairChunk(m, out);
+      case StateMessage.SnapshotChunk m when repairer.awaits(m) -> onRepairChunk(m, from, now, out);
       // Ignore an offer whose configuration comes from a rebuild that excludes this replica. The
       // node must learn that configuration from a `Members` message instead, because handling that
       // message erases the replica (rule N13).
@@ -87,8 +95,17 @@ final class StateSynchronizer {
   /// repairs are served only from disk.
   ///
   /// If damage prevents the flush, the replica waits until that is repaired.
+  ///
+  /// A replica whose log reaches the bound of a gap first stores the state of that slot, since the
+  /// transfer discards the log, and the gap could then never be filled (rule M32).
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
-    if (flusher.bufferedBytes() == 0) {
+    if (!receiver.isReceiving()) {
+      m.gaps().forEach(gap -> replica().applyThrough(gap.slot(), gap.origin(), now, out));
+    }
+    long chosen = replica().acceptor().chosenThrough();
+    long stored = flusher.flushedMetadata().slot();
+    boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
+    if (flusher.bufferedBytes() == 0 && !mayFillGap) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {
       flusher.flush(now, out);
@@ -111,12 +128,41 @@ final class StateSynchronizer {
         flusher.flush(now, out);
       }
     } else {
-      runOrRepair(() -> sender.onFetch(m, from, replica().slotFirstToSend(), now, out));
+      try {
+        sender.onFetch(m, from, replica().slotFirstToSend(), now, out);
+      } catch (CorruptRecord damaged) {
+        repairer.found(damaged);
+        if (m.acceptsGaps() && mayDeclareGap(damaged.extent(), from) && flusher.mayFlush()) {
+          pendingGap = Optional.of(damaged.extent());
+          flusher.flush(now, out);
+        }
+      }
     }
   }
 
-  /// Answers the requests that have waited for a flush.
+  /// Whether to let a member's transfer pass over damage. The shard then continues without the
+  /// replica that may have an intact copy, so that one must remain a member, and keep its keys.
+  private boolean mayDeclareGap(StateExtent damaged, NodeId receiving) {
+    Configuration newest = owner.group().configuration();
+    return replica().leader().isPresent()
+        && shardState().barrier().configuration() == newest.number()
+        && newest.isMember(receiving)
+        && repairer.isUnrepairable(damaged)
+        && !Loops.any(
+            owner.unapplied(),
+            entry ->
+                entry.command() instanceof Command.Configure
+                    || entry.command() instanceof Command.Remap);
+  }
+
+  /// Declares a gap, and answers the requests, that have waited for a flush.
   void flushed(Now now, Effects out) {
+    ShardMetadata stored = flusher.flushedMetadata();
+    if (pendingGap.isPresent() && flusher.mayFlush() && stored.isComplete()) {
+      var declaration = new StateFlush.Effect.DeclaresGaps(pendingGap.get());
+      flusher.begin(FlushKind.GAPS, StateFlush.of(owner.id(), stored, declaration), out);
+    }
+    pendingGap = Optional.empty();
     var waiting = new TreeMap<>(deferred);
     deferred.clear();
     waiting.forEach((peer, fetch) -> onFetch(fetch, peer, now, out));
@@ -151,12 +197,18 @@ final class StateSynchronizer {
     receiver.takeAhead().ifPresent(m -> runOrRepair(() -> onChunk(m, now, out)));
   }
 
-  private void onRepairChunk(StateMessage.SnapshotChunk m, Effects out) {
+  private void onRepairChunk(StateMessage.SnapshotChunk m, NodeId from, Now now, Effects out) {
     replica().leader().ifPresent(leading -> leading.shown(m.sentAtSlot()));
     if (!flusher.isFlushing() && !receiver.isReceiving()) {
       repairer
           .onChunk(m, flusher.flushedMetadata(), repairSlotMax(m))
-          .ifPresent(flush -> repair(flush, out));
+          .ifPresent(
+              flush -> {
+                repair(flush, out);
+                if (repairer.isProlonged()) {
+                  owner.mover().yieldToIntact(from, now, out);
+                }
+              });
     }
   }
 

@@ -7,6 +7,7 @@ import meridian.entry.Command;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Write;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 
 /// Applies writes to a partial state, in which a transfer or a repair has stored versions of later
@@ -25,12 +26,12 @@ final class PartialStateReplay {
 
   /// Returns the version that a write in a slot adds, if any.
   ///
-  /// @throws meridian.storage.CorruptRecord if a version that it reads is damaged
+  /// @throws CorruptRecord if it adds to a damaged version
   Optional<Version> of(Write write, Timestamp ts, long slot) {
     // Use one read both to check for this write's version and to find the previous value. With two
     // reads, a snapshot chunk could store the result of an addition in between, and the addition
     // would then be applied to its own result.
-    Optional<Version> stored = versions.flushedAsOf(write.key(), ts);
+    Optional<Version> stored = stored(write, ts);
     if (isAt(stored, ts)) {
       return stored.filter(version -> isHidden(write.key()));
     }
@@ -40,6 +41,18 @@ final class PartialStateReplay {
     Optional<Version> visible =
         before.map(base -> versions.tombstones().mask(write.key(), base, ts));
     return Optional.of(ShardState.written(write, visible, ts, slot));
+  }
+
+  /// Only an addition needs a damaged version. Any other write is simply stored again.
+  private Optional<Version> stored(Write write, Timestamp ts) {
+    try {
+      return versions.flushedAsOf(write.key(), ts);
+    } catch (CorruptRecord damaged) {
+      if (write instanceof Write.Add) {
+        throw damaged;
+      }
+      return Optional.empty();
+    }
   }
 
   /// Returns the version that a row imported by a migration adds, if any. The result must match

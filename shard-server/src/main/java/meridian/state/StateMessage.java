@@ -1,5 +1,6 @@
 package meridian.state;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.entry.Ballot;
@@ -18,7 +19,9 @@ import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
+import meridian.storage.StateGap;
 import meridian.storage.TxnRecord;
+import meridian.storage.Version;
 
 /// The messages by which replicas transfer and repair state. The whole state is transferred when
 /// the log no longer has the entries that a follower needs. A repair fetches only the damaged
@@ -50,9 +53,24 @@ public sealed interface StateMessage extends Message {
   ///
   /// @param configuration the newest configuration that the sender knows, whose `Configure` entry
   ///   may be truncated; empty for the initial configuration
+  /// @param gaps the bounds of the gaps in the sender's state (rule M32)
   record SnapshotOffer(
-      ShardId shard, Ballot ballot, ShardMetadata tables, Optional<Configuration> configuration)
+      ShardId shard,
+      Ballot ballot,
+      ShardMetadata tables,
+      Optional<Configuration> configuration,
+      List<StateGap.Bound> gaps)
       implements StateMessage {
+    public SnapshotOffer {
+      gaps = List.copyOf(gaps);
+    }
+
+    /// Creates the offer of a state without gaps.
+    public SnapshotOffer(
+        ShardId shard, Ballot ballot, ShardMetadata tables, Optional<Configuration> configuration) {
+      this(shard, ballot, tables, configuration, List.of());
+    }
+
     /// Creates an offer for a group that has never changed its members.
     public SnapshotOffer(ShardId shard, Ballot ballot, ShardMetadata tables) {
       this(shard, ballot, tables, Optional.empty());
@@ -62,8 +80,16 @@ public sealed interface StateMessage extends Message {
   /// Requests the rows after a cursor, from the snapshot as of a slot.
   ///
   /// @param piecesAhead how many further chunks may be sent without a request
-  record SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead)
+  /// @param acceptsGaps whether the receiver knows [SnapshotChunk#gap]. Any other would take the
+  ///   missing rows for deleted
+  record SnapshotFetch(
+      ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead, boolean acceptsGaps)
       implements StateMessage {
+    /// Creates a request that stops at the sender's damage.
+    public SnapshotFetch(ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead) {
+      this(shard, ballot, slot, after, piecesAhead, false);
+    }
+
     /// Returns a request for a single chunk, from any state that is no older than `slot`.
     public static SnapshotFetch ofRepair(ShardId shard, Ballot ballot, long slot, Cursor after) {
       return new SnapshotFetch(shard, ballot, slot, after, 0);
@@ -85,6 +111,7 @@ public sealed interface StateMessage extends Message {
   /// @param next the cursor of the next chunk, or empty if this is the last
   /// @param horizon the horizon of the sender's stored state: the rows may lack versions that were
   ///   overwritten before it. Zero from a release that does not send it
+  /// @param gap present if the chunk lies in a gap of the sender's state, and so lacks rows
   record SnapshotChunk(
       ShardId shard,
       Ballot ballot,
@@ -94,11 +121,26 @@ public sealed interface StateMessage extends Message {
       List<SnapshotRow> rows,
       List<TxnRecord> outcomes,
       Optional<Cursor> next,
-      Timestamp horizon)
+      Timestamp horizon,
+      Optional<StateGap.Bound> gap)
       implements StateMessage {
     public SnapshotChunk {
       rows = List.copyOf(rows);
       outcomes = List.copyOf(outcomes);
+    }
+
+    /// Creates a chunk that lacks nothing.
+    public SnapshotChunk(
+        ShardId shard,
+        Ballot ballot,
+        long slot,
+        Cursor after,
+        long sentAtSlot,
+        List<SnapshotRow> rows,
+        List<TxnRecord> outcomes,
+        Optional<Cursor> next,
+        Timestamp horizon) {
+      this(shard, ballot, slot, after, sentAtSlot, rows, outcomes, next, horizon, Optional.empty());
     }
 
     /// Creates a chunk that does not raise the receiver's horizon.
@@ -117,21 +159,45 @@ public sealed interface StateMessage extends Message {
     /// Returns the flush that replaces all that is stored between this chunk's cursors. A row that
     /// the sender has collected must go too, since its deletion may have gone with it (rule M5).
     public StateFlush flushWith(ShardMetadata metadata) {
-      StateExtent extent =
-          switch (after) {
-            case Cursor.Keys from ->
-                new StateExtent.Versions(
-                    new RowSpan(
-                        from.position(),
-                        next.orElse(Cursor.Outcomes.ALL) instanceof Cursor.Keys to
-                            ? to.position()
-                            : RowPosition.END));
-            case Cursor.Outcomes from ->
-                new StateExtent.Outcomes(
-                    Optional.of(from.after()).filter(_ -> !from.equals(Cursor.Outcomes.ALL)),
-                    next.map(to -> ((Cursor.Outcomes) to).after()));
-          };
-      return new StateFlush(shard, rows, outcomes, List.of(), metadata).replacing(extent);
+      return new StateFlush(shard, rows, outcomes, List.of(), metadata).replacing(extent());
+    }
+
+    /// Returns the flush that adds this chunk of a gap to a stored state, whose own rows may be the
+    /// last intact copy. That state inherits the gap unless it has reached the bound (rule M32).
+    public StateFlush supplementing(long storedSlot, ShardMetadata metadata) {
+      Optional<StateGap> inherited =
+          gap.filter(bound -> bound.slot() > storedSlot)
+              .map(bound -> new StateGap(extent(), bound));
+      List<SnapshotRow> later = new ArrayList<>();
+      for (SnapshotRow row : rows) {
+        // An older value is stored already, or was collected with a deletion that the gap hides.
+        // A sweep's deletions have an old slot.
+        List<Version> versions =
+            row.versions().stream()
+                .filter(version -> version.slot() > storedSlot || version.value().isEmpty())
+                .toList();
+        if (!versions.isEmpty()) {
+          later.add(new SnapshotRow(row.key(), versions));
+        }
+      }
+      return new StateFlush(shard, later, outcomes, List.of(), metadata)
+          .with(new StateFlush.Effect.Supplements(inherited));
+    }
+
+    private StateExtent extent() {
+      return switch (after) {
+        case Cursor.Keys from ->
+            new StateExtent.Versions(
+                new RowSpan(
+                    from.position(),
+                    next.orElse(Cursor.Outcomes.ALL) instanceof Cursor.Keys to
+                        ? to.position()
+                        : RowPosition.END));
+        case Cursor.Outcomes from ->
+            new StateExtent.Outcomes(
+                Optional.of(from.after()).filter(_ -> !from.equals(Cursor.Outcomes.ALL)),
+                next.map(to -> ((Cursor.Outcomes) to).after()));
+      };
     }
   }
 
@@ -145,6 +211,27 @@ public sealed interface StateMessage extends Message {
         case StateExtent.Versions(RowSpan span) -> new Keys(span.from().key(), span.from().ts());
         case StateExtent.Outcomes outcomes ->
             outcomes.after().map(Outcomes::new).orElse(Outcomes.ALL);
+      };
+    }
+
+    /// Returns the position at the end of an extent; empty if nothing can follow.
+    static Optional<Cursor> after(StateExtent extent) {
+      return switch (extent) {
+        case StateExtent.Versions(RowSpan span) ->
+            Optional.of(
+                span.to().isBefore(RowPosition.END)
+                    ? new Keys(span.to().key(), span.to().ts())
+                    : Outcomes.ALL);
+        case StateExtent.Outcomes outcomes -> outcomes.through().map(Outcomes::new);
+      };
+    }
+
+    default boolean isBefore(Cursor other) {
+      return switch (this) {
+        case Keys keys ->
+            !(other instanceof Keys later) || keys.position().isBefore(later.position());
+        case Outcomes(TxnId after) ->
+            other instanceof Outcomes(TxnId later) && after.compareTo(later) < 0;
       };
     }
 

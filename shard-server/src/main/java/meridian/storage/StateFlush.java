@@ -48,6 +48,14 @@ public record StateFlush(
     /// Discards an extent, even if it is damaged. The flush's rows or outcomes lie within it.
     record Replaces(StateExtent extent) implements Effect {}
 
+    /// Turns the damage within an extent into gaps, as of the flush's metadata (rule M32).
+    record DeclaresGaps(StateExtent extent) implements Effect {}
+
+    /// Adds the rows that a peer has within its gap to the stored ones.
+    ///
+    /// @param inherited the gap, unless the stored rows fill it
+    record Supplements(Optional<StateGap> inherited) implements Effect {}
+
     /// Discards the whole shard, except for its ledger archive.
     record Erases() implements Effect {}
   }
@@ -92,6 +100,7 @@ public record StateFlush(
       case Effect.Keeps _, Effect.Seals _ -> false;
       case Effect.Settles settles -> !settles.trimmed().isEmpty();
       case Effect.Replaces _, Effect.Attaches _, Effect.Erases _ -> true;
+      case Effect.DeclaresGaps _, Effect.Supplements _ -> true;
     };
   }
 
@@ -111,7 +120,7 @@ public record StateFlush(
     return with(new Effect.Settles(map, List.copyOf(trimmed)));
   }
 
-  private StateFlush with(Effect other) {
+  public StateFlush with(Effect other) {
     return new StateFlush(
         shard, rows, bulkRows, outcomes, forgotten, tables, other, chain, listsAllKeys);
   }

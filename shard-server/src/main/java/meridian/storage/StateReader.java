@@ -71,6 +71,16 @@ public interface StateReader {
     return List.of();
   }
 
+  /// Returns the damage that transfers pass over.
+  default List<StateGap> gaps(ShardId shard) {
+    return List.of();
+  }
+
+  /// Returns a reader that omits what gaps lack, instead of failing. Only a transfer may use it.
+  default StateReader ignoringGaps() {
+    return this;
+  }
+
   /// Returns the parcels that await their targets.
   default List<Parcel> parcels() {
     return List.of();

@@ -35,6 +35,7 @@ import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
+import meridian.storage.StateGap;
 import meridian.storage.StateStore;
 import meridian.storage.StoredRows;
 import meridian.storage.Version;
@@ -494,6 +495,21 @@ class ShardStateTest {
 
   /// A cache may answer one read of a damaged version, and drop it before the next. A flush that
   /// follows must not store half of the entry.
+  @Test
+  void replayNeedsADamagedVersionOnlyForAnAddition() {
+    Replica replica = new Replica();
+    var lost = new StateExtent.Versions(RowSpan.ALL);
+    var gap = new StateGap(lost, new StateGap.Bound(0, BALLOT, Timestamp.MAX));
+    replica.store.flush(
+        StateFlush.of(
+            SHARD, ShardMetadata.empty(), new StateFlush.Effect.Supplements(Optional.of(gap))));
+    replica.shardState.markPartialUntil(2);
+
+    replica.apply(at(1, 1_000, put(A, "1")));
+    assertEquals(Optional.of(Value.utf8("1")), replica.versions.latest(A).flatMap(Version::value));
+    assertThrows(CorruptRecord.class, () -> replica.apply(at(2, 1_001, new Write.Add(B, 1))));
+  }
+
   @Test
   void anEntryIsAppliedWhollyOrNotAtAllWhicheverReadMeetsDamage() {
     Key c = Key.utf8("c");

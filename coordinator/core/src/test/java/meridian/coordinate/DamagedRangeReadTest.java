@@ -49,6 +49,20 @@ class DamagedRangeReadTest {
   }
 
   @Test
+  void aStrictReadFailsAtOnceIfTheLeaderFindsNoCopy() {
+    var ranges = List.of(Reading.Range.point(CoordinatorFixture.key("a")));
+    fixture.from(
+        CLIENT,
+        new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 30_000_000, fixture.clock()));
+    NodeId leader = fixture.receivers(ReadRequest.class).getFirst();
+    long id = fixture.takeOne(ReadRequest.class).id();
+    fixture.from(
+        leader,
+        new CoordinatorMessage.ReadRefused(LOW, id, CoordinatorMessage.ReadRefused.UNREPAIRABLE));
+    assertRefused(Code.DEADLINE_EXCEEDED, "other servers, or restore a backup");
+  }
+
+  @Test
   void aReadWaitsForARepair() {
     begin(30_000);
     answer(2_000, ALL, Set.of());

@@ -4,6 +4,7 @@ import java.util.List;
 import meridian.entry.Parcel;
 import meridian.model.KeyRange;
 import meridian.model.ShardMap;
+import meridian.storage.StateExtent;
 
 /// The participant's interface to its Paxos group and to the rest of the cluster. A class that
 /// needs only one of the three parts depends on that part.
@@ -20,6 +21,12 @@ public interface Group extends ReplicatedLog, ClusterView, ResourcePressure {
 
   /// Returns the parcels that this node holds for the shard.
   List<Parcel> parcels();
+
+  /// Whether no reachable replica has been able to repair some damage (rule M33).
+  boolean isUnrepairable(StateExtent damaged);
+
+  /// Whether an absent member may hold the last copy of some rows (rule M32).
+  boolean hasGaps();
 
   /// Returns the key range of [#shard].
   default KeyRange keys() {

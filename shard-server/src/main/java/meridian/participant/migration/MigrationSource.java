@@ -150,6 +150,8 @@ final class MigrationSource {
                   end(map.withdrawn(), out);
                 } else if (awaitsTarget) {
                   probeTarget(migrations, clock, now, out);
+                } else if (group.hasGaps()) {
+                  pause(now, out);
                 } else if (mayOffer(plan)) {
                   offer(map, plan, clock, now, out);
                 } else {
@@ -201,7 +203,7 @@ final class MigrationSource {
     boolean isConverging =
         closures <= CLOSURES_MAX && copier.map(MigrationCopier::isConverging).orElse(true);
     if (progressMicros.isEmpty()
-        || (isConverging && targetClient.hasRoom() && isCutoffNear(clock))) {
+        || (isConverging && !group.hasGaps() && targetClient.hasRoom() && isCutoffNear(clock))) {
       progressMicros = OptionalLong.of(now.monotonicMicros());
     }
     Migrations told = group.map().migrations();
@@ -289,6 +291,15 @@ final class MigrationSource {
       send(new Command.Import(List.of(), Timestamp.ZERO), map.migrations(), now, out);
     } else {
       turn(plan.keys(), now, out);
+    }
+  }
+
+  /// Keeps the keys here while the state has a gap. A returning member would discard its intact
+  /// copy of keys that have migrated meanwhile (rule M32).
+  private void pause(Now now, Effects out) {
+    if (isClosed) {
+      offer = Optional.empty();
+      turn(KeyRange.NONE, now, out);
     }
   }
 

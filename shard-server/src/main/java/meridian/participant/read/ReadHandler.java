@@ -24,6 +24,7 @@ import meridian.participant.vote.Voter;
 import meridian.state.RangeMaxima;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 import meridian.validation.LatestReadResult;
@@ -393,7 +394,18 @@ public final class ReadHandler {
       found = LatestReadResult.read(shardState, request, settings.budgets(), slot);
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
-      refuse(request, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
+      // Other replicas answer a read at the nearest one for themselves.
+      boolean isFinal =
+          request.mode() != Reading.Mode.NEAREST
+              && group.isInUse(Feature.VERSION_5)
+              && group.isUnrepairable(damaged.extent());
+      refuse(
+          request,
+          from,
+          isFinal
+              ? CoordinatorMessage.ReadRefused.UNREPAIRABLE
+              : CoordinatorMessage.ReadRefused.DAMAGED,
+          out);
       return Timestamp.ZERO;
     }
     Timestamp newest = found.newest();

@@ -9,6 +9,7 @@ import meridian.commit.TxnStatus;
 import meridian.entry.Command;
 import meridian.entry.LogEntry;
 import meridian.model.AbortReason;
+import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -22,6 +23,8 @@ import meridian.participant.group.Settings;
 import meridian.state.KeyOwnership;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import meridian.validation.PrepareTimeReads;
 
 /// Handles coordinators' vote requests. It repeats a recorded vote, passes the request to the
@@ -216,8 +219,32 @@ public final class VoteRequestHandler {
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
       leading.wakeBehind(part);
-      busy(part, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
+      // Damage can also be met after the vote, which must then stand (rule L1).
+      boolean hasVoted = leading.tail().lastEntryOf(part.txn()).isPresent();
+      if (damaged.extent() instanceof StateExtent.Versions(RowSpan span)
+          && !hasVoted
+          && group.isUnrepairable(damaged.extent())) {
+        leading.refuse(part, damageReason(part, span.keys()), out);
+      } else {
+        busy(part, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
+      }
     }
+  }
+
+  /// Names only the transaction's own keys, since its client may lack the right to read others.
+  /// Clients do not retry this kind by themselves (rule M33).
+  private AbortReason damageReason(TxnPart part, KeyRange damaged) {
+    Optional<KeyRange> own = part.keys().filter(damaged::overlaps).findFirst();
+    return new AbortReason(
+        AbortReason.Kind.DEADLINE,
+        own.map(KeyRange::start),
+        Optional.empty(),
+        "stored keys of %s%s are damaged on %s, whose log names the range: %s"
+            .formatted(
+                shard,
+                own.map(keys -> " within " + keys).orElse(""),
+                group.self(),
+                CoordinatorMessage.ReadRefused.REMEDY));
   }
 
   /// Sends the values that a YES vote has read. They may precede the vote, since the coordinator

@@ -5,6 +5,7 @@ import static meridian.shard.transfer.SnapshotSender.UNAVAILABLE_SLOT;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.entry.Ballot;
 import meridian.model.Key;
@@ -86,13 +87,17 @@ public final class SnapshotReceiver {
 
   private final ShardId shard;
   private final Supplier<Optional<NodeId>> nearest;
+  private final BooleanSupplier acceptsGaps;
 
   private Optional<Incoming> incoming = Optional.empty();
 
   /// Creates the snapshot receiver of one replica.
   ///
   /// @param nearest supplies the nearest other replica, if one is known
-  public SnapshotReceiver(ShardId shard, Supplier<Optional<NodeId>> nearest) {
+  /// @param acceptsGaps whether the cluster version permits gaps
+  public SnapshotReceiver(
+      ShardId shard, Supplier<Optional<NodeId>> nearest, BooleanSupplier acceptsGaps) {
+    this.acceptsGaps = acceptsGaps;
     this.shard = shard;
     this.nearest = nearest;
   }
@@ -146,7 +151,12 @@ public final class SnapshotReceiver {
     out.send(
         running.source,
         new StateMessage.SnapshotFetch(
-            shard, running.ballot, running.tables.slot(), from, CHUNKS_AHEAD));
+            shard,
+            running.ballot,
+            running.tables.slot(),
+            from,
+            CHUNKS_AHEAD,
+            acceptsGaps.getAsBoolean()));
   }
 
   /// Postpones the retry while a large message from the source is arriving. It may be the awaited
@@ -192,6 +202,11 @@ public final class SnapshotReceiver {
       }
       return Optional.empty();
     }
+    if (m.gap().filter(gap -> gap.slot() > running.tables.slot()).isPresent()) {
+      // Replay could not add to a counter in the gap, so wait for the offer of a later snapshot.
+      incoming = Optional.empty();
+      return Optional.empty();
+    }
     running.storing = true;
     running.next = m.next();
     running.isRewinding = m.sentAtSlot() < shardState.wholeFromSlot();
@@ -204,7 +219,8 @@ public final class SnapshotReceiver {
         (running.next.isPresent() ? flushedTables : running.tables)
             .withWholeFrom(shardState.wholeFromSlot())
             .withHorizon(shardState.horizon());
-    return Optional.of(m.flushWith(tables));
+    return Optional.of(
+        m.gap().isPresent() ? m.supplementing(flushedTables.slot(), tables) : m.flushWith(tables));
   }
 
   /// Records that the flush from `onChunk` is durable.

@@ -7,7 +7,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
-import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
@@ -16,10 +15,8 @@ import meridian.node.Now;
 import meridian.participant.group.Settings;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
-import meridian.storage.SnapshotRow;
-import meridian.storage.StateChunk;
+import meridian.storage.StateGap;
 import meridian.storage.StateReader;
-import meridian.storage.TxnRecord;
 
 /// Sends a replica's flushed state to peers in chunks; see [SnapshotReceiver].
 ///
@@ -31,10 +28,6 @@ public final class SnapshotSender {
   /// The value of `sentAtSlot` that marks a refusal. An ordinary empty chunk would mean that there
   /// are no keys.
   static final long UNAVAILABLE_SLOT = 0;
-
-  /// The maximum number of transaction outcomes in a chunk. It is large because a busy shard has
-  /// millions, and a round trip carries only a few chunks (rule M13).
-  private static final int OUTCOMES_PER_CHUNK = 8_000;
 
   private static final long RETAIN_MICROS = 10_000_000;
 
@@ -64,7 +57,7 @@ public final class SnapshotSender {
 
   private final ShardId shard;
   private final StateReader state;
-  private final long pieceBytes;
+  private final ChunkReader chunks;
   private final SortedMap<NodeId, Outgoing> outgoing = new TreeMap<>();
 
   /// For each follower that got a large offer, the earliest time of the next.
@@ -75,7 +68,7 @@ public final class SnapshotSender {
   public SnapshotSender(ShardId shard, StateReader state, long pieceBytes) {
     this.shard = shard;
     this.state = state;
-    this.pieceBytes = pieceBytes;
+    this.chunks = new ChunkReader(shard, state, pieceBytes);
   }
 
   /// Returns the chunk size. The receiver stores each chunk in one flush, so the flush size limits
@@ -110,7 +103,8 @@ public final class SnapshotSender {
       }
     }
     Optional<Configuration> told = Optional.of(newest).filter(any -> any.number() > 0);
-    out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, flushed, told));
+    List<StateGap.Bound> gaps = state.gaps(shard).stream().map(StateGap::bound).distinct().toList();
+    out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, flushed, told, gaps));
   }
 
   /// Sends the requested chunk, provided that the log still has the entries after the snapshot.
@@ -171,47 +165,17 @@ public final class SnapshotSender {
       Optional<TxnId> outcomeLast,
       NodeId to,
       Effects out) {
-    StateMessage.SnapshotChunk chunk =
-        switch (begin) {
-          case StateMessage.Cursor.Keys keys -> keysChunk(m, keys);
-          case StateMessage.Cursor.Outcomes outcomes -> outcomesChunk(m, outcomes, outcomeLast);
-        };
-    out.send(to, chunk);
-    return chunk.next();
-  }
-
-  private StateMessage.SnapshotChunk keysChunk(
-      StateMessage.SnapshotFetch m, StateMessage.Cursor.Keys keys) {
-    KeyRange rest = KeyRange.from(keys.from());
-    ConsistentStateRead<StateChunk> read =
-        ConsistentStateRead.of(
-            state, shard, () -> state.piece(shard, rest, keys.atMost(), pieceBytes));
-    StateChunk piece = read.result();
-    StateMessage.Cursor next =
-        piece.isLast() ? StateMessage.Cursor.Outcomes.ALL : StateMessage.Cursor.Keys.after(piece);
-    return chunk(m, keys, read.tables(), piece.rows(), List.of(), Optional.of(next));
-  }
-
-  private StateMessage.SnapshotChunk outcomesChunk(
-      StateMessage.SnapshotFetch m,
-      StateMessage.Cursor.Outcomes outcomes,
-      Optional<TxnId> outcomeLast) {
-    Optional<TxnId> after = Optional.of(outcomes.after());
-    boolean isDone = outcomeLast.filter(last -> last.compareTo(outcomes.after()) > 0).isEmpty();
-    ConsistentStateRead<List<TxnRecord>> read =
+    ConsistentStateRead<ChunkReader.Content> read =
         ConsistentStateRead.of(
             state,
             shard,
             () ->
-                isDone
-                    ? List.of()
-                    : state.outcomesAfter(shard, after, OUTCOMES_PER_CHUNK, pieceBytes));
-    List<TxnRecord> records = read.result();
-    Optional<StateMessage.Cursor> next =
-        records.isEmpty()
-            ? Optional.empty()
-            : Optional.of(new StateMessage.Cursor.Outcomes(records.getLast().txn()));
-    return chunk(m, outcomes, read.tables(), List.of(), records, next);
+                m.acceptsGaps()
+                    ? chunks.readPastGaps(begin, outcomeLast)
+                    : chunks.read(begin, outcomeLast));
+    StateMessage.SnapshotChunk chunk = chunk(m, begin, read.tables(), read.result());
+    out.send(to, chunk);
+    return chunk.next();
   }
 
   /// Builds a chunk message, or a refusal if the stored state is partial.
@@ -222,14 +186,21 @@ public final class SnapshotSender {
       StateMessage.SnapshotFetch m,
       StateMessage.Cursor begin,
       ShardMetadata tables,
-      List<SnapshotRow> rows,
-      List<TxnRecord> outcomes,
-      Optional<StateMessage.Cursor> next) {
+      ChunkReader.Content content) {
     if (!tables.isComplete()) {
       return refusal(m, begin);
     }
     return new StateMessage.SnapshotChunk(
-        shard, m.ballot(), m.slot(), begin, tables.slot(), rows, outcomes, next, tables.horizon());
+        shard,
+        m.ballot(),
+        m.slot(),
+        begin,
+        tables.slot(),
+        content.rows(),
+        content.outcomes(),
+        content.next(),
+        tables.horizon(),
+        content.gap());
   }
 
   private StateMessage.SnapshotChunk refusal(

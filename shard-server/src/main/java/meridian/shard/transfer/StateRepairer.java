@@ -1,6 +1,8 @@
 package meridian.shard.transfer;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -28,6 +30,17 @@ public final class StateRepairer {
   /// The most requests that are sent for one chunk before a flush may pass.
   private static final int TRIES_MAX = 8;
 
+  /// Damage counts as unrepairable after this many requests without a usable answer.
+  private static final int FAILURES_MAX = 3;
+
+  /// Failed requests are forgotten once their damage has not been requested for this long.
+  private static final long FAILURES_MICROS = 60_000_000;
+
+  /// A repair that goes on after this many chunks counts as long.
+  private static final int QUICK_CHUNKS_MAX = 4;
+
+  private record Failures(int count, long lastMicros) {}
+
   /// Damage that is being repaired.
   ///
   /// @param from the start of the part that remains
@@ -51,6 +64,10 @@ public final class StateRepairer {
   private Optional<Repair> repair = Optional.empty();
   private Optional<Request> request = Optional.empty();
   private Optional<Fetch> fetch = Optional.empty();
+  private final Map<StateExtent, Failures> failures = new LinkedHashMap<>();
+
+  /// The number of chunks that the unfinished repair has received.
+  private int chunks;
 
   /// How often to request a chunk. It doubles after each failure, since a flush makes the answer of
   /// a slow peer too old, and starts again at one, since no peer may have the chunk.
@@ -113,6 +130,17 @@ public final class StateRepairer {
         repair.or(() -> Optional.of(new Repair(damaged.extent(), Cursor.before(damaged.extent()))));
   }
 
+  /// Whether no reachable peer seems to have an intact and current copy of a damaged extent.
+  public boolean isUnrepairable(StateExtent damaged) {
+    return peers.get().isEmpty()
+        || failures.getOrDefault(damaged, new Failures(0, 0)).count() >= FAILURES_MAX;
+  }
+
+  /// Whether a repair has taken many chunks, and needs more.
+  public boolean isProlonged() {
+    return chunks >= QUICK_CHUNKS_MAX;
+  }
+
   /// Whether regular flushes should wait, since they would make the awaited chunk too old.
   public boolean isAwaitingChunk() {
     return request.isPresent();
@@ -128,6 +156,7 @@ public final class StateRepairer {
     if (request.filter(asked -> now.monotonicMicros() < asked.untilMicros()).isPresent()) {
       return;
     }
+    countFailure(now);
     int tries = request.map(Request::tries).orElse(0);
     if (tries == triesMax) {
       // Giving up lets a flush through, and other damage have its turn.
@@ -153,6 +182,18 @@ public final class StateRepairer {
       peers.get().forEach(peer -> out.send(peer, wanted));
     } else {
       abandon();
+    }
+  }
+
+  /// Counts the request that has timed out, if there is one.
+  private void countFailure(Now now) {
+    long micros = now.monotonicMicros();
+    failures.values().removeIf(old -> micros - old.lastMicros() > FAILURES_MICROS);
+    if (request.isPresent()) {
+      failures.merge(
+          repair.orElseThrow().extent(),
+          new Failures(1, micros),
+          (old, _) -> new Failures(Math.min(FAILURES_MAX, old.count() + 1), micros));
     }
   }
 
@@ -185,6 +226,8 @@ public final class StateRepairer {
     repair = m.next().filter(next -> next.isWithin(damaged)).map(next -> new Repair(damaged, next));
     fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
     pollAtMicros = 0;
+    failures.remove(damaged);
+    chunks = repair.isEmpty() || isOfFetch ? 0 : chunks + 1;
     // The chunk reflects the peer's slot and horizon, so the state is partial until that slot.
     return Optional.of(m.flushWith(flushed.withHorizon(m.horizon()).withWholeFrom(m.sentAtSlot())));
   }

@@ -12,6 +12,8 @@ import meridian.storage.CorruptRecord;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateChunk;
 import meridian.storage.StateFlush;
+import meridian.storage.StateGap;
+import meridian.storage.StateReader;
 import meridian.storage.StateStore;
 import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
@@ -57,6 +59,16 @@ final class FlushRacingStateStore implements StateStore {
   @Override
   public List<CorruptRecord> damage(ShardId shard) {
     return store.damage(shard);
+  }
+
+  @Override
+  public List<StateGap> gaps(ShardId shard) {
+    return store.gaps(shard);
+  }
+
+  @Override
+  public StateReader ignoringGaps() {
+    return reading().ignoringGaps();
   }
 
   @Override

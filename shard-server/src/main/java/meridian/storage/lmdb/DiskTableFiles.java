@@ -49,6 +49,7 @@ final class DiskTableFiles implements TableFiles {
   private static final int SLOW_READ_WEIGHT = 8;
 
   private final Path folder;
+  private final ReserveFile reserve;
   private final LoadingCache<Long, FileChannel> channels =
       Caffeine.newBuilder()
           .maximumSize(OPEN_FILES_MAX)
@@ -65,6 +66,7 @@ final class DiskTableFiles implements TableFiles {
 
   DiskTableFiles(Path folder) {
     this.folder = folder;
+    this.reserve = new ReserveFile(folder);
     list().forEach(file -> sizeBytes.addAndGet(path(file).toFile().length()));
   }
 
@@ -244,6 +246,16 @@ final class DiskTableFiles implements TableFiles {
   /// replaced, which would hide the loss until the next start.
   void reopen() {
     channels.invalidateAll();
+  }
+
+  @Override
+  public void growReserve(long bytes) {
+    reserve.grow(bytes);
+  }
+
+  @Override
+  public void shrinkReserve(long bytes) {
+    reserve.shrink(bytes);
   }
 
   @Override

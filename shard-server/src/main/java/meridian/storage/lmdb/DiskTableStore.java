@@ -38,6 +38,7 @@ public final class DiskTableStore extends TableStore {
   private static final long SCRUB_REST_NANOS = 10_000_000_000L;
 
   private static final long FULL_DISK_RETRY_NANOS = 1_000_000_000;
+  private static final long RESERVE_INTERVAL_NANOS = 10_000_000_000L;
 
   /// With more runs than this in a shard, merges no longer leave half of the time to commits.
   private static final int PACED_RUNS_MAX = 12;
@@ -140,6 +141,7 @@ public final class DiskTableStore extends TableStore {
     Scrub scrub = newScrub();
     long scrubAtNanos = System.nanoTime() + SCRUB_REST_NANOS;
     long passBegunNanos = scrubAtNanos;
+    long reserveAtNanos = System.nanoTime() + RESERVE_INTERVAL_NANOS;
     lock.lock();
     try {
       while (!isClosed) {
@@ -158,8 +160,16 @@ public final class DiskTableStore extends TableStore {
               passBegunNanos = scrubAtNanos;
             }
           }
+          if (System.nanoTime() - reserveAtNanos >= 0) {
+            reserveAtNanos =
+                unlocked(
+                    () -> {
+                      replenishReserve();
+                      return System.nanoTime() + RESERVE_INTERVAL_NANOS;
+                    });
+          }
           if (!merge()) {
-            rest(scrubAtNanos - System.nanoTime());
+            rest(Math.min(scrubAtNanos - System.nanoTime(), RESERVE_INTERVAL_NANOS));
           }
         } catch (LogStore.NoSpace full) {
           rest(FULL_DISK_RETRY_NANOS);

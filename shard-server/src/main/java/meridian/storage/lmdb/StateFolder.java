@@ -187,13 +187,24 @@ public final class StateFolder {
       }
       deleteTables();
       throw new StoreUnusable(
-          "The disk has too little free space to convert the state in %s, which is unchanged. That needs up to %d MiB, and %d MiB are free. Enlarge the disk, or start the previous release."
-              .formatted(folder, (bytes >> 20) + 1, DataDirectory.freeBytes(folder) >> 20),
+          "The disk has too little free space to convert the state in %s, which is unchanged. That needs up to %d MiB, and %d MiB are free. Enlarge the disk, or %s."
+              .formatted(
+                  folder,
+                  (bytes >> 20) + 1,
+                  DataDirectory.freeBytes(folder) >> 20,
+                  wayBack(directory)),
           failure);
     }
     directory.addLabel(LABEL, LABEL_RELEASE);
     legacy.delete();
     DataDirectory.sync(folder);
+  }
+
+  /// A federated server has two stores, and the conversion of the first excludes earlier releases.
+  static String wayBack(DataDirectory directory) {
+    return directory.lists(LABEL)
+        ? "run `meridian offline downgrade` before you start the previous release, since other data of this server is converted already"
+        : "start the previous release";
   }
 
   private boolean canResume(String commit, MapLimits limits, StorageCipher cipher) {
@@ -227,7 +238,7 @@ public final class StateFolder {
     records.map(StateFolder::ofRecords).ifPresent(stores::add);
     for (StateFolder store : stores) {
       if (!store.legacy.exists()) {
-        store.writeLegacyFile(report);
+        store.writeLegacyFile(report, stores.stream().anyMatch(other -> other.legacy.exists()));
       }
     }
     directory.removeLabel(LABEL);
@@ -251,7 +262,12 @@ public final class StateFolder {
     }
   }
 
-  private void writeLegacyFile(Consumer<String> report) throws IOException {
+  /// @param isPartlyDone whether the directory's other store has the earlier format
+  private void writeLegacyFile(Consumer<String> report, boolean isPartlyDone) throws IOException {
+    String state =
+        isPartlyDone
+            ? "The downgrade is incomplete, so only this release can start: "
+            : "Nothing was changed: ";
     deleteLeftovers();
     LmdbCells.create(downgrading, FIRST_MAP_BYTES);
     try (DiskTableStore source = openTables(MapLimits.DEFAULT, StorageCipher.NONE, BATCH_BYTES);
@@ -261,7 +277,10 @@ public final class StateFolder {
       FileTrees.delete(downgrading);
       throw failure.isDamage()
           ? new StoreUnusable(
-              "Cannot downgrade: " + failure.damage() + ". Replace this server's disk.", failure)
+              (isPartlyDone ? state : "Cannot downgrade: ")
+                  + failure.damage()
+                  + ". Replace this server's disk.",
+              failure)
           : failure;
     } catch (CorruptRecord | LogStore.NoSpace failure) {
       FileTrees.delete(downgrading);
@@ -269,7 +288,7 @@ public final class StateFolder {
           failure instanceof CorruptRecord
               ? ". Start the server until it has repaired them, or replace its disk."
               : " A downgrade needs about twice the uncompressed size of the data.";
-      throw new StoreUnusable("Nothing was changed: " + failure.getMessage() + remedy, failure);
+      throw new StoreUnusable(state + failure.getMessage() + remedy, failure);
     }
     var written = new LmdbFile(downgrading);
     written.checkPages();

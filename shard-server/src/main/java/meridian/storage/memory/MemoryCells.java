@@ -28,6 +28,7 @@ final class MemoryCells {
   /// The undo records of the updates since the last sync, oldest first.
   private final Deque<List<Change>> unsynced = new ArrayDeque<>();
 
+  private List<Change> lastUpdate = List.of();
   private boolean full;
 
   @SuppressWarnings("ArrayRecordComponent") // Cells are never compared.
@@ -62,6 +63,7 @@ final class MemoryCells {
         throw notDone;
       }
       unsynced.addLast(changes);
+      lastUpdate = changes;
       if (syncsAtOnce) {
         sync();
       }
@@ -116,12 +118,19 @@ final class MemoryCells {
     unsynced.clear();
   }
 
+  /// Undoes the last update, which must have been synced, unless that was done already.
+  void undoLastUpdate() {
+    undo(lastUpdate);
+    lastUpdate = List.of();
+  }
+
   void setFull(boolean nowFull) {
     full = nowFull;
   }
 
   void wipe() {
     cells.clear();
+    lastUpdate = List.of();
 
     unsynced.clear();
   }

@@ -97,8 +97,28 @@ public final class MemoryDisk {
     opened = Optional.empty();
   }
 
-  /// Sets whether all writes fail for lack of space.
+  /// Leaves no space for tables, except what the store itself frees.
+  public void fillUp() {
+    files.fillUp();
+  }
+
+  /// Returns the space for tables.
+  public long freeBytes() {
+    return files.freeBytes();
+  }
+
+  /// Crashes the process, and undoes the last commit of the catalog although it was synced. The
+  /// files that were deleted after that commit stay deleted.
+  public void loseLastCommit() {
+    crash();
+    catalog.undoLastUpdate();
+    wasDamaged = true;
+  }
+
+  /// Sets whether all writes fail for lack of space. The sync of the next merge fails too, since
+  /// simulated merges run only after a flush has succeeded.
   public void setFull(boolean full) {
+    opened.filter(_ -> full).ifPresent(MemoryTableStore::failNextMergeSync);
     catalog.setFull(full);
     files.setFull(full);
   }

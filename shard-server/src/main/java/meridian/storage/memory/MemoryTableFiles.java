@@ -26,6 +26,9 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
 
   private final SortedMap<Long, SortedMap<Long, Block>> cached = new TreeMap<>();
   private boolean isFull;
+  private long capacityBytes = Long.MAX_VALUE;
+  private long reserveBytes;
+  private boolean failsSyncs;
   private Read lastRead = new Read(0, 0, 0);
 
   record Read(long file, int position, int length) {}
@@ -40,6 +43,35 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
 
   void setFull(boolean full) {
     isFull = full;
+  }
+
+  /// Lets another program take all free space.
+  void fillUp() {
+    capacityBytes = usedBytes();
+  }
+
+  void failSyncs(boolean fails) {
+    failsSyncs = fails;
+  }
+
+  long freeBytes() {
+    return capacityBytes == Long.MAX_VALUE ? capacityBytes : capacityBytes - usedBytes();
+  }
+
+  private long usedBytes() {
+    return reserveBytes + files.values().stream().mapToLong(content -> content.length).sum();
+  }
+
+  @Override
+  public void growReserve(long bytes) {
+    if (bytes > reserveBytes && freeBytes() >= 2 * (bytes - reserveBytes)) {
+      reserveBytes = bytes;
+    }
+  }
+
+  @Override
+  public void shrinkReserve(long bytes) {
+    reserveBytes = Math.min(reserveBytes, bytes);
   }
 
   byte[] content(long file) {
@@ -80,7 +112,8 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
     return new Output() {
       @Override
       public void append(byte[] bytes, int length) {
-        if (isFull) {
+        // Buffered writes show a full disk only in the sync, as every second file does here.
+        if (isFull && file % 2 == 0) {
           throw new LogStore.NoSpace("the simulated disk is full");
         }
         blocks.add(Arrays.copyOf(bytes, length));
@@ -89,6 +122,9 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
       @Override
       public void finish() {
         var content = ByteBuffer.allocate((int) Loops.sum(blocks, block -> block.length));
+        if (isFull || failsSyncs || content.capacity() > freeBytes()) {
+          throw new LogStore.NoSpace("the simulated disk cannot sync " + describe(file));
+        }
         blocks.forEach(content::put);
         overwrite(file, content.array());
       }

@@ -23,6 +23,8 @@ final class MemoryTableStore extends TableStore {
 
   private boolean isMerging;
   private boolean needsScrub;
+  private boolean failsNextMerge;
+  private final MemoryTableFiles files;
 
   MemoryTableStore(
       Cells catalog,
@@ -32,19 +34,39 @@ final class MemoryTableStore extends TableStore {
       BooleanSupplier pauses) {
     super(catalog, files, BlockCodec.PLAIN, files, format, options);
     this.pauses = pauses;
+    this.files = files;
   }
 
   @Override
   public void flush(StateFlush flush) {
     super.flush(flush);
+    replenishReserve();
     do {
       if (isMerging) {
         var _ = endMerge();
       }
       Optional<Merge> step = beginMerge();
-      step.ifPresent(merge -> merge.write(() -> {}));
-      isMerging = step.isPresent();
+      isMerging = step.isPresent() && write(step.get());
     } while (isMerging && (isBehind(flush.shard()) || !pauses.getAsBoolean()));
+  }
+
+  /// Writes a step, or ends it for lack of space. The next flush then tries again.
+  private boolean write(Merge step) {
+    files.failSyncs(failsNextMerge);
+    try {
+      step.write(() -> {});
+      return true;
+    } catch (LogStore.NoSpace full) {
+      failsNextMerge = false;
+      var _ = endMerge();
+      return false;
+    } finally {
+      files.failSyncs(false);
+    }
+  }
+
+  void failNextMergeSync() {
+    failsNextMerge = true;
   }
 
   void scheduleScrub() {

@@ -12,13 +12,16 @@ import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
+import meridian.model.Timestamp;
 import meridian.storage.ChainFlush;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
+import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
 import meridian.storage.StateFlush.Effect;
+import meridian.storage.StateGap;
 import meridian.storage.VersionBlock;
 import meridian.storage.cells.RecordFormat;
 
@@ -60,6 +63,7 @@ final class FlushWriter {
           case Effect.Settles settles -> settles.trimmed();
           case Effect.Attaches attaches -> List.of(attaches.parcel().keys());
           case Effect.Keeps _, Effect.Seals _, Effect.Replaces _, Effect.Erases _ -> List.of();
+          case Effect.DeclaresGaps _, Effect.Supplements _ -> List.of();
         };
     return space == Space.VERSIONS && !keys.isEmpty()
         ? Loops.map(keys, RowSpan::of)
@@ -85,6 +89,7 @@ final class FlushWriter {
     }
     return switch (flush.effect()) {
       case Effect.Keeps _, Effect.Settles _, Effect.Seals _, Effect.Attaches _ -> Optional.empty();
+      case Effect.DeclaresGaps _, Effect.Supplements _ -> Optional.empty();
       case Effect.Erases _ -> Optional.of(RowSpan.ALL);
       case Effect.Replaces(StateExtent.Versions(RowSpan span)) ->
           Optional.of(span).filter(_ -> space == Space.VERSIONS);
@@ -104,7 +109,40 @@ final class FlushWriter {
     if (flush.effect() instanceof Effect.Attaches(Parcel parcel, long slot)) {
       view = view.with(Space.VERSIONS, attached(view, parcel, slot));
     }
+    if (flush.effect() instanceof Effect.DeclaresGaps(StateExtent extent)) {
+      view = view.with(Space.of(extent), withGaps(view.rows(Space.of(extent)), extent));
+    }
+    if (flush.effect() instanceof Effect.Supplements(Optional<StateGap> gap) && gap.isPresent()) {
+      Space space = Space.of(gap.get().extent());
+      view = view.with(space, view.rows(space).withDamaged(standIn(gap.get())));
+    }
     return view.withParcels(view.parcels().stream().filter(this::isAwaited).toList());
+  }
+
+  /// Isolates an extent's damage, which the scrub may not have reached yet, and turns it into gaps.
+  private RowSet withGaps(RowSet stored, StateExtent extent) {
+    RowSpan span = RowKeys.spanOf(extent);
+    RowSet rows = stored;
+    for (RowSet before = RowSet.EMPTY; !rows.equals(before); ) {
+      before = rows;
+      try {
+        RowCursor cursor = runs.uncached().allRows(rows.runs(), span);
+        while (cursor.next().isPresent()) {
+          // Reading a row verifies its block.
+        }
+      } catch (DamagedBlock damage) {
+        rows = rows.isolating(damage, runs::clip);
+      }
+    }
+    ShardMetadata metadata = flush.tables();
+    // The timestamps of other rows than versions differ between replicas.
+    Timestamp newest = Space.of(extent) == Space.VERSIONS ? metadata.ctsMax() : Timestamp.MAX;
+    return rows.withGaps(span, new StateGap.Bound(metadata.slot(), metadata.origin(), newest));
+  }
+
+  private static Slice standIn(StateGap gap) {
+    return new Slice(Table.lost(gap.bound().newest()), RowKeys.spanOf(gap.extent()), 1)
+        .withGap(Optional.of(gap.bound()));
   }
 
   private RowSet attached(ShardView view, Parcel parcel, long slot) {

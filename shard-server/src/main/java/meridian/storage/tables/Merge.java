@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
+import meridian.storage.LogStore;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
@@ -34,6 +35,7 @@ public final class Merge {
 
   Optional<Written> written = Optional.empty();
   Optional<DamagedBlock> damage = Optional.empty();
+  boolean lacksSpace;
 
   /// The spans in which the store has discarded rows since this step began.
   final List<RowSpan> discarded = new ArrayList<>();
@@ -90,6 +92,9 @@ public final class Merge {
       written = Optional.of(step);
     } catch (DamagedBlock found) {
       damage = Optional.of(found);
+    } catch (LogStore.NoSpace full) {
+      lacksSpace = true;
+      throw full;
     }
   }
 

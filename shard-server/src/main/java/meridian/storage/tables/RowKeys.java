@@ -7,6 +7,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import meridian.storage.StateExtent;
 
@@ -42,7 +43,23 @@ final class RowKeys {
     return RowSpan.of(KeyRange.of(Key.EMPTY, ofHeight(begin.packed() + 1)));
   }
 
-  static RowSpan spanOf(StateExtent.Outcomes outcomes) {
+  static RowSpan spanOf(StateExtent extent) {
+    return switch (extent) {
+      case StateExtent.Versions(RowSpan span) -> span;
+      case StateExtent.Outcomes outcomes -> spanOfOutcomes(outcomes);
+    };
+  }
+
+  /// Returns the span from the next valid id on, which a damaged slice before that id cannot reach.
+  static RowSpan following(Optional<TxnId> after) {
+    return new RowSpan(
+        after
+            .map(_ -> spanOf(new StateExtent.Outcomes(Optional.empty(), after)).to())
+            .orElse(RowPosition.START),
+        RowPosition.END);
+  }
+
+  private static RowSpan spanOfOutcomes(StateExtent.Outcomes outcomes) {
     return RowSpan.of(
         new KeyRange(
             outcomes.after().map(txn -> of(txn).next()).orElse(Key.EMPTY),

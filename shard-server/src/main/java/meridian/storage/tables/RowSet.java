@@ -3,6 +3,7 @@ package meridian.storage.tables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -11,6 +12,7 @@ import meridian.ledger.format.Encoder;
 import meridian.model.Loops;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
+import meridian.storage.StateGap;
 
 /// The union of the rows of some runs. A key and a timestamp identify a row, so the order of the
 /// runs has no meaning. Lookups end soonest if the newest come first.
@@ -100,6 +102,25 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
       }
     }
     return this;
+  }
+
+  /// Turns the damaged slices that overlap a span into gaps. An attachment's rows are stored before
+  /// its slot is, and so may lie beyond the bound.
+  RowSet withGaps(RowSpan span, StateGap.Bound bound) {
+    return new RowSet(
+        runs,
+        Loops.map(
+            damaged,
+            slice ->
+                !slice.isGap()
+                        && slice.span().overlaps(span)
+                        && slice.table().slotMax() <= bound.slot()
+                    ? slice.withGap(Optional.of(bound))
+                    : slice));
+  }
+
+  RowSet withoutGaps() {
+    return new RowSet(runs, damaged.stream().filter(slice -> !slice.isGap()).toList());
   }
 
   RowSet withDamaged(Slice slice) {

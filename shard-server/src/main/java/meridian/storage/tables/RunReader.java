@@ -27,6 +27,11 @@ record RunReader(BlockReader blocks) {
       for (Slice slice : run.overlapping(wanted)) {
         Table table = slice.table();
         long tsBest = best.isPresent() ? best.get().ts() : -1;
+        // All replicas refuse the same keys of a gap, whatever its filters and bounds exclude. For
+        // the same reason, merges keep its deletions (rule M32).
+        if (slice.isGap() && table.gap().orElseThrow().newest().packed() > tsBest) {
+          throw new DamagedBlock(table, slice.span(), "no replica has repaired them yet");
+        }
         if (table.tsMax() > tsBest && table.tsMin() <= atMost.packed()) {
           Optional<Row> row =
               new TreeCursor(blocks, slice, table.newest(), ofKey, false).find(hash);

@@ -1,11 +1,13 @@
 package meridian.storage.tables;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.model.Key;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
+import meridian.storage.StateGap;
 
 /// The rows of a table within a span.
 ///
@@ -18,6 +20,14 @@ record Slice(Table table, RowSpan span, long bytes) {
 
   Slice attachedAt(long slot) {
     return new Slice(table.attachedAt(slot), span, bytes);
+  }
+
+  Slice withGap(Optional<StateGap.Bound> bound) {
+    return new Slice(table.withGap(bound), span, bytes);
+  }
+
+  boolean isGap() {
+    return table.gap().isPresent();
   }
 
   static Slice read(Decoder in) {

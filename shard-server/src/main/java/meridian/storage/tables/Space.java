@@ -1,6 +1,7 @@
 package meridian.storage.tables;
 
 import java.util.List;
+import meridian.storage.StateExtent;
 
 /// A kind of rows that a shard stores. Outside [#VERSIONS], a row's timestamp is the generation of
 /// the catalog at its flush, and its slot is zero: only the newest row of a key is retained.
@@ -19,4 +20,8 @@ enum Space {
 
   /// The spaces whose damage a peer repairs. Readers of the others treat damaged rows as absent.
   static final List<Space> REPAIRED = List.of(VERSIONS, OUTCOMES);
+
+  static Space of(StateExtent extent) {
+    return extent instanceof StateExtent.Versions ? VERSIONS : OUTCOMES;
+  }
 }

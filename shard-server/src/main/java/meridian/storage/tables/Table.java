@@ -2,9 +2,12 @@ package meridian.storage.tables;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import meridian.entry.Ballot;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
+import meridian.model.NodeId;
 import meridian.model.Timestamp;
+import meridian.storage.StateGap;
 
 /// Immutable sorted rows in a file, as two trees of blocks. One has the newest version of each key,
 /// and the other has all older versions, so that reads of the present skip them.
@@ -14,6 +17,7 @@ import meridian.model.Timestamp;
 /// @param isCollected whether a merge has dropped every deletion that hides nothing
 /// @param overridesSlots whether `slotMax` replaces the slots of all rows, which another shard
 ///   wrote
+/// @param gap present if this table's slice is damaged, and is a [StateGap]
 record Table(
     long file,
     Tree newest,
@@ -26,9 +30,11 @@ record Table(
     long tsMax,
     long slotMax,
     boolean isCollected,
-    boolean overridesSlots) {
+    boolean overridesSlots,
+    Optional<StateGap.Bound> gap) {
   private static final int COLLECTED = 1;
   private static final int OVERRIDES_SLOTS = 2;
+  private static final int GAP = 4;
 
   /// Returns this table as the shard sees it that has attached it at a slot.
   Table attachedAt(long slot) {
@@ -44,7 +50,25 @@ record Table(
         tsMax,
         slot,
         false,
-        true);
+        true,
+        Optional.empty());
+  }
+
+  Table withGap(Optional<StateGap.Bound> bound) {
+    return new Table(
+        file,
+        newest,
+        history,
+        bytes,
+        historyBytes,
+        rows,
+        deletions,
+        tsMin,
+        tsMax,
+        slotMax,
+        isCollected,
+        overridesSlots,
+        bound);
   }
 
   Row shown(Row row) {
@@ -53,12 +77,24 @@ record Table(
         : row;
   }
 
-  /// Returns a stand-in for rows that were already damaged in an earlier format. No file has its
-  /// number.
+  /// Returns a stand-in for rows that were already damaged in an earlier format, or at the sender
+  /// of a transfer. No file has its number.
   static Table lost(Timestamp newest) {
     var unreadable = new Tree(new BlockRef(0, 1, 0), 0);
     return new Table(
-        0, unreadable, Optional.of(unreadable), 1, 0, 1, 0, 0, newest.packed(), 0, false, false);
+        0,
+        unreadable,
+        Optional.of(unreadable),
+        1,
+        0,
+        1,
+        0,
+        0,
+        newest.packed(),
+        0,
+        false,
+        false,
+        Optional.empty());
   }
 
   /// A tree of blocks. A row of an index block has the lowest position of a child, the size of the
@@ -92,11 +128,17 @@ record Table(
             in.u63(),
             in.u63(),
             false,
-            false);
-    return table.withFlags(in.u8());
+            false,
+            Optional.empty());
+    int flags = in.u8();
+    return table.withFlags(flags, (flags & GAP) == 0 ? Optional.empty() : Optional.of(readGap(in)));
   }
 
-  private Table withFlags(int flags) {
+  private static StateGap.Bound readGap(Decoder in) {
+    return new StateGap.Bound(in.u63(), new Ballot(in.u63(), new NodeId(in.u63())), in.timestamp());
+  }
+
+  private Table withFlags(int flags, Optional<StateGap.Bound> bound) {
     return new Table(
         file,
         newest,
@@ -109,7 +151,8 @@ record Table(
         tsMax,
         slotMax,
         (flags & COLLECTED) != 0,
-        (flags & OVERRIDES_SLOTS) != 0);
+        (flags & OVERRIDES_SLOTS) != 0,
+        bound);
   }
 
   void write(Encoder out) {
@@ -118,6 +161,15 @@ record Table(
     out.i64(tsMin)
         .i64(tsMax)
         .i64(slotMax)
-        .u8((isCollected ? COLLECTED : 0) | (overridesSlots ? OVERRIDES_SLOTS : 0));
+        .u8(
+            (isCollected ? COLLECTED : 0)
+                | (overridesSlots ? OVERRIDES_SLOTS : 0)
+                | (gap.isPresent() ? GAP : 0));
+    gap.ifPresent(
+        bound ->
+            out.i64(bound.slot())
+                .i64(bound.origin().round())
+                .i64(bound.origin().leader().number())
+                .timestamp(bound.newest()));
   }
 }

@@ -40,6 +40,12 @@ public interface TableFiles extends AutoCloseable {
 
   void delete(long file);
 
+  /// Enlarges the reserve, which only occupies space, if twice the added size is free.
+  void growReserve(long bytes);
+
+  /// Returns what the reserve has beyond a size to the file system.
+  void shrinkReserve(long bytes);
+
   /// Names a file in error messages.
   String describe(long file);
 

@@ -27,6 +27,7 @@ import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateChunk;
 import meridian.storage.StateExtent;
+import meridian.storage.StateGap;
 import meridian.storage.StateReader;
 import meridian.storage.StoredChains;
 import meridian.storage.TxnRecord;
@@ -44,7 +45,14 @@ public class TableReader implements StateReader {
   final RunReader runs;
   final RecordFormat format;
 
+  private final boolean ignoresGaps;
+
   TableReader(Catalog catalog, RunReader runs, RecordFormat format) {
+    this(catalog, runs, format, false);
+  }
+
+  private TableReader(Catalog catalog, RunReader runs, RecordFormat format, boolean ignoresGaps) {
+    this.ignoresGaps = ignoresGaps;
     this.catalog = catalog;
     this.runs = runs;
     this.format = format;
@@ -56,7 +64,8 @@ public class TableReader implements StateReader {
     while (true) {
       ShardView view = catalog.view(shard);
       try {
-        return query.apply(view, view.rows(space).allRuns());
+        RowSet rows = view.rows(space);
+        return query.apply(view, (ignoresGaps ? rows.withoutGaps() : rows).allRuns());
       } catch (DamagedBlock damage) {
         if (catalog.view(shard).rows(space).equals(view.rows(space))) {
           throw corrupt(shard, space, damage.span(), String.valueOf(damage.getMessage()));
@@ -66,12 +75,13 @@ public class TableReader implements StateReader {
   }
 
   static CorruptRecord corrupt(ShardId shard, Space space, RowSpan span, String cause) {
-    return new CorruptRecord(
-        shard,
-        space == Space.OUTCOMES
-            ? RowKeys.outcomesIn(span)
-            : new StateExtent.Versions(RowSpan.of(span.keys())),
-        cause);
+    return new CorruptRecord(shard, extent(space, span), cause);
+  }
+
+  private static StateExtent extent(Space space, RowSpan span) {
+    return space == Space.OUTCOMES
+        ? RowKeys.outcomesIn(span)
+        : new StateExtent.Versions(RowSpan.of(span.keys()));
   }
 
   /// Scans a span. If that meets damage, scans only up to the damage, and fails if that finds
@@ -220,7 +230,7 @@ public class TableReader implements StateReader {
         Space.OUTCOMES,
         (_, all) ->
             upToDamage(
-                RowKeys.spanOf(new StateExtent.Outcomes(after, Optional.empty())),
+                RowKeys.following(after),
                 false,
                 span -> outcomes(all, span, most, bytesMax),
                 found -> Optional.of(found).filter(some -> !some.isEmpty())));
@@ -270,6 +280,26 @@ public class TableReader implements StateReader {
       }
     }
     return found;
+  }
+
+  @Override
+  public List<StateGap> gaps(ShardId shard) {
+    ShardView view = catalog.view(shard);
+    List<StateGap> gaps = new ArrayList<>(0);
+    for (Space space : Space.REPAIRED) {
+      for (Slice slice : view.rows(space).damaged()) {
+        slice
+            .table()
+            .gap()
+            .ifPresent(bound -> gaps.add(new StateGap(extent(space, slice.span()), bound)));
+      }
+    }
+    return gaps;
+  }
+
+  @Override
+  public StateReader ignoringGaps() {
+    return new TableReader(catalog, runs, format, true);
   }
 
   @Override

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.storage.CorruptRecord;
 import meridian.storage.LogWrite;
+import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
@@ -68,6 +70,14 @@ public record TableRecordStore(TableStore tables) implements RecordStore {
         tables.flush(nextFlush(space).replacing(new StateExtent.Versions(keys)));
       }
     }
+  }
+
+  /// Adds a record whose content is lost. Reads of it fail until it is replaced or deleted.
+  public void addDamaged(Key name) {
+    StateFlush named = nextFlush(new TreeMap<>(Map.of(key(NAMES, name), Optional.of(new byte[0]))));
+    tables.flush(named);
+    var content = new RowPosition(key(CONTENTS, name), new Timestamp(named.tables().slot()));
+    tables.markDamaged(SHARD, new StateExtent.Versions(new RowSpan(content, content.next())));
   }
 
   private static SortedMap<Key, Optional<byte[]>> valuesOf(List<LogWrite> batch) {

@@ -29,6 +29,10 @@ public class TableStore extends TableReader implements StateStore {
   /// With this many runs in a space, flushes should wait for merges (rule M7).
   private static final int RUNS_MAX = 30;
 
+  /// Flushes may use one of this many shares of the reserve, to store deletions. The rest is for
+  /// the merge that frees their space (rule M34).
+  private static final int RESERVE_SHARES = 6;
+
   private record QueueId(ShardId shard, Space space) {}
 
   private final TableFiles files;
@@ -98,7 +102,13 @@ public class TableStore extends TableReader implements StateStore {
       commit(shard, next);
     } catch (LogStore.NoSpace full) {
       files.delete(file);
+      long reserve = reserveBytes();
+      files.shrinkReserve(reserve - reserve / RESERVE_SHARES);
       throw full;
+    }
+    if (flush.effect() instanceof StateFlush.Effect.DeclaresGaps) {
+      // It may have taken slices out of the runs that a merge is reading.
+      Space.REPAIRED.forEach(space -> discarded(shard, space, RowSpan.ALL));
     }
     for (Space space : Space.values()) {
       FlushWriter.discarded(flush, space).forEach(span -> discarded(shard, space, span));
@@ -107,6 +117,16 @@ public class TableStore extends TableReader implements StateStore {
       queue(id)
           .flushed(space == Space.OUTCOMES ? Optional.of(settlement(flush)) : Optional.empty());
     }
+  }
+
+  /// Sets space aside for freeing a full disk. Call it regularly. Thread-safe.
+  public void replenishReserve() {
+    files.growReserve(reserveBytes());
+  }
+
+  /// No merge writes more than a table, or than is stored.
+  private long reserveBytes() {
+    return Math.min(uncompressedBytes(), policy.options().tableBytes() * 3 / 2);
   }
 
   /// Adds a parcel. After a restart, a replayed seal finds its own.
@@ -163,12 +183,8 @@ public class TableStore extends TableReader implements StateStore {
 
   /// Records that an extent is damaged, although no table of this store has it.
   public void markDamaged(ShardId shard, StateExtent extent) {
-    Space space = extent instanceof StateExtent.Versions ? Space.VERSIONS : Space.OUTCOMES;
-    RowSpan span =
-        switch (extent) {
-          case StateExtent.Versions versions -> versions.span();
-          case StateExtent.Outcomes outcomes -> RowKeys.spanOf(outcomes);
-        };
+    Space space = Space.of(extent);
+    RowSpan span = RowKeys.spanOf(extent);
     commit(
         shard,
         space,
@@ -219,6 +235,9 @@ public class TableStore extends TableReader implements StateStore {
     var id = new QueueId(merge.shard, merge.space);
     changed.add(id);
     Optional<Merge.Written> written = merge.written.filter(step -> !isOvertaken(merge, step));
+    if (merge.lacksSpace) {
+      files.shrinkReserve(0);
+    }
     if (written.isEmpty()) {
       files.delete(merge.file);
       return merge
@@ -239,6 +258,7 @@ public class TableStore extends TableReader implements StateStore {
       commit(merge.shard, merge.space, rows);
     } catch (LogStore.NoSpace full) {
       files.delete(merge.file);
+      files.shrinkReserve(0);
       throw full;
     }
     queue(id).advanced(merge.job, written.get().end(), written.get().keptGarbageBytes());
@@ -268,7 +288,9 @@ public class TableStore extends TableReader implements StateStore {
     if (readable.isPresent()) {
       List<Slice> others =
           rows.damaged().stream().filter(slice -> !slice.equals(readable.get())).toList();
-      rows = new RowSet(rows.runs(), others).with(nextNumber(), List.of(readable.get()));
+      rows =
+          new RowSet(rows.runs(), others)
+              .with(nextNumber(), List.of(readable.get().withGap(Optional.empty())));
     }
     finding.damage().ifPresent(found -> discarded(finding.shard(), finding.space(), found.span()));
     commit(finding.shard(), finding.space(), rows);

@@ -119,7 +119,8 @@ final class TableWriter implements AutoCloseable {
               timestamps.getMax(),
               slotMax,
               slotMax <= collectedThrough,
-              false);
+              false,
+              Optional.empty());
       return List.of(
           new Slice(
               table,

@@ -21,13 +21,16 @@ record RecordConversion(long batchBytes) implements Conversion {
   public void upgrade(Cells source, TableStore target, LongConsumer progress) {
     var records = new TableRecordStore(target);
     records.clear();
+    List<Key> damaged = new ArrayList<>();
     forEachBatch(
         source,
+        damaged::add,
         batch -> {
           records.append(List.copyOf(batch));
           batch.forEach(put -> verify(records, put));
           progress.accept(Loops.sum(batch, LogWrite.Put::sizeBytes));
         });
+    damaged.forEach(records::addDamaged);
   }
 
   private static void verify(TableRecordStore records, LogWrite.Put put) {
@@ -37,7 +40,9 @@ record RecordConversion(long batchBytes) implements Conversion {
     }
   }
 
-  private void forEachBatch(Cells source, Consumer<List<LogWrite.Put>> visitor) {
+  /// @param damaged receives the verified names of the records whose content is damaged
+  private void forEachBatch(
+      Cells source, Consumer<Key> damaged, Consumer<List<LogWrite.Put>> visitor) {
     source.read(
         reader -> {
           List<LogWrite.Put> batch = new ArrayList<>();
@@ -46,10 +51,17 @@ record RecordConversion(long batchBytes) implements Conversion {
           Key last = Key.EMPTY;
           for (boolean more = reader.first(); more; more = reader.next()) {
             Key name = Key.wrap(reader.name());
-            Optional<byte[]> content = CellChecksums.body(name.unsafeBytes(), reader.content());
-            requireIntact(content.isPresent() && name.compareTo(last) > 0, source);
-            batch.add(new LogWrite.Put(name, content));
-            bytes += batch.getLast().sizeBytes();
+            byte[] cell = reader.content();
+            requireIntact(
+                CellChecksums.isHeadIntact(name.unsafeBytes(), cell, 0) && name.compareTo(last) > 0,
+                source);
+            Optional<byte[]> content = CellChecksums.body(name.unsafeBytes(), cell);
+            if (content.isPresent()) {
+              batch.add(new LogWrite.Put(name, content));
+              bytes += batch.getLast().sizeBytes();
+            } else {
+              damaged.accept(name);
+            }
             if (bytes >= batchBytes) {
               visitor.accept(batch);
               batch.clear();

@@ -336,6 +336,41 @@ public class RepairTest {
             .toList());
   }
 
+  /// The log replays a lost flush, and peers repair the files that a lost merge has deleted.
+  @Test
+  void aReplicaRecoversFromAnOutdatedCatalog() {
+    var fixture =
+        new TransferFixture(
+            Tuning.builder().flushEntries(1).flushMicros(1).retainedEntries(1_000).build());
+    fixture.run(1_000_000, A, B, C);
+    var b = fixture.machines.get(B);
+    int lostFlushes = 0;
+    int lostMerges = 0;
+    for (int round = 0; round < 12; round++) {
+      fixture.write(A, "k" + round % 5, round, A, B, C);
+      long flushed = b.state.tables(SHARD).orElseThrow().slot();
+      for (int tick = 0;
+          tick < 20 && b.state.tables(SHARD).orElseThrow().slot() == flushed;
+          tick++) {
+        fixture.run(50_000, A, B, C);
+      }
+      flushed = b.state.tables(SHARD).orElseThrow().slot();
+      b.disk.loseLastCommit();
+      fixture.restart(B);
+      lostFlushes += fixture.slot(B) < flushed ? 1 : 0;
+      lostMerges += b.disk.findDamage().isEmpty() ? 0 : 1;
+      fixture.run(1_000_000, A, B, C);
+    }
+    fixture.run(3_000_000, A, B, C);
+
+    assertTrue(
+        lostFlushes > 0 && lostMerges > 0, lostFlushes + " flushes, " + lostMerges + " merges");
+    assertEquals(List.of(), b.disk.findDamage());
+    assertEquals(
+        StoredRows.of(fixture.machines.get(A).state, SHARD, KeyRange.ALL, false, 999),
+        StoredRows.of(b.state, SHARD, KeyRange.ALL, false, 999));
+  }
+
   @Test
   void aPeerFlushesInOrderToAnswer() {
     var lazy = new TransferFixture(Tuning.DEFAULT);

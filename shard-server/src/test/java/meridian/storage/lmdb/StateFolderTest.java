@@ -39,6 +39,7 @@ import meridian.storage.StoredRows;
 import meridian.storage.Version;
 import meridian.storage.cells.Cells;
 import meridian.storage.memory.MemoryDisk;
+import meridian.storage.records.RecordStore;
 import meridian.storage.tables.TableOptions;
 import meridian.storage.upgrade.StateUpgrade;
 import org.junit.jupiter.api.AfterEach;
@@ -150,6 +151,38 @@ class StateFolderTest {
     assertFalse(isLabelled());
     assertTrue(Files.exists(legacyFile()));
     assertEquals(CONTENTS, contents());
+  }
+
+  @Test
+  void messagesAdmitThatOneOfTwoStoresIsConverted() throws IOException {
+    assertEquals("start the previous release", StateFolder.wayBack(directory));
+    Path records = folder.resolve("records");
+    LmdbRecords.create(records);
+    try (RecordStore store = LmdbRecords.open(records, directory)) {
+      store.commit(List.of(new LogWrite.Put(Key.utf8("name"), Optional.of(new byte[1]))));
+    }
+    assertTrue(StateFolder.wayBack(directory).contains("offline downgrade"));
+
+    assertEquals(CONTENTS, contents());
+    FileTrees.delete(records.resolve("tables"));
+    StoreUnusable refusal =
+        assertThrows(
+            StoreUnusable.class,
+            () -> StateFolder.downgrade(directory, Optional.of(records), _ -> {}));
+    assertTrue(
+        refusal.getMessage().startsWith("The downgrade is incomplete"), refusal.getMessage());
+    assertEquals(CONTENTS, contents());
+  }
+
+  @Test
+  void theReserveOccupiesSpaceUntilItIsShrunk() throws IOException {
+    var reserve = new ReserveFile(folder);
+    reserve.grow(2 << 20);
+    reserve.grow(Long.MAX_VALUE / 4);
+    reserve.shrink(3 << 20);
+    assertEquals(2 << 20, Files.size(folder.resolve("RESERVE")));
+    reserve.shrink(0);
+    assertEquals(0, Files.size(folder.resolve("RESERVE")));
   }
 
   @Test

@@ -138,6 +138,16 @@ class MergeStepTest {
     }
 
     @Override
+    public void growReserve(long bytes) {
+      stored.growReserve(bytes);
+    }
+
+    @Override
+    public void shrinkReserve(long bytes) {
+      stored.shrinkReserve(bytes);
+    }
+
+    @Override
     public String describe(long file) {
       return stored.describe(file);
     }

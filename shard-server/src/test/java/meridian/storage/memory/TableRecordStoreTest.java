@@ -15,6 +15,7 @@ import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.storage.LogWrite;
 import meridian.storage.StoreUnusable;
+import meridian.storage.cells.CellChecksums;
 import meridian.storage.cells.Cells;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.records.RecordStore;
@@ -125,5 +126,26 @@ class TableRecordStoreTest {
     assertTrue(
         assertThrows(StoreUnusable.class, () -> conversion.upgrade(cells, target, _ -> {}))
             .isDamage());
+  }
+
+  @Test
+  void aRecordWithADamagedContentConvertsAndIsRefusedUntilItIsReplaced() {
+    fill();
+    Conversion conversion = Conversion.ofRecords(500);
+    Cells cells = new MemoryCells().new Handle(true);
+    conversion.downgrade(disk.openState(), cells, _ -> {});
+    Key name = model.firstKey();
+    byte[] cell = CellChecksums.seal(name.unsafeBytes(), new byte[9]);
+    cell[cell.length - 1] ^= 1;
+    cells.update(writer -> writer.put(name.unsafeBytes(), cell));
+
+    conversion.upgrade(cells, disk.openState(), _ -> {});
+
+    var records = new TableRecordStore(disk.openState());
+    assertTrue(assertThrows(StoreUnusable.class, () -> records.get(name)).isDamage());
+    assertEquals(1, refusedReads(records));
+    records.commit(List.of(new LogWrite.Put(name, Optional.of(new byte[400]))));
+    model.put(name, Value.wrap(new byte[400]));
+    assertEquals(0, refusedReads(records));
   }
 }

@@ -19,6 +19,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.storage.CorruptRecord;
+import meridian.storage.LogStore;
 import meridian.storage.RowSpan;
 import meridian.storage.Samples;
 import meridian.storage.SnapshotRow;
@@ -165,6 +166,78 @@ class TableDamageTest {
     CorruptRecord refusal =
         assertThrows(CorruptRecord.class, () -> store.version(SHARD, key(1), new Timestamp(1)));
     assertTrue(refusal.getMessage().contains("key001"), refusal.getMessage());
+  }
+
+  /// A peer's intact copy may have a value that was deleted later, whichever table had it here.
+  @Test
+  void aGapKeepsTheDeletionsOfAllItsKeys() {
+    MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(new TableOptions(4_096, 1 << 20, Double.MIN_VALUE), () -> false);
+    TableStore store = disk.openState();
+    var version = List.of(new Version(new Timestamp(1), 1, Optional.of(Value.number(1))));
+    var rows = List.of(new SnapshotRow(key(1), version), new SnapshotRow(key(3), version));
+    store.flush(new StateFlush(SHARD, rows, List.of(), List.of(), Samples.tables(1, 0)));
+    StateStoreContract.flush(store, 2, 0, key(2), Optional.of(Value.number(2)));
+    assertTrue(disk.corruptVersion(SHARD, key(1), new Random(1)));
+    var declaration = new StateFlush.Effect.DeclaresGaps(new StateExtent.Versions(RowSpan.ALL));
+    store.flush(
+        StateFlush.of(
+            SHARD, Samples.tables(2, 0).toBuilder().ctsMax(new Timestamp(3)).build(), declaration));
+    StateStoreContract.flush(store, 4, 0, key(2), Optional.empty());
+    for (int next = 5; next < 60; next++) {
+      StateStoreContract.flush(store, next, next, key(9), Optional.of(Value.number(next)));
+    }
+
+    TableStore reopened = disk.openState();
+    assertEquals(2, reopened.gaps(SHARD).getFirst().bound().slot());
+    assertEquals(
+        Optional.of(4L),
+        reopened.ignoringGaps().version(SHARD, key(2), Timestamp.MAX).map(Version::slot));
+  }
+
+  /// Rule M34.
+  @Test
+  void deletionsFreeACompletelyFullDisk() {
+    MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(new TableOptions(4_096, 64_000, 1.0 / 3), () -> false);
+    TableStore store = disk.openState();
+    store.flush(versions(1, 1, Optional.of(Value.wrap(new byte[500]))));
+    disk.fillUp();
+
+    StateFlush deletions = versions(2, 2, Optional.empty());
+    assertThrows(LogStore.NoSpace.class, () -> store.flush(deletions));
+    store.flush(deletions);
+    for (int next = 3; next < 6; next++) {
+      store.flush(new StateFlush(SHARD, List.of(), List.of(), List.of(), Samples.tables(next, 2)));
+    }
+
+    assertEquals(KEYS / 2, StoredRows.of(store, SHARD, KeyRange.ALL, false, KEYS).size());
+    assertTrue(disk.freeBytes() > KEYS / 2 * 500, disk.freeBytes() + " bytes are free");
+  }
+
+  private static StateFlush versions(long slot, int keyStep, Optional<Value> value) {
+    List<SnapshotRow> rows = new ArrayList<>();
+    for (int number = 0; number < KEYS; number += keyStep) {
+      rows.add(
+          new SnapshotRow(key(number), List.of(new Version(new Timestamp(slot), slot, value))));
+    }
+    return new StateFlush(SHARD, rows, List.of(), List.of(), Samples.tables(slot, 0));
+  }
+
+  @Test
+  void aFailedSyncOfAFlushOrAMergeLosesNothing() {
+    MemoryDisk disk = intact.copy();
+    TableStore store = disk.openState();
+    var random = new Random(2);
+    for (int round = 0; round < 12; round++) {
+      StateFlush flush = writes(random, 20);
+      disk.setFull(true);
+      assertThrows(LogStore.NoSpace.class, () -> store.flush(flush));
+      disk.setFull(false);
+      store.flush(flush);
+      reference.flush(flush);
+    }
+    assertEquals(List.of(), compare(disk.openState()));
   }
 
   /// Checksums do not protect against a forged file, so the parser must check everything itself.

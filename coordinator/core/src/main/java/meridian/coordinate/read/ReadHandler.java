@@ -543,43 +543,55 @@ public final class ReadHandler {
       }
       askLater(ask, TICK_MICROS, now);
       if (m.isDamage()) {
-        onDamage(ask, from, now, out);
+        onDamage(ask, from, m.isUnrepairable(), now, out);
       }
     }
   }
 
   /// Fails a read whose keys stay damaged, early enough for the client to learn the reason before
-  /// its own timeout. The client retries unless no replica has a copy to repair from.
-  private void onDamage(PendingShardRead ask, NodeId from, Now now, Effects out) {
+  /// its own timeout. The client resends it while a repair can be expected.
+  ///
+  /// @param isUnrepairable whether the leader has tried all reachable replicas
+  private void onDamage(
+      PendingShardRead ask, NodeId from, boolean isUnrepairable, Now now, Effects out) {
     if (ask.damaged.isEmpty()) {
       ask.damagedSinceMicros = now.monotonicMicros();
     }
     ask.damaged.add(from);
+    ShardId shard = ask.question.shard().id();
+    // The servers' own readers of the directory expect only failures that they can retry.
+    boolean mayFail = !shard.equals(ShardId.DIRECTORY);
+    boolean isEverywhere = ask.damaged.containsAll(router.replicas(shard));
+    boolean isStranded = mayFail && isUnrepairable && !isEverywhere;
     long waitedMicros = now.monotonicMicros() - ask.damagedSinceMicros;
-    if (waitedMicros < Math.min(REPAIR_MICROS, ask.fetch.dueMicros - now.monotonicMicros())) {
+    if (!isStranded
+        && waitedMicros < Math.min(REPAIR_MICROS, ask.fetch.dueMicros - now.monotonicMicros())) {
       return;
     }
     asked.values().removeIf(other -> other.fetch == ask.fetch);
-    ShardId shard = ask.question.shard().id();
-    // The servers' own readers of the directory expect only failures that they can retry.
-    boolean isLost =
-        waitedMicros >= REPAIR_MICROS
-            && ask.damaged.containsAll(router.replicas(shard))
-            && !shard.equals(ShardId.DIRECTORY);
+    // No client resends a request that was refused as invalid or as overdue.
+    ClientMessage.Code code = ClientMessage.Code.UNAVAILABLE;
+    String remedy = "no other replica has repaired them yet";
+    if (isStranded) {
+      code = ClientMessage.Code.DEADLINE_EXCEEDED;
+      remedy = CoordinatorMessage.ReadRefused.REMEDY;
+    } else if (mayFail && isEverywhere && waitedMicros >= REPAIR_MICROS) {
+      code = ClientMessage.Code.INVALID_ARGUMENT;
+      remedy = "no replica has an intact copy, so restore a backup";
+    }
+    List<Reading.Range> ranges = ask.question.ranges();
     String why =
-        "stored keys of %s are damaged on %s, whose log names the range: %s"
+        "stored keys of %s%s are damaged on %s, whose log names the range: %s"
             .formatted(
                 shard,
+                ranges.size() == 1 ? " within " + ranges.getFirst().keys() : "",
                 ask.damaged.stream().map(NodeId::toString).collect(Collectors.joining(", ")),
-                isLost
-                    ? "no replica has an intact copy, so restore a backup"
-                    : "no other replica has repaired them yet");
+                remedy);
     out.send(
         ask.fetch.client,
         new ClientMessage.Refused(
             ask.fetch.request.id(),
-            // No client resends a request that was refused as invalid.
-            isLost ? ClientMessage.Code.INVALID_ARGUMENT : ClientMessage.Code.UNAVAILABLE,
+            code,
             why,
             0,
             hlc.peek(now.wallMicros()),

@@ -1,0 +1,283 @@
+package meridian.shard.transfer;
+
+import static meridian.shard.TransferFixture.A;
+import static meridian.shard.TransferFixture.B;
+import static meridian.shard.TransferFixture.C;
+import static meridian.shard.TransferFixture.SHARD;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import meridian.commit.CoordinatorMessage;
+import meridian.commit.ParticipantMessage;
+import meridian.entry.Decision;
+import meridian.model.AbortReason;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Message;
+import meridian.model.Migrations;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.model.Value;
+import meridian.model.Write;
+import meridian.node.Input;
+import meridian.paxos.PaxosMessage;
+import meridian.shard.TransferFixture;
+import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
+import meridian.storage.Version;
+import meridian.storage.memory.MemoryDisk;
+import meridian.txn.Reading;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Tests damage that no reachable replica can repair (rules M32, M33). A leads and is damaged, C
+/// lags behind the log, and B has the only intact copy but is down.
+@Tag("slow")
+class GapTest {
+  private static final NodeId D = new NodeId(4);
+  private static final NodeId COORDINATOR = new NodeId(70_000);
+  private static final int KEYS = 20;
+
+  private final TransferFixture fixture = new TransferFixture(TransferFixture.FORGETFUL);
+
+  GapTest() {
+    fixture.run(1_000_000, A, B, C);
+    writeAll(1, A, B, C);
+    fixture.run(1_000_000, A, B);
+    writeAll(2, A, B);
+    fixture.run(3_000_000, A, B);
+  }
+
+  @Test
+  void theShardServesTheRestAndHealsWhenTheCopyReturns() {
+    damage(7);
+    continueWithoutB();
+    for (NodeId node : List.of(A, C)) {
+      assertEquals(Optional.of(2), size(node, 6));
+      assertThrows(CorruptRecord.class, () -> size(node, 7));
+      assertEquals(Optional.of(2), size(node, 8));
+    }
+    heal();
+    assertEquals(Optional.of(2), size(C, 7));
+  }
+
+  /// B has accepted the last write, but has not stored its effect.
+  @Test
+  void theReturningReplicaAppliesItsOwnLogFirst() {
+    fixture.machines.get(B).isStuck = true;
+    fixture.write(A, name(7), 3, A, B);
+    fixture.run(3_000_000, A, B);
+    fixture.machines.get(B).flushes.clear();
+    fixture.machines.get(B).isStuck = false;
+    fixture.restart(B);
+    damage(7);
+    continueWithoutB();
+    heal();
+    assertEquals(Optional.of(3), size(A, 7));
+  }
+
+  @Test
+  void laterWritesAndDeletionsWithinTheGapSurviveItsHealing() {
+    loseAllFiles();
+    continueWithoutB();
+    fixture.write(A, name(5), 5, A, C);
+    fixture.delete(A, name(6), A, C);
+    fixture.write(A, name(7), 7, A, C);
+    fixture.delete(A, name(7), A, C);
+    fixture.run(5_000_000, A, C);
+    assertEquals(Optional.of(5), size(C, 5));
+    heal();
+    assertEquals(
+        List.of(Optional.of(2), Optional.of(5), Optional.empty(), Optional.empty()),
+        List.of(size(B, 4), size(B, 5), size(B, 6), size(B, 7)));
+  }
+
+  /// C keeps its outdated rows beneath the gap, and must not pass them on.
+  @Test
+  void aDeletedKeyDoesNotReturnThroughTheReplicaThatInheritedTheGap() {
+    fixture.delete(A, name(6), A, B);
+    fixture.run(5_000_000, A, B);
+    loseAllFiles();
+    continueWithoutB();
+    assertThrows(CorruptRecord.class, () -> size(C, 6));
+    fixture.restart(C);
+    fixture.run(1_000_000, A, C);
+    tell(A, A, new PaxosMessage.TransferLeader(SHARD, C));
+    fixture.run(2_000_000, A, C);
+    assertTrue(fixture.leads(C));
+    fixture.run(20_000_000, B, C);
+    heal();
+    assertEquals(Optional.empty(), size(B, 6));
+    assertEquals(Optional.of(2), size(B, 7));
+  }
+
+  @Test
+  void aWriteWithinTheGapIsReplayed() {
+    loseAllFiles();
+    fixture.write(A, name(7), 3, A);
+    continueWithoutB();
+    assertEquals(Optional.of(3), size(C, 7));
+  }
+
+  @Test
+  void damagedOutcomesAreInheritedAndHealed() {
+    var a = fixture.machines.get(A);
+    var before = a.state.outcomesAfter(SHARD, Optional.empty(), 1_000, Long.MAX_VALUE);
+    assertTrue(a.disk.corruptOutcome(new Random(1)));
+    continueWithoutB();
+    var c = fixture.machines.get(C).state;
+    assertThrows(CorruptRecord.class, () -> before.forEach(one -> c.outcome(SHARD, one.txn())));
+    heal();
+    assertEquals(before, c.outcomesAfter(SHARD, Optional.empty(), before.size(), Long.MAX_VALUE));
+  }
+
+  @Test
+  void theReplicaWithTheCopyIsNotRemoved() {
+    damage(7);
+    continueWithoutB();
+    fixture.machines.put(D, fixture.new Machine(D, fixture.now()));
+    for (int second = 0; second < 10; second++) {
+      tell(A, A, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, C, D)));
+      fixture.run(1_000_000, A, C, D);
+    }
+    assertEquals(
+        List.of(A, B, C), fixture.machines.get(A).replica().group().configuration().members());
+  }
+
+  @Test
+  void theKeysDoNotMigrate() {
+    damage(7);
+    continueWithoutB();
+    var plan =
+        new Migrations.Plan(
+            SHARD, new ShardId(2), KeyRange.from(Key.utf8(name(3))), List.of(A, B, C));
+    ShardMap map = fixture.machines.get(A).replica().group().map().planning(plan);
+    var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
+    List.of(A, C).forEach(node -> fixture.step(node, mapped));
+    fixture.run(10_000_000, A, C);
+    assertEquals(KeyRange.ALL, fixture.machines.get(A).replica().shard().range());
+  }
+
+  @Test
+  void aServerOfThePreviousReleaseGetsNoGap() {
+    fixture.machines.get(C).host.features =
+        feature -> feature != Feature.LEDGER && feature != Feature.VERSION_5;
+    damage(7);
+    fixture.run(20_000_000, A, C);
+    assertEquals(List.of(), fixture.machines.get(A).state.gaps(SHARD));
+    assertFalse(fixture.machines.get(C).replica().shardState().isComplete());
+    heal();
+  }
+
+  @Test
+  void aStrictReadAndACommitLearnThatNoRepairIsComing() {
+    damage(7);
+    continueWithoutB();
+    var ranges = List.of(Reading.Range.point(Key.utf8(name(7))));
+    tell(
+        COORDINATOR,
+        A,
+        new ParticipantMessage.ReadRequest(
+            SHARD, 0, 1, ranges, Reading.Mode.STRICT, Timestamp.ZERO, false, Optional.empty()));
+    fixture.deliver(TransferFixture.among(A, C));
+    fixture.run(200_000, A, C);
+    assertTrue(
+        fixture.delivered.stream()
+            .anyMatch(
+                letter ->
+                    letter.message() instanceof CoordinatorMessage.ReadRefused m
+                        && m.isUnrepairable()));
+    TxnId txn = fixture.write(A, new Write.Add(Key.utf8(name(7)), 1), A, C);
+    var outcome = fixture.machines.get(A).replica().shardState().versions().outcome(txn);
+    AbortReason reason = ((Decision.Abort) outcome.orElseThrow().decision()).reason();
+    assertEquals(Optional.of(Key.utf8(name(7))), reason.key());
+    assertTrue(reason.detail().matches(".* are damaged on .* restore a backup"), reason.detail());
+  }
+
+  @Test
+  void aCommitWaitsForARepairThatMayStillCome() {
+    damage(7);
+    TxnId txn = fixture.write(A, new Write.Add(Key.utf8(name(7)), 1), A, B);
+    assertEquals(
+        Optional.empty(), fixture.machines.get(A).replica().shardState().versions().outcome(txn));
+  }
+
+  @Test
+  void aLeaderHandsOverDuringALongRepair() {
+    writeAll(100, A, B);
+    fixture.run(3_000_000, A, B);
+    loseAllFiles();
+    fixture.run(5_000_000, A, B);
+    assertTrue(fixture.leads(B));
+  }
+
+  private static String name(int key) {
+    return "k" + (char) ('a' + key);
+  }
+
+  private void writeAll(int bytes, NodeId... alive) {
+    for (int key = 0; key < KEYS; key++) {
+      fixture.write(A, name(key), bytes, alive);
+    }
+  }
+
+  private Optional<Integer> size(NodeId node, int key) {
+    return fixture
+        .machines
+        .get(node)
+        .replica()
+        .shardState()
+        .latest(Key.utf8(name(key)))
+        .flatMap(Version::value)
+        .map(Value::size);
+  }
+
+  private void damage(int key) {
+    assertTrue(
+        fixture.machines.get(A).disk.corruptVersion(SHARD, Key.utf8(name(key)), new Random(1)));
+  }
+
+  private void loseAllFiles() {
+    var random = new SplittableRandom(1);
+    while (fixture.machines.get(A).disk.damage(MemoryDisk.Fault.MISSING_FILE, random)) {
+      // Each call empties another file.
+    }
+  }
+
+  /// Lets C catch up, and then leaves B behind the log.
+  private void continueWithoutB() {
+    for (int second = 0; second < 120 && fixture.slot(C) < fixture.slot(B) + 5; second++) {
+      fixture.run(1_000_000, A, C);
+    }
+    fixture.write(A, "new", 1, A, C);
+    fixture.run(30_000_000, A, C);
+    var state = fixture.machines.get(C).replica().shardState();
+    assertTrue(state.isComplete() && state.latest(Key.utf8("new")).isPresent(), "it has stalled");
+    long slotFirst = fixture.machines.get(A).replica().replica().slotFirstToSend();
+    assertTrue(fixture.machines.get(B).replica().group().log().slotLast() + 1 < slotFirst);
+  }
+
+  private void heal() {
+    fixture.run(30_000_000, A, B, C);
+    for (NodeId node : List.of(A, B, C)) {
+      assertEquals(List.of(), fixture.machines.get(node).disk.findDamage(), node.toString());
+      for (int key = 0; key < KEYS; key++) {
+        assertEquals(size(A, key), size(node, key));
+      }
+    }
+  }
+
+  private void tell(NodeId from, NodeId to, Message message) {
+    fixture.step(to, new Input.Deliver(from, Timestamp.ZERO, message));
+  }
+}
