@@ -77,7 +77,7 @@ final class DamageNemesis {
 
   private List<Path> tables() throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
-      return files.sorted().toList();
+      return files.filter(file -> file.toString().endsWith(".table")).sorted().toList();
     } catch (NoSuchFileException notCreatedOrRetired) {
       return List.of();
     }
