@@ -231,10 +231,11 @@ public final class VoteRequestHandler {
     }
   }
 
-  /// Names only the transaction's own keys, since its client may lack the right to read others.
-  /// Clients do not retry this kind by themselves (rule M33).
+  /// Names only a single client's own keys, since it may lack the right to read others. Clients do
+  /// not retry this kind by themselves (rule M33).
   private AbortReason damageReason(TxnPart part, KeyRange damaged) {
-    Optional<KeyRange> own = part.keys().filter(damaged::overlaps).findFirst();
+    Optional<KeyRange> own =
+        part.keys().filter(damaged::overlaps).findFirst().filter(_ -> part.isOfClient());
     return new AbortReason(
         AbortReason.Kind.DEADLINE,
         own.map(KeyRange::start),

@@ -32,6 +32,7 @@ import meridian.model.Write;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
+import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.Version;
@@ -82,6 +83,8 @@ class GapTest {
     fixture.restart(B);
     damage(7);
     continueWithoutB();
+    fixture.restart(A); // In the old ballot, a heartbeat would tell B what is chosen.
+    fixture.run(5_000_000, A, C);
     heal();
     assertEquals(Optional.of(3), size(A, 7));
   }
@@ -176,7 +179,20 @@ class GapTest {
     fixture.run(20_000_000, A, C);
     assertEquals(List.of(), fixture.machines.get(A).state.gaps(SHARD));
     assertFalse(fixture.machines.get(C).replica().shardState().isComplete());
-    heal();
+
+    fixture.machines.get(B).host.features = fixture.machines.get(C).host.features;
+    fixture.machines.get(C).host.features = feature -> feature != Feature.LEDGER;
+    continueWithoutB();
+    fixture.delivered.clear();
+    fixture.run(10_000_000, A, B, C);
+    var chunks =
+        fixture.delivered.stream()
+            .map(TransferFixture.Letter::message)
+            .filter(StateMessage.SnapshotChunk.class::isInstance)
+            .map(StateMessage.SnapshotChunk.class::cast)
+            .toList();
+    assertFalse(chunks.isEmpty());
+    assertTrue(chunks.stream().allMatch(chunk -> chunk.gap().isEmpty()));
   }
 
   @Test

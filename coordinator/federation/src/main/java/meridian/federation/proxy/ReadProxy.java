@@ -180,7 +180,7 @@ final class ReadProxy implements SnapshotReads.Host {
     turnBytes = 0;
     serveWaiting(now, out);
     snapshots.serveWaiting(now, out);
-    snapshots.takeDamage().ifPresent(_ -> replica.damaged());
+    snapshots.takeDamage().ifPresent(replica::readFailed);
   }
 
   private void serveWaiting(Now now, Effects out) {
@@ -248,7 +248,7 @@ final class ReadProxy implements SnapshotReads.Host {
     try {
       return (isClear || isLate) && serve(read, isClear && read.round > 0, isLate, out);
     } catch (CorruptRecord damaged) {
-      replica.damaged();
+      replica.readFailed(damaged);
       refuse(read, "a stored version is damaged", out);
       return true;
     }

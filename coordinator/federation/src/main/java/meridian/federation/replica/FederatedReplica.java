@@ -23,6 +23,8 @@ import meridian.federation.transfer.Manifest;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.PieceReply;
 import meridian.federation.transfer.Query;
+import meridian.federation.transfer.RangeRepair;
+import meridian.federation.transfer.StateRecovery;
 import meridian.federation.transfer.StateTransfer;
 import meridian.federation.validate.ChainIndex;
 import meridian.federation.validate.ReconfigurationState;
@@ -39,6 +41,7 @@ import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
 import meridian.storage.EmptyStateReader;
+import meridian.storage.StateExtent;
 import meridian.storage.StateReader;
 import meridian.storage.records.BufferedRecords;
 
@@ -69,13 +72,16 @@ public final class FederatedReplica {
   /// Whether the replica has a new key and no state, and so waits for [#transferState].
   private boolean isNew;
 
-  private Optional<StateTransfer> recovery = Optional.empty();
+  private Optional<StateRecovery> recovery = Optional.empty();
 
   /// Whether damage calls for a transfer. If that stalls before it has erased the state, the
   /// replica serves the intact rest again.
   private boolean isDamaged;
 
   private long pollDamageAtMicros;
+
+  /// Damage that a read has met. The replica keeps running until it can repair that.
+  private Optional<StateExtent> foundByRead = Optional.empty();
 
   /// The configuration whose replicas supply the state during a transfer; empty otherwise.
   private Optional<Configuration> transferFrom = Optional.empty();
@@ -151,8 +157,8 @@ public final class FederatedReplica {
           new ReplicaMessage.StateReply(
               host.shard(), PieceReply.answer(query, isStillBefore(query.configuration()))));
     } else if (message instanceof ReplicaMessage.Consensus(_, AgreementMessage.Status status)
-        && recovery.isPresent()) {
-      recovery.get().onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
+        && recovery.orElse(null) instanceof StateTransfer transfer) {
+      transfer.onStatus(from, status, now).ifPresent(reply -> host.send(from, reply));
     }
     step(now, out, () -> running.receive(from, message, now));
   }
@@ -221,9 +227,17 @@ public final class FederatedReplica {
   }
 
   private void recover(Now now) {
-    if (recovery.isEmpty() && now.monotonicMicros() >= pollDamageAtMicros) {
-      pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
-      reader.damage(host.shard()).forEach(_ -> damaged());
+    if (isAvailable()) {
+      recovery = running.flushAtCheckpoint().map(this::repair);
+      if (recovery.isPresent()) {
+        return;
+      }
+      if (now.monotonicMicros() >= pollDamageAtMicros) {
+        pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
+        if (foundByRead.isPresent() || !reader.damage(host.shard()).isEmpty()) {
+          running.requestCheckpoint(now);
+        }
+      }
     }
     if (recovery.isEmpty() && (transferFrom.isPresent() || isDamaged)) {
       isDamaged = false;
@@ -232,20 +246,34 @@ public final class FederatedReplica {
     if (recovery.isEmpty()) {
       return;
     }
-    StateTransfer current = recovery.get();
+    StateRecovery current = recovery.get();
     StateTransfer.Progress progress =
         sources.haveChanged() ? StateTransfer.Progress.STALLED : current.advance(now);
     if (progress != StateTransfer.Progress.RUNNING) {
-      if (progress == StateTransfer.Progress.FINISHED) {
-        transferFrom = Optional.empty();
-        isNew = false;
+      if (current instanceof StateTransfer) {
+        if (progress == StateTransfer.Progress.FINISHED) {
+          transferFrom = Optional.empty();
+          isNew = false;
+        }
+        sources.transferEnded(progress == StateTransfer.Progress.STALLED, host.self(), now);
       }
-      sources.transferEnded(progress == StateTransfer.Progress.STALLED, host.self(), now);
+      foundByRead = Optional.empty();
       budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
       pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
       running = load();
     }
+  }
+
+  private StateRecovery repair(StateFlusher.Frozen at) {
+    return new RangeRepair(
+        chooseSources(),
+        host.self(),
+        at.checkpoint(),
+        at.manifest().tables(),
+        foundByRead,
+        reader,
+        host);
   }
 
   private Committee chooseSources() {
@@ -357,6 +385,11 @@ public final class FederatedReplica {
     if (!isRecovering()) {
       isDamaged = true;
     }
+  }
+
+  /// Schedules the repair of damage that has failed only a read.
+  public void readFailed(CorruptRecord damage) {
+    foundByRead = Optional.of(damage.extent());
   }
 
   /// Reports that this shard's flush is durable.

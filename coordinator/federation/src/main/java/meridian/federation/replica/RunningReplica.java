@@ -1,6 +1,7 @@
 package meridian.federation.replica;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.federation.agreement.Agreement;
 import meridian.federation.agreement.AgreementMessage;
 import meridian.federation.agreement.PbftReplica;
@@ -12,6 +13,7 @@ import meridian.federation.entry.Approval;
 import meridian.federation.entry.ConfigurationChange;
 import meridian.federation.entry.ProvenConfiguration;
 import meridian.federation.entry.Rekey;
+import meridian.federation.entry.Request;
 import meridian.federation.membership.Configuration;
 import meridian.federation.transfer.ManifestStore;
 import meridian.federation.transfer.StateServer;
@@ -19,6 +21,7 @@ import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.Eligibility;
 import meridian.federation.validate.Validator;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.storage.records.BufferedRecords;
 
@@ -140,6 +143,18 @@ final class RunningReplica {
     server.tick(
         now, (peer, reply) -> host.send(peer, new ReplicaMessage.StateReply(host.shard(), reply)));
     keeper.tick(server.collectionLimit(), now);
+  }
+
+  /// Asks the shard to log a checkpoint from which to repair the state (rule D15).
+  void requestCheckpoint(Now now) {
+    Timestamp issued = host.clock();
+    if (own.submit(new Request.Retain(issued, Timestamp.ZERO, true), now).isEmpty()) {
+      keeper.awaitCheckpoint(issued);
+    }
+  }
+
+  Optional<StateFlusher.Frozen> flushAtCheckpoint() {
+    return keeper.flushFrozen();
   }
 
   void submit(ConfigurationChange change, Now now) {

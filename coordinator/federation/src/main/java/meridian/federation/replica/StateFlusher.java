@@ -9,9 +9,11 @@ import meridian.federation.transfer.ManifestStore;
 import meridian.federation.validate.BlockEffects;
 import meridian.federation.validate.SettlementProgress;
 import meridian.federation.validate.Validator;
+import meridian.model.Timestamp;
 import meridian.node.Now;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateFlush;
 
 /// Flushes the applied state between blocks, and deletes the outcomes and receipts that all
 /// participants have settled.
@@ -22,6 +24,9 @@ final class StateFlusher {
   private static final long SERVER_FLUSH_BYTES = 4 * FLUSH_BYTES;
   private static final long SERVER_BYTES_MAX = 3 * SERVER_FLUSH_BYTES;
   private static final long FORGET_MICROS = 50_000;
+
+  /// The state after the block that has logged this replica's checkpoint. It is not stored yet.
+  record Frozen(Timestamp checkpoint, Manifest manifest, StateFlush flush) {}
 
   private final Validator validator;
   private final ShardState state;
@@ -34,6 +39,11 @@ final class StateFlusher {
   private long computedBytes;
   private long flushAtMicros;
   private long forgetAtMicros;
+
+  /// The earliest request for a checkpoint that a repair can use.
+  private Optional<Timestamp> awaited = Optional.empty();
+
+  private Optional<Frozen> frozen = Optional.empty();
 
   StateFlusher(
       Validator validator,
@@ -52,9 +62,37 @@ final class StateFlusher {
   void applied(Header header, BlockEffects effects) {
     computedBytes += effects.computedBytes();
     reportUsage();
+    Optional<Timestamp> checkpoint =
+        Optional.ofNullable(effects.checkpoints().get(host.self()))
+            .filter(id -> awaited.filter(first -> !id.isBefore(first)).isPresent());
+    if (checkpoint.isPresent() && frozen.isEmpty() && !host.isFlushing()) {
+      ShardMetadata tables = state.tables();
+      frozen =
+          Optional.of(
+              new Frozen(
+                  checkpoint.get(),
+                  new Manifest(tables, validator.applied()),
+                  state.versions().flush(tables)));
+    }
     if (header.endsConfiguration()) {
       flushAtMicros = 0; // Flush now: a state transfer uses the stored configuration's peers.
     }
+  }
+
+  /// Freezes the state at this replica's next checkpoint, unless a flush is in progress then.
+  void awaitCheckpoint(Timestamp issued) {
+    awaited = awaited.or(() -> Optional.of(issued));
+  }
+
+  /// Starts to store the frozen state, if there is one. The replica must then stop. Call it between
+  /// steps, since a step that fails stores none of its blocks.
+  Optional<Frozen> flushFrozen() {
+    frozen.ifPresent(
+        at -> {
+          manifests.save(at.manifest(), flushedSlot);
+          host.flush(at.flush());
+        });
+    return frozen;
   }
 
   /// Whether the state store is so far behind that the replica must take no more blocks.
@@ -88,7 +126,7 @@ final class StateFlusher {
     long flushBytes =
         serverUsage.total() < SERVER_FLUSH_BYTES ? FLUSH_BYTES : ShardMemoryUsage.RESERVED_BYTES;
     boolean isDue = now.monotonicMicros() >= flushAtMicros || unflushedBytes() >= flushBytes;
-    if (isDue && state.slot() > flushedSlot && !host.isFlushing()) {
+    if (isDue && frozen.isEmpty() && state.slot() > flushedSlot && !host.isFlushing()) {
       flushingBytes = unflushedBytes();
       ShardMetadata tables = state.tables();
       manifests.save(new Manifest(tables, validator.applied()), flushedSlot);

@@ -24,7 +24,7 @@ import meridian.storage.records.BufferedRecords;
 
 /// Asks the shard to log a checkpoint, and replaces the stored state with it. The old state is
 /// erased only after peers have confirmed the manifest.
-public final class StateTransfer {
+public final class StateTransfer implements StateRecovery {
   /// The access to the network and the state store that a transfer needs.
   public interface Environment {
     void ask(NodeId peer, Query query, boolean wantsBody);
@@ -129,16 +129,17 @@ public final class StateTransfer {
     }
   }
 
+  @Override
   public void receive(NodeId from, PieceReply reply) {
     fetcher.receive(from, reply);
   }
 
-  /// Drops a peer's replies for the current piece.
+  @Override
   public void forget(NodeId peer) {
     fetcher.forget(peer);
   }
 
-  /// Takes the next step. Call it only while no flush is in progress.
+  @Override
   public Progress advance(Now now) {
     if (now.monotonicMicros() >= renewAtMicros) {
       retain(now);

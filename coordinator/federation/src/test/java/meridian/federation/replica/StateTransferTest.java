@@ -201,6 +201,67 @@ class StateTransferTest {
     assertEquals(List.of(), site.disk.findDamage());
   }
 
+  /// Damages a key and an outcome that no later transaction needs.
+  private void damageColdData(String key) {
+    assertTrue(site.disk.corruptVersion(S1, Key.utf8(key), new Random(1)));
+    assertTrue(site.disk.corruptOutcome(new Random(1)));
+  }
+
+  private void writeColdData() {
+    for (String key : List.of("a1", "a2", "a3", "a4")) {
+      write(new Write.Put(Key.utf8(key), Value.wrap(new byte[300_000])));
+    }
+    write(new Write.Put(Key.utf8("a5"), Value.utf8("genuine")));
+    net.skip(6_000);
+  }
+
+  @Test
+  void damageIsRepairedByRangeFromVerifiedPieces() {
+    writeColdData();
+    damageColdData("a5");
+    net.forges = this::forged;
+    for (int second = 0; second < 11; second++) {
+      countFor(100); // The checkpoint thus has writes that no regular flush has stored.
+      net.skip(400);
+    }
+    countFor(3_000);
+
+    assertRestored();
+    assertTrue(hasLied);
+    assertEquals(List.of(), site.disk.findDamage());
+    assertEquals(
+        Optional.of(Value.utf8("genuine")),
+        site.replica.state().latest(Key.utf8("a5")).orElseThrow().value());
+    assertEquals(net.replica(1, S1).state().digest(), site.replica.state().digest());
+    assertFalse(
+        net.delivered.stream()
+            .anyMatch(
+                packet ->
+                    packet.message()
+                            instanceof ReplicaMessage.FetchState(_, Query.VersionRows rows, _)
+                        && rows.from().equals(Key.EMPTY)));
+  }
+
+  @Test
+  void anInterruptedRepairKeepsTheState() {
+    writeColdData();
+    damageColdData("a1");
+    net.drops = StateTransferTest::asksForVersions;
+    net.skip(10_000);
+    countFor(2_000);
+    assertFalse(site.replica.isAvailable());
+
+    site.restart();
+    assertTrue(site.replica.state().isComplete());
+    assertTrue(site.replica.state().latest(Key.utf8("a5")).isPresent());
+    net.drops = _ -> false;
+    net.skip(25_000);
+    net.skip(11_000);
+    countFor(3_000);
+    assertRestored();
+    assertEquals(List.of(), site.disk.findDamage());
+  }
+
   private static boolean asksForVersions(Packet packet) {
     return packet.message() instanceof ReplicaMessage.FetchState fetch
         && fetch.query() instanceof Query.VersionRows;

@@ -1,0 +1,128 @@
+package meridian.federation.transfer;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.federation.membership.Committee;
+import meridian.federation.transfer.StateTransfer.Progress;
+import meridian.model.NodeId;
+import meridian.model.ShardId;
+import meridian.model.Timestamp;
+import meridian.model.TxnId;
+import meridian.node.Now;
+import meridian.state.StateMessage.Cursor;
+import meridian.storage.CorruptRecord;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+import meridian.storage.ShardMetadata;
+import meridian.storage.StateExtent;
+import meridian.storage.StateFlush;
+import meridian.storage.StateReader;
+
+/// Replaces damaged extents with the pieces of a checkpoint (rule D15). The stored state must be of
+/// exactly that checkpoint's block. Each piece then equals what it replaces, so the state stays
+/// complete, and an interrupted repair loses nothing.
+public final class RangeRepair implements StateRecovery {
+  /// @param from the start of the part that remains
+  private record Rest(StateExtent extent, Cursor from) {
+    static Rest of(StateExtent extent) {
+      return new Rest(extent, Cursor.before(extent));
+    }
+  }
+
+  private final ShardId shard;
+  private final Timestamp checkpoint;
+  private final ShardMetadata metadata;
+  private final StateReader reader;
+  private final StateTransfer.Environment environment;
+  private final PieceFetcher fetcher;
+  private Optional<Rest> rest;
+
+  /// @param metadata the stored metadata, which is that of the checkpoint
+  /// @param found damage that a read has met, and that the store may not know of
+  public RangeRepair(
+      Committee committee,
+      NodeId self,
+      Timestamp checkpoint,
+      ShardMetadata metadata,
+      Optional<StateExtent> found,
+      StateReader reader,
+      StateTransfer.Environment environment) {
+    this.shard = committee.shard();
+    this.checkpoint = checkpoint;
+    this.metadata = metadata;
+    this.reader = reader;
+    this.environment = environment;
+    this.fetcher = new PieceFetcher(committee, self, environment);
+    this.rest = found.map(Rest::of);
+  }
+
+  @Override
+  public void receive(NodeId from, PieceReply reply) {
+    fetcher.receive(from, reply);
+  }
+
+  @Override
+  public void forget(NodeId peer) {
+    fetcher.forget(peer);
+  }
+
+  @Override
+  public Progress advance(Now now) {
+    rest =
+        rest.or(
+            () ->
+                reader.damage(shard).stream().findFirst().map(CorruptRecord::extent).map(Rest::of));
+    if (rest.isEmpty()) {
+      return Progress.FINISHED;
+    }
+    Rest wanted = rest.get();
+    Query query =
+        switch (wanted.from()) {
+          case Cursor.Keys keys -> new Query.VersionRows(checkpoint, keys.from(), keys.atMost());
+          case Cursor.Outcomes from -> new Query.OutcomeRows(checkpoint, after(from));
+        };
+    Optional<StatePiece> piece = fetcher.poll(query, now);
+    if (piece.isEmpty()) {
+      return fetcher.progress(now);
+    }
+    StateExtent covered = store(wanted.from(), piece.get());
+    rest =
+        Cursor.after(covered)
+            .filter(next -> next.isWithin(wanted.extent()))
+            .map(next -> new Rest(wanted.extent(), next));
+    return Progress.RUNNING;
+  }
+
+  /// Replaces all that lies between a piece's query and the next, and returns that extent.
+  private StateExtent store(Cursor from, StatePiece piece) {
+    Query next = piece.next().orElseThrow();
+    StateExtent covered =
+        switch (from) {
+          case Cursor.Keys keys ->
+              new StateExtent.Versions(
+                  new RowSpan(
+                      keys.position(),
+                      next instanceof Query.VersionRows to
+                          ? new RowPosition(to.from(), to.atMost())
+                          : RowPosition.END));
+          case Cursor.Outcomes outcomes ->
+              new StateExtent.Outcomes(
+                  after(outcomes),
+                  next instanceof Query.OutcomeRows to ? to.after() : Optional.empty());
+        };
+    boolean hasVersions = from instanceof Cursor.Keys;
+    environment.flush(
+        new StateFlush(
+                shard,
+                hasVersions ? piece.rows() : List.of(),
+                hasVersions ? List.of() : piece.outcomes(),
+                List.of(),
+                metadata)
+            .replacing(covered));
+    return covered;
+  }
+
+  private static Optional<TxnId> after(Cursor.Outcomes cursor) {
+    return Optional.of(cursor.after()).filter(_ -> !cursor.equals(Cursor.Outcomes.ALL));
+  }
+}
