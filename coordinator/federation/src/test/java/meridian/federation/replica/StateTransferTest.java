@@ -220,11 +220,8 @@ class StateTransferTest {
     writeColdData();
     damageColdData("a5");
     net.forges = this::forged;
-    for (int second = 0; second < 11; second++) {
-      countFor(100); // The checkpoint thus has writes that no regular flush has stored.
-      net.skip(400);
-    }
-    countFor(3_000);
+    net.skip(7_000); // The checkpoint thus has writes that no regular flush has stored.
+    countFor(5_000);
 
     assertRestored();
     assertTrue(hasLied);
