@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
+import meridian.codec.MessageCodec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Decision;
@@ -38,6 +39,7 @@ import meridian.storage.Feature;
 import meridian.storage.Version;
 import meridian.storage.memory.MemoryDisk;
 import meridian.txn.Reading;
+import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -155,6 +157,18 @@ class GapTest {
     }
     assertEquals(
         List.of(A, B, C), fixture.machines.get(A).replica().group().configuration().members());
+  }
+
+  @Test
+  void gapsSurviveTheWire() throws BadMessage {
+    damage(7);
+    continueWithoutB();
+    heal();
+    for (TransferFixture.Letter letter : fixture.delivered) {
+      if (letter.message() instanceof StateMessage message) {
+        assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));
+      }
+    }
   }
 
   @Test
