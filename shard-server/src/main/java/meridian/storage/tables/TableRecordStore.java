@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -74,7 +73,9 @@ public record TableRecordStore(TableStore tables) implements RecordStore {
 
   /// Adds a record whose content is lost. Reads of it fail until it is replaced or deleted.
   public void addDamaged(Key name) {
-    StateFlush named = nextFlush(new TreeMap<>(Map.of(key(NAMES, name), Optional.of(new byte[0]))));
+    SortedMap<Key, Optional<byte[]>> row = new TreeMap<>();
+    row.put(key(NAMES, name), Optional.of(new byte[0]));
+    StateFlush named = nextFlush(row);
     tables.flush(named);
     var content = new RowPosition(key(CONTENTS, name), new Timestamp(named.tables().slot()));
     tables.markDamaged(SHARD, new StateExtent.Versions(new RowSpan(content, content.next())));
