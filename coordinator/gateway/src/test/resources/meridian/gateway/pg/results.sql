@@ -140,3 +140,9 @@ select l.id, r.id from (select id, n > 5 x from sample) l left join (select id, 
 select s.id, f.id, g.id from sample s left join found f on f.x = (s.n > 5) left join found g on g.y = (s.n > 5)
 select * from (select exists (select from sample u where u.n < s.n) x, count(*) from sample s group by 1) g
 select * from (select distinct n in (select n from sample where id = 2) x from sample order by n in (select n from sample where id = 2) limit 2) d -- differs
+select lag(-null::numeric, 1, n * 2.5) over w, lead(1 + null::int, 1, n) over w, lag(abs(null::float8), 1, 1.5::float8) over w, lag(not null::bool, 1, true) over w from sample window w as (order by id desc)
+select lag(null::date + 1, 1, date '2020-01-01') over w, lag(null::time + interval '1 hour', 1, t) over w, lag(-null::interval, 1, interval '1 month') over w, lag(null::bytea || 'a', 1, y) over w from sample window w as (order by id)
+select lag(v, 1, 2.5) over w, lag(i, 1, 2) over w, lag(x, 1, 'a') over w, lag(l, 1, a) over w from (select id, a, -null::numeric v, -null::int i, upper(null::text) x, (null::int[])[1:2] l from sample) s window w as (order by id)
+select lag(null::jsonb -> 'a', 1, '[1]') over w, lag(nullif(1, 1), 1, 7) over w, lag(null::timestamp + interval '1 day', 1, timestamp '2020-01-01') over w from sample window w as (order by id)
+create view shifted as select lag(-null::numeric, 1, 2.5) over (order by id) a, lag(1 + null::int, 1, id) over (order by id) b from sample
+select * from shifted

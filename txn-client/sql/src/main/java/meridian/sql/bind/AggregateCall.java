@@ -339,17 +339,18 @@ final class AggregateCall {
         binder.coercion.unifyAlternatives(
             List.of(arguments.getFirst(), arguments.size() > 2 ? arguments.get(2) : Typed.NULL));
     Typed value = both.values().getFirst();
-    // H2 converts the default to the type of the value.
-    if (arguments.size() > 2
-        && !value.isColumn()
-        && (both.type().stored() == Kind.TEXT || both.type().isArray())) {
-      value = value.cast(both.type().unlimited()); // it may be folded to a NULL without a type
+    // H2 converts the default to the type of the value, which it may fold to a NULL without a type.
+    boolean hasDefault = arguments.size() > 2;
+    if (hasDefault && (both.type().stored() == Kind.TEXT || both.type().isArray())) {
+      value = value.cast(both.type().unlimited());
     }
     return finish(
         both.type(),
         "#(#, #, #)",
         name.equals("lag") != isBackward ? "LAG" : "LEAD",
-        value.type().equals(both.type()) ? value : Coercion.widened(value, both.type()),
+        !hasDefault && value.type().equals(both.type())
+            ? value
+            : Coercion.widened(value, both.type()),
         isBackward ? Constants.number(offset.literal().orElseThrow().substring(1)) : offset,
         both.values().getLast());
   }
