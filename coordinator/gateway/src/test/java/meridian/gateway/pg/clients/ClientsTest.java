@@ -179,12 +179,14 @@ class ClientsTest {
         endpoint -> {
           restoreArchive(endpoint, directory, "--if-exists", option, "postgres.archive");
           assertEquals(expected, archive(endpoint, directory, format, "gateway.archive"));
+          restoreArchive(endpoint, directory, option, "postgres.archive");
+          assertEquals(expected, runPsql(endpoint, directory, "library_checks.sql"));
           restoreArchive(endpoint, directory, option, "gateway.archive");
           return runPsql(endpoint, directory, "library_checks.sql");
         };
     assertEquals(expected, onServer("archived", directory, isLikePostgres, roundTrip));
     Endpoint copy = newDatabase("from_" + format);
-    restoreArchive(copy, directory, "--if-exists", "gateway.archive");
+    restoreArchive(copy, directory, "--if-exists", option, "gateway.archive");
     assertEquals(expected, runPsql(copy, directory, "library_checks.sql"));
   }
 
