@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import meridian.base.Sha256;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.Observed;
 import meridian.model.ShardId;
@@ -49,11 +48,14 @@ import meridian.txn.ClientMessage.ShardRead;
 final class LockMarks {
   private static final int HASH_BYTES = 8;
 
+  /// One for each value of the last byte.
+  private static final int BLOCK_MARKS = 256;
+
   /// How much of a row's key its mark repeats. A hash stands for the rest.
   private static final int ORDERED_BYTES = 40;
 
-  /// Each lock needs at most three keys of a read request.
-  private static final int LOCKS_PER_REQUEST = Limits.PAGE_ROWS_MAX / 3;
+  /// Each lock needs at most three keys of a round trip.
+  private static final int LOCKS_PER_ROUND = Rereading.RANGES_PER_ROUND / 3;
 
   /// The reads and writes of a commit.
   record Commit(List<ShardRead> reads, List<Write> writes) {}
@@ -163,7 +165,7 @@ final class LockMarks {
       whenDone.run();
       return;
     }
-    List<Lock> batch = unread.subList(0, Math.min(unread.size(), LOCKS_PER_REQUEST));
+    List<Lock> batch = unread.subList(0, Math.min(unread.size(), LOCKS_PER_ROUND));
     MarkReading.start(
         attempt,
         keys(batch),
@@ -194,7 +196,7 @@ final class LockMarks {
   /// Repeats the reads, after their keys have moved to another shard or a wider read has had a
   /// conflict. Reports false if another holder may have committed meanwhile.
   void refresh(Consumer<Boolean> then) {
-    refresh(locks.stream().filter(lock -> !lock.reads.isEmpty()).toList(), LOCKS_PER_REQUEST, then);
+    refresh(locks.stream().filter(lock -> !lock.reads.isEmpty()).toList(), LOCKS_PER_ROUND, then);
   }
 
   private void refresh(List<Lock> left, int count, Consumer<Boolean> then) {
@@ -211,7 +213,8 @@ final class LockMarks {
           Timestamp deleted = latest.revealed();
           if (!Loops.any(batch, lock -> deleted.isAfter(lock.settled))) {
             batch.forEach(lock -> lock.adopt(found.orElseThrow()));
-            refresh(left.subList(batch.size(), left.size()), LOCKS_PER_REQUEST, then);
+            int next = Math.min(2 * count, LOCKS_PER_ROUND);
+            refresh(left.subList(batch.size(), left.size()), next, then);
           } else if (batch.size() > 1) {
             // The deletion may be that of a later lock's previous holder.
             refresh(left, batch.size() / 2, then);
@@ -311,11 +314,14 @@ final class LockMarks {
   private Block block(List<Lock> members) {
     BiPredicate<Lock, Key> isOwn = (lock, key) -> !lock.isGroup(key);
     List<Write> singles = deletions(members, lock -> lock.mark);
-    return new Block(
-        new Commit(reads(members, isOwn, (lock, key) -> key), singles),
+    var whole =
         new Commit(
             reads(members, isOwn, (lock, key) -> lock.block),
-            singles.size() > 1 ? List.of(new Write.Delete(members.getFirst().block)) : singles));
+            singles.size() > 1 ? List.of(new Write.Delete(members.getFirst().block)) : singles);
+    // A full block includes no other row, so single marks would only slow the commit.
+    return members.size() >= BLOCK_MARKS
+        ? new Block(whole, whole)
+        : new Block(new Commit(reads(members, isOwn, (lock, key) -> key), singles), whole);
   }
 
   private boolean fits(Commit marks) {

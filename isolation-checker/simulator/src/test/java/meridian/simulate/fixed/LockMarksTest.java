@@ -3,9 +3,11 @@ package meridian.simulate.fixed;
 import static meridian.simulate.fixed.ThreeRegions.A;
 import static meridian.simulate.fixed.ThreeRegions.SECONDS;
 import static meridian.simulate.fixed.ThreeRegions.Z;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.node.Input;
 import meridian.shard.Tuning;
+import meridian.txn.CallbackResult;
 import meridian.txn.StatementReads;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -114,6 +117,28 @@ class LockMarksTest {
   }
 
   @Test
+  void aFullBlockHasOneMark() {
+    List<Key> rows =
+        IntStream.range(0, 256).mapToObj(n -> Key.wrap(new byte[] {'r', (byte) n})).toList();
+    Key mark = Key.utf8("locks/ra");
+    SteppedTxn reader = new SteppedTxn(cluster, 1).read(mark);
+    SteppedTxn rival = hold(List.of(Key.utf8("ra")));
+    assertTrue(hold(rows).commits(OTHER));
+    assertTrue(reader.commits(Z));
+    assertFalse(rival.commits(OTHER));
+
+    SteppedTxn late = hold(rows);
+    assertTrue(hold(rows.subList(255, 256)).commits(OTHER));
+    assertFalse(late.commits(OTHER));
+
+    reader = new SteppedTxn(cluster, 1).read(mark);
+    SteppedTxn bystander = hold(rows.subList(0, 1));
+    assertTrue(hold(rows.subList(1, 256)).commits(OTHER));
+    assertFalse(reader.commits(Z));
+    assertTrue(bystander.commits(OTHER));
+  }
+
+  @Test
   void scatteredLocksDoNotConflictWithTheirNeighbors() {
     List<Key> even = IntStream.range(50, 250).mapToObj(n -> Key.utf8("row " + 2 * n)).toList();
     List<Key> odd = IntStream.range(50, 250).mapToObj(n -> Key.utf8("row " + (2 * n + 1))).toList();
@@ -129,6 +154,23 @@ class LockMarksTest {
     assertTrue(hold(odd).commits(OTHER));
     assertTrue(hold(even.subList(20, 21)).commits(OTHER));
     assertFalse(late.commits(OTHER));
+  }
+
+  /// Otherwise the marks make a transaction time out that has read its rows in time.
+  @Test
+  void marksTakeFewerRoundTripsThanAScanOfTheirRows() {
+    List<Key> rows = IntStream.range(0, 20_000).mapToObj(n -> Key.utf8(n + " row")).toList();
+    var large = new SteppedTxn(cluster, 0);
+    StatementReads statement = large.attempt.beginStatement();
+    statement.mark(rows, _ -> GROUP);
+    List<CallbackResult<Boolean>> answers = new ArrayList<>();
+    statement.readMarks(answers::add);
+    // The scan needs 20 round trips of 80 ms.
+    cluster.run(SECONDS);
+    assertEquals(List.of(new CallbackResult.Ok<>(true)), answers);
+
+    assertTrue(hold(rows.subList(2_500, 2_501)).commits(OTHER));
+    assertFalse(large.commits(OTHER));
   }
 
   @Test
