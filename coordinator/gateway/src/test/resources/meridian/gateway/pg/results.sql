@@ -146,3 +146,8 @@ select lag(v, 1, 2.5) over w, lag(i, 1, 2) over w, lag(x, 1, 'a') over w, lag(l,
 select lag(null::jsonb -> 'a', 1, '[1]') over w, lag(nullif(1, 1), 1, 7) over w, lag(null::timestamp + interval '1 day', 1, timestamp '2020-01-01') over w from sample window w as (order by id)
 create view shifted as select lag(-null::numeric, 1, 2.5) over (order by id) a, lag(1 + null::int, 1, id) over (order by id) b from sample
 select * from shifted
+select '36 hours'::interval from sample except all select '-90 minutes' from sample
+select interval '36 hours' union select interval '90 minutes' union all select null union all select '0.000001 seconds'
+select interval '90 minutes' except select '36 hours' union all (select interval '48 hours' intersect (select interval '48 hours' union select '1 hour')) order by 1
+create view spans as select interval '36 hours' x union all select t - time '00:30' from sample
+select * from spans

@@ -256,6 +256,11 @@ final class QueryBinder {
                           }
                           Typed value =
                               binder.coercion.implicit(field.value(), fields.get(i).type());
+                          if (fields.get(i).type().stored() == Kind.HOURS
+                              && binder.hasPostgresConventions()) {
+                            // H2 holds less than a day in its type for days, which would prevail.
+                            return field.with(value.cast(fields.get(i).type().unlimited()));
+                          }
                           // After a CHAR(n), trailing blanks do not count in any operand.
                           return field.with(
                               first.get(i).type().kind() == Kind.BPCHAR
