@@ -151,3 +151,5 @@ select interval '36 hours' union select interval '90 minutes' union all select n
 select interval '90 minutes' except select '36 hours' union all (select interval '48 hours' intersect (select interval '48 hours' union select '1 hour')) order by 1
 create view spans as select interval '36 hours' x union all select t - time '00:30' from sample
 select * from spans
+select make_date(-213990239, 1, 1)
+select make_date(5874898, 1, 1)

@@ -64,6 +64,9 @@ public final class DateFunctions {
     if (year.getInt() == 0) {
       throw DbException.fromUser("22008", "invalid date: there is no year 0; 1 BC is -1");
     }
+    if (year.getInt() < -4714 || year.getInt() > 5_874_897) {
+      throw DbException.fromUser("22008", "date out of range: use a year from -4714 to 5874897");
+    }
     try {
       return LocalDate.of(
           year.getInt() + (year.getInt() < 0 ? 1 : 0), month.getInt(), day.getInt());
