@@ -19,6 +19,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -44,6 +45,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.QueryExecutorBase;
+import org.postgresql.jdbc.PgConnection;
+import org.postgresql.jdbc.PreferQueryMode;
 
 /// Two gateways in front of a server with users.
 @Tag("slow")
@@ -301,6 +304,7 @@ class SqlActivityTest {
           List.of(
               "select ('O'Brien', 'hunter2', 'O'Hara')",
               "select \"hunter2\"",
+              "set app.secret = \"hunter2\"; select hunter2",
               "insert into absent values (hunter2)")) {
         assertTrue(run(ada, sql).startsWith("42"));
         for (String view : List.of("pg_stat_activity", "pg_stat_statements")) {
@@ -308,6 +312,20 @@ class SqlActivityTest {
           assertTrue(shown.contains("<rejected>") && !shown.contains("hunter2"), shown);
         }
       }
+    }
+  }
+
+  @Test
+  void aStatementIsHiddenUntilItsNamesAreValid() throws Exception {
+    try (Connection ada = connect(near, "ada");
+        Connection root = connect(near, "root");
+        Statement simple = ada.createStatement()) {
+      // The first statement fails for its data, so the second is never planned.
+      ada.unwrap(PgConnection.class).getQueryExecutor().setPreferQueryMode(PreferQueryMode.SIMPLE);
+      assertThrows(SQLException.class, () -> simple.execute("select 1 / 0; select hunter3"));
+      simple.execute("set app.secret = hunter3");
+      String shown = run(root, "select query from pg_stat_statements");
+      assertTrue(shown.contains("set app.secret = ?") && !shown.contains("hunter3"), shown);
     }
   }
 

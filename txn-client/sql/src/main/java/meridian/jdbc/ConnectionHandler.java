@@ -3,6 +3,7 @@ package meridian.jdbc;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -10,12 +11,14 @@ import java.sql.Savepoint;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import meridian.sql.ScriptPreparer;
 import meridian.sql.SqlSession;
+import meridian.sql.syntax.Script;
 import org.jspecify.annotations.Nullable;
 
 /// Implements a JDBC connection. The [SqlSession] handles transactions; most other calls are
 /// delegated to H2.
-final class ConnectionHandler implements InvocationHandler {
+final class ConnectionHandler implements InvocationHandler, ScriptPreparer {
   private static final Duration DEFAULT_VALIDATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final SqlSession session;
@@ -53,8 +56,8 @@ final class ConnectionHandler implements InvocationHandler {
       case "equals" -> Proxies.isSame(self, given[0]);
       case "hashCode" -> System.identityHashCode(self);
       case "toString" -> url;
-      case "unwrap" -> Proxies.unwrap(given[0] == SqlSession.class ? session : self, given[0]);
-      case "isWrapperFor" -> given[0] == SqlSession.class || ((Class<?>) given[0]).isInstance(self);
+      case "unwrap" -> Proxies.unwrap(wrapped(self, given[0]), given[0]);
+      case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(wrapped(self, given[0]));
       default -> {
         if (isClosed.get()) {
           throw new SQLException("the connection is closed: open another", "08003");
@@ -62,6 +65,22 @@ final class ConnectionHandler implements InvocationHandler {
         yield whileOpen(self, method, given);
       }
     };
+  }
+
+  private Object wrapped(Object self, Object type) {
+    return type == SqlSession.class ? session : type == ScriptPreparer.class ? this : self;
+  }
+
+  @Override
+  public PreparedStatement prepare(Script script) throws SQLException {
+    return prepare(script, session.h2().createStatement(), Statement.NO_GENERATED_KEYS);
+  }
+
+  private PreparedStatement prepare(Script script, Statement settings, Object keys)
+      throws SQLException {
+    var statement = new StatementHandler(session, this, settings, true);
+    statement.prepare(script, keys);
+    return (PreparedStatement) statement.proxy();
   }
 
   private @Nullable Object whileOpen(Object self, Method method, Object[] given)
@@ -72,9 +91,10 @@ final class ConnectionHandler implements InvocationHandler {
       }
       case "prepareStatement" -> {
         boolean wantsKeys = given.length == 2 && given[1] != null;
-        var statement = new StatementHandler(session, this, settings(given, 1), true);
-        statement.prepare((String) given[0], wantsKeys ? given[1] : Statement.NO_GENERATED_KEYS);
-        return statement.proxy();
+        return prepare(
+            Script.of((String) given[0], session.profile()),
+            settings(given, 1),
+            wantsKeys ? given[1] : Statement.NO_GENERATED_KEYS);
       }
       case "setNetworkTimeout" -> {
         if ((Integer) given[1] < 0) {

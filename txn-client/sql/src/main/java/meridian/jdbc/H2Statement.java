@@ -5,6 +5,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,6 +14,7 @@ import meridian.sql.SqlSession;
 import meridian.sql.dialect.AlterTableSplitter;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.lower.H2Text;
+import meridian.sql.syntax.StatementText;
 import org.h2.jdbc.JdbcResultSet;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// parameter types, so the statement is prepared again whenever that text changes.
 final class H2Statement implements AutoCloseable {
   private final SqlSession session;
-  private final String sql;
+  private final StatementText source;
 
   /// The statement whose settings apply, such as the maximum number of rows.
   private final Statement settings;
@@ -56,35 +58,38 @@ final class H2Statement implements AutoCloseable {
 
   private record Prepared(Connection owner, String sql, Object keys, PreparedStatement h2) {}
 
-  H2Statement(SqlSession session, String sql, Statement settings) {
+  H2Statement(SqlSession session, StatementText source, Statement settings) {
     this.session = session;
-    this.sql = sql;
+    this.source = source;
     this.settings = settings;
   }
 
   /// The parts of an ALTER TABLE with several actions; none for any other statement.
   List<H2Statement> actions() throws SQLException {
     if (actions == null) {
-      actions =
-          AlterTableSplitter.of(sql).stream()
-              .map(one -> new H2Statement(session, one, settings))
-              .toList();
+      actions = statements(AlterTableSplitter.of(source));
     }
     // Constraints can be added online only to a column that exists.
     return actions.isEmpty() && session.locking().allowsPieces()
-        ? session.largeChanges().stepsOfNewColumn(sql).stream()
-            .map(one -> new H2Statement(session, one, settings))
-            .toList()
+        ? statements(session.largeChanges().stepsOfNewColumn(source))
         : actions;
   }
 
+  private List<H2Statement> statements(List<String> texts) throws SQLException {
+    var all = new ArrayList<H2Statement>();
+    for (String text : texts) {
+      all.add(new H2Statement(session, StatementText.of(text, session.profile()), settings));
+    }
+    return all;
+  }
+
   String sql() {
-    return sql;
+    return source.sql();
   }
 
   ClassifiedStatement plan(Parameters values) throws SQLException {
     if (plan.isEmpty() || !session.isCurrent(plan.get())) {
-      plan = Optional.of(session.plan(sql, values::get));
+      plan = Optional.of(session.plan(source, values::get));
     }
     return plan.get();
   }
@@ -94,7 +99,7 @@ final class H2Statement implements AutoCloseable {
     try {
       return run(given, request);
     } catch (SQLException failed) {
-      throw SqlErrorTranslator.about(sql, failed);
+      throw SqlErrorTranslator.about(sql(), failed);
     }
   }
 

@@ -67,7 +67,7 @@ final class JdbcMetadata {
 
   static @Nullable ResultSetMetaData ofResult(SqlSession session, ClassifiedStatement plan)
       throws SQLException {
-    if (!plan.kind().isForH2()) {
+    if (plan.control().isPresent()) {
       return null;
     }
     try (PreparedStatement h2 = session.h2().prepareStatement(plan.h2Sql())) {

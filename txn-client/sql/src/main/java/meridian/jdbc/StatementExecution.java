@@ -76,7 +76,7 @@ record StatementExecution(
       return atomically(statement.actions(), values);
     }
     ClassifiedStatement plan = statement.plan(values);
-    if (!plan.kind().isForH2()) {
+    if (plan.control().isPresent()) {
       return result(control(statement, plan));
     }
     if (plan.explains() && plan.translation().text().parameters().isEmpty()) {

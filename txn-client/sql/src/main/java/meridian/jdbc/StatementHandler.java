@@ -18,7 +18,8 @@ import meridian.jdbc.StatementExecution.Batched;
 import meridian.jdbc.StatementExecution.Result;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.Translation;
-import meridian.sql.dialect.Script;
+import meridian.sql.syntax.Script;
+import meridian.sql.syntax.StatementText;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.tools.SimpleResultSet;
 import org.jspecify.annotations.Nullable;
@@ -39,8 +40,7 @@ final class StatementHandler implements InvocationHandler {
   private final Cancellation cancellation;
   private final boolean isPrepared;
 
-  private String sql = "";
-  private Script script = new Script(List.of(), 0);
+  private Script script = new Script("", List.of());
   private List<H2Statement> statements = List.of();
   private Parameters parameters = new Parameters(0);
   private Object keysWanted = Statement.NO_GENERATED_KEYS;
@@ -71,8 +71,8 @@ final class StatementHandler implements InvocationHandler {
   }
 
   /// Sets the text of a prepared statement, and reports its errors immediately.
-  void prepare(String text, Object generatedKeys) throws SQLException {
-    setText(text);
+  void prepare(Script text, Object generatedKeys) throws SQLException {
+    setScript(text);
     keysWanted = generatedKeys;
     // Plan only single statements: a later statement or action may need objects that an earlier one
     // creates.
@@ -87,16 +87,12 @@ final class StatementHandler implements InvocationHandler {
     }
   }
 
-  private void setText(String text) throws SQLException {
-    if (statements.isEmpty() || !text.equals(sql)) {
-      Script parsed = Script.of(text, session.profile());
-      closeStatements();
-      sql = text;
-      script = parsed;
-      statements =
-          script.statements().stream().map(one -> new H2Statement(session, one, settings)).toList();
-      parameters = new Parameters(script.parameters());
-    }
+  private void setScript(Script next) throws SQLException {
+    closeStatements();
+    script = next;
+    statements =
+        script.statements().stream().map(one -> new H2Statement(session, one, settings)).toList();
+    parameters = new Parameters(script.parameters());
   }
 
   @Override
@@ -115,7 +111,7 @@ final class StatementHandler implements InvocationHandler {
       case "isClosed" -> isClosed();
       case "equals" -> Proxies.isSame(self, given[0]);
       case "hashCode" -> System.identityHashCode(self);
-      case "toString" -> sql;
+      case "toString" -> script.sql();
       case "unwrap" -> Proxies.unwrap(self, given[0]);
       case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
       default -> {
@@ -201,7 +197,10 @@ final class StatementHandler implements InvocationHandler {
   private Result execute(Expected expected, Object[] given) throws SQLException {
     closeResults();
     if (given.length > 0) {
-      setText(text(given));
+      String text = text(given);
+      if (statements.isEmpty() || !text.equals(script.sql())) {
+        setScript(Script.of(text, session.profile()));
+      }
       keysWanted = given.length > 1 && given[1] != null ? given[1] : Statement.NO_GENERATED_KEYS;
     }
     parameters.checkComplete();
@@ -227,10 +226,10 @@ final class StatementHandler implements InvocationHandler {
 
   private void addBatch(Object[] given) throws SQLException {
     if (given.length > 0) {
-      String text = text(given);
-      var none = new Parameters(Script.of(text, session.profile()).parameters());
+      StatementText added = StatementText.of(text(given), session.profile());
+      var none = new Parameters(added.parameters());
       none.checkComplete();
-      batch.add(new Batched(new H2Statement(session, text, settings), none));
+      batch.add(new Batched(new H2Statement(session, added, settings), none));
     } else if (statements.size() > 1) {
       throw new SQLException("a batch takes one statement at a time", "0A000");
     } else {

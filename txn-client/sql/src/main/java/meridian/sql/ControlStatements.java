@@ -2,16 +2,16 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
-import meridian.sql.dialect.Grant;
-import meridian.sql.dialect.SequenceRestart;
-import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.syntax.Control;
+import meridian.sql.syntax.Grant;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.Token;
 
 /// Executes the statements that H2 does not handle, such as COMMIT or GRANT.
 record ControlStatements(
@@ -22,48 +22,47 @@ record ControlStatements(
     Consumer<String> warnings) {
   Optional<String> run(ClassifiedStatement plan) throws SQLException {
 
-    switch (plan.kind()) {
-      case CHECK_TABLE -> {
-        return Optional.of(session.upkeep().check(StatementTokenReader.tablesToCheck(plan.sql())));
+    switch (plan.control().orElseThrow()) {
+      case Control.CheckTables(var tables) -> {
+        return Optional.of(session.upkeep().check(tables));
       }
-      case ANALYZE -> {
+      case Control.Analyze(var tables) -> {
         session.refresh();
-        session
-            .upkeep()
-            .analyze(
-                StatementTokenReader.tablesToAnalyze(plan.sql()).stream()
-                    .map(session.searchPath()::relation)
-                    .toList());
+        session.upkeep().analyze(tables.stream().map(session.searchPath()::relation).toList());
       }
-
-      case UPGRADE_CATALOG -> session.upkeep().upgradeCatalog(transaction.isOpen());
-      case REINDEX -> session.upkeep().reindex(plan.sql(), transaction.isOpen());
-      case GRANT -> grant(plan.sql());
-      case SHOW_GRANTS -> {
-        return Optional.of(privileges().show(Grant.shownFor(plan.sql())));
+      case Control.UpgradeCatalog() -> session.upkeep().upgradeCatalog(transaction.isOpen());
+      case Control.Reindex reindex -> session.upkeep().reindex(reindex, transaction.isOpen());
+      case Control.ChangePrivileges(Grant grant) -> grant(grant);
+      case Control.VacuousGrant() ->
+          warnings.accept("no privileges were changed: a schema has none of its own");
+      case Control.ShowGrants(String grantee) -> {
+        return Optional.of(privileges().show(grantee));
       }
-      case SHOW_READS -> {
+      case Control.ShowReads() -> {
         return Optional.of("SELECT '" + dispatcher.reads().text() + "' AS READS");
       }
-      case SET_LOCKING -> session.locking().set(plan.sql());
-      case SET_READS -> dispatcher.setReads(ReadsSetting.parse(plan.sql()));
-      case RESTART_SEQUENCE -> restartSequence(plan);
-      case BEGIN -> {
-        session.begin();
-        session.locking().adoptLevel(plan.sql());
-      }
-      case BEGIN_READ_ONLY -> transaction.beginReadOnly();
-      case COMMIT -> session.commit();
-      case ROLLBACK -> session.rollback();
-      case SAVEPOINT -> session.savepoint(plan.savepointName());
-      case ROLLBACK_TO_SAVEPOINT -> session.rollbackTo(plan.savepointName());
-      case RELEASE_SAVEPOINT -> session.releaseSavepoint(plan.savepointName());
-      case AUTOCOMMIT_ON -> session.setAutoCommit(true);
-      case AUTOCOMMIT_OFF -> session.setAutoCommit(false);
-      case QUERY, CHANGE, DEFINITION, SETTING ->
-          throw new IllegalArgumentException(plan.kind() + " is for H2");
+      case Control.SetLocking(String name, String value) -> session.locking().set(name, value);
+      case Control.SetReads(String level) -> session.setReads(level);
+      case Control.Restart restart -> restartSequence(plan, restart);
+      case Control.Begin begin -> begin(begin);
+      case Control.Commit() -> session.commit();
+      case Control.Rollback() -> session.rollback();
+      case Control.Savepoint(String name) -> session.savepoint(name);
+      case Control.RollbackTo(String name) -> session.rollbackTo(name);
+      case Control.Release(String name) -> session.releaseSavepoint(name);
+      case Control.SetAutoCommit(boolean isOn) -> session.setAutoCommit(isOn);
     }
     return Optional.empty();
+  }
+
+  private void begin(Control.Begin begin) throws SQLException {
+    session.locking().checkLevel(begin.isStronger());
+    if (begin.isReadOnly()) {
+      session.beginReadOnly();
+    } else {
+      session.begin();
+      session.locking().adoptLevel(begin.isStronger(), false);
+    }
   }
 
   void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
@@ -71,7 +70,8 @@ record ControlStatements(
     session.upkeep().setSequence(session.searchPath().relation(name), value, isCalled);
   }
 
-  private void restartSequence(ClassifiedStatement plan) throws SQLException {
+  private void restartSequence(ClassifiedStatement plan, Control.Restart restart)
+      throws SQLException {
     Optional<Transaction> open =
         session.locking().restartsAtCommit() ? transaction.forStatement() : Optional.empty();
     willChangeSequence();
@@ -83,10 +83,7 @@ record ControlStatements(
         throw transaction.translated(failed);
       }
     }
-    session
-        .upkeep()
-        .restart(
-            SequenceRestart.of(plan.sql(), session.searchPath()).orElseThrow(), open.isPresent());
+    session.upkeep().restart(restart, open.isPresent());
   }
 
   private void willChangeSequence() throws SQLException {
@@ -96,12 +93,7 @@ record ControlStatements(
     session.refresh();
   }
 
-  private void grant(String sql) throws SQLException {
-    if (Grant.isVacuous(sql)) {
-      warnings.accept("no privileges were changed: a schema has none of its own");
-      return;
-    }
-    Grant grant = Grant.parse(sql);
+  private void grant(Grant grant) throws SQLException {
     try {
       privileges().change(grant);
     } catch (SQLException failed) {
@@ -125,8 +117,8 @@ record ControlStatements(
   }
 
   String explained(ClassifiedStatement plan) throws SQLException {
-    String inner = plan.sql().replaceFirst("(?is)^\\s*EXPLAIN\\s+(PLAN\\s+FOR\\s|ANALYZE\\s)?", "");
-    if (plan.sql().toUpperCase(Locale.ROOT).matches("(?s)\\s*EXPLAIN\\s+ANALYZE\\s.*")) {
+    String keywords = ((Statement.Explain) plan.text().parsed().statement()).keywords();
+    if (keywords.equals("EXPLAIN ANALYZE")) {
       StatementStats cost = dispatcher.cost();
       return "%d run(s), %d request(s) for %d keys and ranges, %d attempt(s), shards %s"
           .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards());
@@ -134,7 +126,8 @@ record ControlStatements(
     if (!dispatcher.reads().isStrict() && !transaction.isOpen()) {
       return "reads according to SET READS: " + dispatcher.reads().text();
     }
-    return session.plan(inner).isOneRequest()
+    int inner = plan.text().tokens().get(Token.words(keywords).size()).start();
+    return session.plan(plan.sql().substring(inner)).isOneRequest()
         ? "one strict read, without a commit"
         : "reads of the nearest replicas, which a commit validates";
   }

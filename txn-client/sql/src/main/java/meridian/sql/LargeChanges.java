@@ -17,6 +17,7 @@ import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.TablePieces;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.StatementText;
 import org.h2.value.ValueNull;
 
 /// Implements `meridian.large_changes = pieces`. A change that proves large commits the open
@@ -77,7 +78,7 @@ public final class LargeChanges {
 
   /// Splits ADD COLUMN into statements that can each run in pieces. Returns none if there is
   /// nothing to split.
-  public List<String> stepsOfNewColumn(String sql) throws SQLException {
+  public List<String> stepsOfNewColumn(StatementText sql) throws SQLException {
     return AlterTableSplitter.ofNewColumn(
         sql,
         () ->
@@ -90,7 +91,7 @@ public final class LargeChanges {
                             .toList()));
   }
 
-  private Optional<TableDefinition> alteredTable(String sql) throws SQLException {
+  private Optional<TableDefinition> alteredTable(StatementText sql) throws SQLException {
     transaction.refreshCatalog();
     return engine
         .plan(sql, number -> ValueNull.INSTANCE)
@@ -114,7 +115,7 @@ public final class LargeChanges {
   }
 
   /// Outside a transaction, a schema change runs in steps anyway.
-  private boolean isDivisible(ClassifiedStatement plan) {
+  private boolean isDivisible(ClassifiedStatement plan) throws SQLException {
     return changesSchema(plan)
         ? transaction.isOpen() || !transaction.isAutoCommit()
         : TablePieces.canDivide(engine, plan);
@@ -123,7 +124,7 @@ public final class LargeChanges {
   private SQLException withRemedy(ClassifiedStatement plan, SQLException tooLarge)
       throws SQLException {
     boolean helps =
-        !settings.allowsPieces() && (isDivisible(plan) || !stepsOfNewColumn(plan.sql()).isEmpty());
+        !settings.allowsPieces() && (isDivisible(plan) || !stepsOfNewColumn(plan.text()).isEmpty());
     return helps
         ? new SQLException(
             tooLarge.getMessage()

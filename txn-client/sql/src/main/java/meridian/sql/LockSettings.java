@@ -2,25 +2,11 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import meridian.model.Invariant;
-import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.LockPolicy;
 
 /// A session's settings for row locks, isolation and atomicity.
 
 public final class LockSettings {
-  private static final Pattern SET =
-      Pattern.compile(
-          "(?is)\\s*SET\\s+(?:SESSION\\s+)?(lock_timeout|meridian\\.read_committed|meridian\\.large_changes)\\s*(?:TO\\s|=)\\s*'?([\\w. ]*?)'?[\\s;]*");
-  private static final Pattern STRONGER_LEVEL =
-      Pattern.compile(
-          "(?is)\\s*(BEGIN|START|SET)\\b[^']*\\bISOLATION\\s+LEVEL\\s+(SERIALIZABLE|REPEATABLE).*");
-
-  private static final Pattern SESSION_LEVEL =
-      Pattern.compile("(?is)\\s*SET\\s+SESSION\\s+CHARACTERISTICS\\b.*\\bISOLATION\\b.*");
 
   /// Whether SQL text has asked for a level above READ COMMITTED for this transaction alone.
   private boolean isTransactionStronger;
@@ -79,11 +65,9 @@ public final class LockSettings {
         isReadCommitted, timeout, isRepeatable, wantsStrongerLevel || isTransactionStronger);
   }
 
-  /// Adopts the isolation level of a BEGIN or SET that has succeeded, if it names one.
-  void adoptLevel(String sql) throws SQLException {
-    String text = Dialect.withoutComments(sql);
-    boolean isStronger = STRONGER_LEVEL.matcher(text).matches();
-    if (SESSION_LEVEL.matcher(text).matches()) {
+  /// Adopts the isolation level of a BEGIN or SET that has succeeded.
+  void adoptLevel(boolean isStronger, boolean isForSession) {
+    if (isForSession) {
       wantsStrongerLevel = isStronger;
     } else {
       isTransactionStronger |= isStronger;
@@ -94,24 +78,17 @@ public final class LockSettings {
     isTransactionStronger = false;
   }
 
-  /// Returns whether a statement changes these settings.
-  ///
-  /// @throws SQLException if it asks for a level that the session would not provide
-  boolean isSetBy(String sql) throws SQLException {
-    if (isReadCommitted() && STRONGER_LEVEL.matcher(Dialect.withoutComments(sql)).matches()) {
+  /// Refuses a BEGIN or SET that asks for a level which the session would not provide.
+  void checkLevel(boolean isStronger) throws SQLException {
+    if (isStronger && isReadCommitted()) {
       throw new SQLException(
           "with meridian.read_committed, the driver does not take an isolation level from SQL: call Connection.setTransactionIsolation",
           "0A000");
     }
-    return SET.matcher(sql).matches();
   }
 
-  /// Executes a statement that [#isSetBy] has recognized.
-  void set(String sql) throws SQLException {
-    Matcher set = SET.matcher(sql);
-    Invariant.check(set.matches(), "not a lock setting: %s", sql);
-    String value = set.group(2).toLowerCase(Locale.ROOT);
-    if (set.group(1).equalsIgnoreCase("lock_timeout")) {
+  void set(String name, String value) throws SQLException {
+    if (name.equals("lock_timeout")) {
       timeout =
           value.equals("default")
               ? Duration.ZERO
@@ -121,7 +98,7 @@ public final class LockSettings {
                           new SQLException(
                               "invalid lock_timeout: use milliseconds, or a duration such as '2s'",
                               "22023"));
-    } else if (set.group(1).equalsIgnoreCase("meridian.large_changes")) {
+    } else if (name.equals("meridian.large_changes")) {
       if (!value.matches("atomic|pieces|default")) {
         throw new SQLException("invalid meridian.large_changes: use atomic or pieces", "22023");
       }

@@ -20,8 +20,8 @@ import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.dialect.Grant;
 import meridian.sql.h2.Engine;
+import meridian.sql.syntax.Grant;
 
 /// Maps table privileges to access rights on key prefixes. SQL runs in the client, so only the
 /// servers can enforce privileges.

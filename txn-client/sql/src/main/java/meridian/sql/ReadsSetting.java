@@ -16,12 +16,11 @@ record ReadsSetting(String text, ReadOptions how) {
   static final ReadsSetting STRICT = new ReadsSetting("strict", ReadOptions.STRICT);
 
   private static final Pattern SET =
-      Pattern.compile(
-          "(?i)\\s*SET\\s+READS\\s+(?:TO\\s+|=\\s*)?([a-z]+(?:[-_]staleness)?)(?:\\s+'?(\\w+)'?)?[\\s;]*");
+      Pattern.compile("(?i)\\s*([a-z]+(?:[-_]staleness)?)(?:\\s+'?(\\w+)'?)?\\s*");
 
-  /// Parses a SET READS statement.
-  static ReadsSetting parse(String sql) throws SQLException {
-    Matcher set = SET.matcher(sql);
+  /// Parses the argument of SET READS.
+  static ReadsSetting parse(String level) throws SQLException {
+    Matcher set = SET.matcher(level);
     if (!set.matches()) {
       throw unknown();
     }

@@ -1,25 +1,18 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.dialect.StatementTokenReader;
 import meridian.sql.h2.Engine;
+import meridian.sql.syntax.Control;
 
 /// Implements `REINDEX INDEX name` and `REINDEX TABLE name`: rebuilds indexes from the rows,
 /// concurrently with writers. Queries use the old index until the new one is complete.
 final class Reindex {
-  private static final Pattern SYNTAX =
-      Pattern.compile(
-          "(?is)\\s*REINDEX\\s+(INDEX|TABLE)\\s+(?:CONCURRENTLY\\s+)?"
-              + StatementTokenReader.QUALIFIED_NAME
-              + "[\\s;]*");
 
   private final Database kv;
   private final Engine engine;
@@ -29,15 +22,11 @@ final class Reindex {
     this.engine = engine;
   }
 
-  void run(String sql) throws SQLException {
-    Matcher said = SYNTAX.matcher(sql);
-    if (!said.matches()) {
-      throw new SQLException("write REINDEX INDEX name, or REINDEX TABLE name", "42601");
-    }
+  void run(Control.Reindex statement) throws SQLException {
     Catalog before = kv.read(ReadOptions.STRICT, Catalog::read);
     engine.install(before);
-    String name = StatementTokenReader.relation(said.group(2), engine.searchPath());
-    if (said.group(1).equalsIgnoreCase("INDEX")) {
+    String name = engine.searchPath().relation(statement.name());
+    if (statement.isIndex()) {
       rebuild(name);
     } else if (before.named(name).orElse(null) instanceof TableDefinition table) {
       for (IndexDefinition index : table.indexes()) {

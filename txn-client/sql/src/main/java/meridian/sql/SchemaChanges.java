@@ -18,7 +18,6 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Truncation;
-import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.DdlScanLimiter;
@@ -33,7 +32,6 @@ final class SchemaChanges {
   /// table, which requires the privilege to change the schema.
   private static final int TRUNCATE_STEPS = 20;
 
-  private static final Pattern TRUNCATE = Pattern.compile("(?is)\\s*TRUNCATE\\b.*");
   private static final Pattern IF_NOT_EXISTS =
       Pattern.compile(
           "(?is).*?\\bINDEX\\s+IF\\s+NOT\\s+EXISTS\\s+(?:\"?main\"?\\s*\\.\\s*)?"
@@ -52,7 +50,7 @@ final class SchemaChanges {
   }
 
   static boolean isTruncate(ClassifiedStatement plan) {
-    return TRUNCATE.matcher(Dialect.withoutComments(plan.sql())).matches();
+    return plan.text().verb().equals("TRUNCATE");
   }
 
   <T> T define(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
@@ -209,7 +207,7 @@ final class SchemaChanges {
   /// Finishes building an existing, unfilled index that CREATE INDEX IF NOT EXISTS names, since
   /// that statement promises a usable index.
   private void finishExisting(ClassifiedStatement plan) throws SQLException {
-    Matcher named = IF_NOT_EXISTS.matcher(Dialect.withoutComments(plan.h2Sql()));
+    Matcher named = IF_NOT_EXISTS.matcher(plan.h2Sql());
     if (!named.matches()) {
       return;
     }

@@ -28,6 +28,7 @@ import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.ValueNull;
@@ -52,6 +53,7 @@ public final class SqlSession implements AutoCloseable {
   private final LockSettings locking = new LockSettings();
   private Optional<List<Type.Member>> resultColumns = Optional.empty();
   private OptionalLong requiredSchema = OptionalLong.empty();
+  private Runnable executionListener = () -> {};
 
   /// An operation on H2 that may be run more than once.
   @FunctionalInterface
@@ -77,7 +79,7 @@ public final class SqlSession implements AutoCloseable {
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     this.known = new CatalogCache(kv, engine);
     this.transaction = new UserTransaction(kv, engine, known, locking);
-    this.planner = new StatementPlanner(engine, transaction, locking);
+    this.planner = new StatementPlanner(engine, transaction);
     this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
     this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);
     this.openQuery = new StreamingQuery(kv, engine, known);
@@ -191,12 +193,12 @@ public final class SqlSession implements AutoCloseable {
 
   /// Parses and classifies a statement.
   public ClassifiedStatement plan(String sql) throws SQLException {
-    return plan(sql, number -> ValueNull.INSTANCE);
+    return plan(StatementText.of(sql, profile()), number -> ValueNull.INSTANCE);
   }
 
   /// Plans a statement with its parameter values. H2 needs their types to accept an expression such
   /// as `round(?)`.
-  public ClassifiedStatement plan(String sql, IntFunction<org.h2.value.Value> parameters)
+  public ClassifiedStatement plan(StatementText sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
     return planner.plan(sql, parameters);
   }
@@ -236,6 +238,16 @@ public final class SqlSession implements AutoCloseable {
   /// Switches this session to PostgreSQL's behavior in the cases where JDBC connections keep H2's.
   public void usePostgresDefaults(Class<?> textCast) throws SQLException {
     engine.usePostgresDefaults(textCast);
+  }
+
+  /// Sets the consistency of queries outside a transaction, like SET READS.
+  public void setReads(String level) throws SQLException {
+    dispatcher.setReads(ReadsSetting.parse(level));
+  }
+
+  /// Sets what happens when a statement begins to run, which shows that its names are valid.
+  public void onExecution(Runnable listener) {
+    executionListener = listener;
   }
 
   /// Sets the session's time zone, like SET TIME ZONE, but accepts a zone with custom rules.
@@ -286,7 +298,7 @@ public final class SqlSession implements AutoCloseable {
     ClassifiedStatement current =
         engine.isCurrent(plan) && plan.fits(parameters)
             ? plan
-            : engine.plan(plan.sql(), parameters);
+            : engine.plan(plan.text(), parameters);
     engine.willExecute(current, parameters);
     resultColumns = current.translation().columns();
     return current;
@@ -323,6 +335,7 @@ public final class SqlSession implements AutoCloseable {
   /// Runs a statement with a timeout that may be longer than the connection's.
   public <T> T execute(ClassifiedStatement plan, Duration timeout, Work<T> work)
       throws SQLException {
+    executionListener.run();
     openQuery.displace();
     return dispatcher.execute(plan, timeout, work);
   }
@@ -345,6 +358,7 @@ public final class SqlSession implements AutoCloseable {
   /// Starts a query whose rows are fetched on demand, until another statement runs or its owner
   /// ends it.
   public <T> T stream(Cursor owner, ClassifiedStatement plan, Work<T> work) throws SQLException {
+    executionListener.run();
     openQuery.displace();
     dispatcher.resetCost();
     advisoryLocks().requireAlive();
@@ -360,6 +374,7 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return an H2 query that yields the statement's result rows, if it has any
   public Optional<String> control(ClassifiedStatement plan) throws SQLException {
+    executionListener.run();
     dispatcher.resetCost();
     return controls.run(plan);
   }
@@ -386,6 +401,10 @@ public final class SqlSession implements AutoCloseable {
 
   public void begin() throws SQLException {
     transaction.begin();
+  }
+
+  public void beginReadOnly() throws SQLException {
+    transaction.beginReadOnly();
   }
 
   /// Prepares to run the open transaction again. Call this before its first statement.

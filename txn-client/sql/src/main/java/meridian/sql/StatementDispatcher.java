@@ -18,6 +18,7 @@ import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.syntax.SchemaAction;
 
 /// Runs a statement in the user's open transaction or in one of its own, and repeats it after a
 /// wait for an advisory lock.
@@ -74,9 +75,7 @@ final class StatementDispatcher {
 
     resetCost();
     if (plan.kind() == Kind.SETTING) {
-      T result = work.run();
-      locking.adoptLevel(plan.sql());
-      return result;
+      return set(plan, work);
     }
     engine.advisoryLocks().requireAlive();
     int heldBefore = engine.advisoryLocks().transactionHolds();
@@ -90,6 +89,17 @@ final class StatementDispatcher {
     } catch (MeridianException failed) {
       throw known.translated(failed);
     }
+  }
+
+  private <T> T set(ClassifiedStatement plan, Work<T> work) throws SQLException {
+    if (!plan.hasAction(SchemaAction.SetIsolation.class)) {
+      return work.run();
+    }
+    var level = (SchemaAction.SetIsolation) plan.translation().actions().getFirst();
+    locking.checkLevel(level.isStronger());
+    T result = work.run();
+    locking.adoptLevel(level.isStronger(), level.isForSession());
+    return result;
   }
 
   private <T> T runAwaitingLocks(ClassifiedStatement plan, Duration timeout, Work<T> work)

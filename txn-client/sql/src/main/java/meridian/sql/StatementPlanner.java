@@ -3,23 +3,21 @@ package meridian.sql;
 import java.sql.SQLException;
 import java.util.function.IntFunction;
 import meridian.sql.h2.ClassifiedStatement;
-import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.Engine;
+import meridian.sql.syntax.StatementText;
 
 /// Plans a session's statements, with a newer catalog if the cached one does not suffice.
-record StatementPlanner(Engine engine, UserTransaction transaction, LockSettings locking) {
-  ClassifiedStatement plan(String sql, IntFunction<org.h2.value.Value> parameters)
+record StatementPlanner(Engine engine, UserTransaction transaction) {
+  ClassifiedStatement plan(StatementText sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
-    if (locking.isSetBy(sql)) {
-      return ClassifiedStatement.own(sql, Kind.SET_LOCKING);
-    }
+
     if (!transaction.isOpen()) {
       engine.adoptStatistics();
     }
     try {
       return planWithNewest(sql, parameters);
     } catch (SQLException refused) {
-      throw SqlErrorTranslator.about(sql, refused);
+      throw SqlErrorTranslator.about(sql.sql(), refused);
     } catch (StackOverflowError deep) {
       throw SqlErrorTranslator.tooDeep();
     } catch (OutOfMemoryError full) { // H2 evaluates constants while it plans
@@ -29,8 +27,8 @@ record StatementPlanner(Engine engine, UserTransaction transaction, LockSettings
     }
   }
 
-  private ClassifiedStatement planWithNewest(String sql, IntFunction<org.h2.value.Value> parameters)
-      throws SQLException {
+  private ClassifiedStatement planWithNewest(
+      StatementText sql, IntFunction<org.h2.value.Value> parameters) throws SQLException {
     try {
       return engine.plan(sql, parameters);
     } catch (SQLException wrong) {

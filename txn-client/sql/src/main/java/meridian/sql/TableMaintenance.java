@@ -18,11 +18,11 @@ import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.TableCheck;
+import meridian.sql.syntax.Control;
 
 /// Maintenance operations that run outside user transactions, on tables of any size: CHECK TABLE,
 /// REINDEX, snapshot reads and sequence restarts.
@@ -90,13 +90,13 @@ public final class TableMaintenance {
   /// Runs a REINDEX statement.
   ///
   /// @param isInTransaction whether the user has a transaction open
-  public void reindex(String sql, boolean isInTransaction) throws SQLException {
+  public void reindex(Control.Reindex statement, boolean isInTransaction) throws SQLException {
     if (isInTransaction) {
       throw new SQLException(
           "REINDEX runs its own transactions: COMMIT or ROLLBACK first", "25001");
     }
     try {
-      new Reindex(kv, engine).run(sql);
+      new Reindex(kv, engine).run(statement);
     } catch (MeridianException failed) {
       throw SqlErrorTranslator.translated(failed, engine.catalog());
     }
@@ -145,12 +145,14 @@ public final class TableMaintenance {
   /// reserved.
   ///
   /// @param isTransactional whether the new counter commits with the open transaction
-  void restart(SequenceRestart restart, boolean isTransactional) throws SQLException {
-    Definition.Sequence sequence = sequence(restart);
+  void restart(Control.Restart restart, boolean isTransactional) throws SQLException {
+    restart(sequence(restart), restart.next(), isTransactional);
+  }
+
+  private void restart(Definition.Sequence sequence, BigInteger next, boolean isTransactional)
+      throws SQLException {
     BigInteger[] given =
-        restart
-            .next()
-            .subtract(BigInteger.valueOf(sequence.first()))
+        next.subtract(BigInteger.valueOf(sequence.first()))
             .divideAndRemainder(BigInteger.valueOf(sequence.step()));
     boolean isOne =
         given[1].signum() == 0
@@ -160,12 +162,7 @@ public final class TableMaintenance {
     if (!isOne) {
       throw new SQLException(
           "%s has start %d, increment %d and limit %d: it cannot restart with %d"
-              .formatted(
-                  sequence.name(),
-                  sequence.first(),
-                  sequence.step(),
-                  sequence.last(),
-                  restart.next()),
+              .formatted(sequence.name(), sequence.first(), sequence.step(), sequence.last(), next),
           "90009");
     }
     long taken = given[0].longValueExact();
@@ -214,8 +211,7 @@ public final class TableMaintenance {
           "22003");
     }
     BigInteger skipped = BigInteger.valueOf(isCalled ? sequence.step() : 0);
-    restart(
-        new SequenceRestart(name, Optional.empty(), BigInteger.valueOf(value).add(skipped)), false);
+    restart(sequence, BigInteger.valueOf(value).add(skipped), false);
     if (isCalled) {
       LastSequenceValues.setCurrent(engine, sequence.number(), value);
     }
@@ -230,11 +226,12 @@ public final class TableMaintenance {
         .orElseThrow(() -> new SQLException("there is no sequence " + name, "90036"));
   }
 
-  private Definition.Sequence sequence(SequenceRestart restart) throws SQLException {
+  private Definition.Sequence sequence(Control.Restart restart) throws SQLException {
+    String relation = engine.searchPath().relation(restart.name());
     if (restart.column().isEmpty()) {
-      return sequence(restart.name());
+      return sequence(relation);
     }
-    Optional<Definition.Named> named = engine.catalog().named(restart.name());
+    Optional<Definition.Named> named = engine.catalog().named(relation);
     String name = restart.column().get();
     if (named.orElse(null) instanceof TableDefinition table) {
       for (ColumnDefinition column : table.columns()) {
@@ -244,6 +241,6 @@ public final class TableMaintenance {
         }
       }
     }
-    throw new SQLException("%s has no identity column %s".formatted(restart.name(), name), "42S22");
+    throw new SQLException("%s has no identity column %s".formatted(relation, name), "42S22");
   }
 }

@@ -738,7 +738,7 @@ class OnlineSchemaChangeTest {
     local.database().delete(entry(101));
     each(c, "insert into t(id, u) values (21, 101)");
     String reindex = "reindex index \"" + table().indexes().getLast().name() + "\";";
-    var error = assertThrows(SQLException.class, () -> upkeep(c).reindex(reindex, false));
+    var error = assertThrows(SQLException.class, () -> each(c, reindex));
     assertEquals("23505", error.getSQLState());
     assertEquals(before, schema());
   }

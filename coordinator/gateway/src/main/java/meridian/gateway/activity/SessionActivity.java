@@ -49,6 +49,8 @@ public final class SessionActivity implements AutoCloseable {
   private Optional<Long> transactionStartedMillis = Optional.empty();
   private Optional<Long> queryStartedMillis = Optional.empty();
   private long rows;
+  private Fingerprint identified = Fingerprint.NONE;
+  private boolean isAccepted = true;
 
   SessionActivity(GatewayActivity gateway, Owner owner, Control control) {
     this.gateway = gateway;
@@ -65,41 +67,59 @@ public final class SessionActivity implements AutoCloseable {
   }
 
   /// Runs a statement, and records it.
-  public void execute(String sql, Work work) throws SQLException {
-    run(sql, Phase.EXECUTE, work);
+  public void execute(String sql, Fingerprint known, Work work) throws SQLException {
+    run(sql, known, Phase.EXECUTE, work);
   }
 
   /// Continues a suspended statement. That adds to its time and rows, but not to its calls.
-  public void fetch(String sql, Work work) throws SQLException {
-    run(sql, Phase.FETCH, work);
+  public void fetch(String sql, Fingerprint known, Work work) throws SQLException {
+    run(sql, known, Phase.FETCH, work);
   }
 
   /// Prepares a statement. That counts as an execution only if it fails.
   public void prepare(String sql, Work work) throws SQLException {
-    run(sql, Phase.PREPARE, work);
+    run(sql, Fingerprint.PENDING, Phase.PREPARE, work);
   }
 
-  private void run(String sql, Phase phase, Work work) throws SQLException {
+  /// Names the statement that runs next. Others see it only after [#accept], because until its
+  /// names are resolved, any of them may be a wrongly quoted value.
+  public void identify(Fingerprint next) {
+    identified = next;
+    isAccepted = false;
+  }
+
+  /// Shows the identified statement, which has proved valid.
+  public void accept() {
+    if (!isAccepted) {
+      isAccepted = true;
+      show(identified);
+    }
+  }
+
+  private void run(String sql, Fingerprint known, Phase phase, Work work) throws SQLException {
     long startNanos = System.nanoTime();
-    Fingerprint running = Fingerprint.of(sql);
-    begin(running);
+    begin(Fingerprint.PENDING);
+    identify(known);
     rows = 0;
     Optional<String> error = Optional.of("08006"); // an unchecked exception ends the connection
     try {
+      if (phase == Phase.FETCH) {
+        accept();
+      }
       work.run();
       error = Optional.empty();
     } catch (SQLException failure) {
       error = Optional.of(control.sqlState(failure));
-      if (REJECTED.matcher(error.get()).matches()) {
-        running = running.redacted();
-        show(running);
-      }
       throw failure;
     } finally {
+      if (error.isPresent() && (!isAccepted || REJECTED.matcher(error.get()).matches())) {
+        identify(Fingerprint.rejected(sql));
+      }
+      accept();
       if (phase != Phase.PREPARE || error.isPresent()) {
         gateway.record(
             owner,
-            running,
+            identified,
             phase != Phase.FETCH,
             (System.nanoTime() - startNanos) / 1_000,
             rows,

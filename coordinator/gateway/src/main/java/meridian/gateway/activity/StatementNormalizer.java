@@ -1,115 +1,71 @@
 package meridian.gateway.activity;
 
 import java.util.Locale;
-import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
-/// Removes the values from SQL text. An unterminated string or comment extends to the end.
-
+/// Removes the values from SQL text. A malformed token counts as a value that extends to the end.
 public final class StatementNormalizer {
-  private final String sql;
   private final StringBuilder out = new StringBuilder();
-  private int at;
-  private boolean isAfterBlank;
 
-  /// Whether the last token is an `E'...'` string, which a string on the next line continues.
-  private boolean hasEscapes;
+  /// Whether the current statement is a SET, whose values need no quotes.
+  private boolean isSet;
 
-  private StatementNormalizer(String sql) {
-    this.sql = sql;
-  }
+  private boolean isInSetValue;
+
+  private StatementNormalizer() {}
 
   /// Stops after the token with which the result reaches `charsMax`.
   public static String normalize(String sql, int charsMax) {
-    var normalizer = new StatementNormalizer(sql);
-    while (normalizer.at < sql.length() && normalizer.out.length() < charsMax) {
-      if (normalizer.skipBlank()) {
-        normalizer.isAfterBlank = true;
-      } else {
-        normalizer.append(normalizer.token());
-      }
+    return normalize(Lexer.of(sql, Profile.GATEWAY)::next, charsMax);
+  }
+
+  static String normalize(Supplier<Token> tokens, int charsMax) {
+    var normalizer = new StatementNormalizer();
+    try {
+      normalizer.appendAll(tokens, charsMax);
+    } catch (SqlError malformed) {
+      normalizer.append("?", true);
+      normalizer.replaceEnd("? ?", "?");
     }
     normalizer.replaceEnd(";", "");
     return normalizer.out.toString();
   }
 
-  private boolean skipBlank() {
-    int start = at;
-    if (sql.startsWith("--", at)) {
-      skipWhile(c -> c != '\n' && c != '\r');
-    } else if (sql.startsWith("/*", at)) {
-      int depth = 0;
-      do {
-        int step = sql.startsWith("/*", at) ? 1 : sql.startsWith("*/", at) ? -1 : 0;
-        depth += step;
-        at += step == 0 ? 1 : 2;
-      } while (depth > 0 && at < sql.length());
-    } else {
-      skipWhile(c -> c <= ' ');
-    }
-    return at > start;
-  }
-
-  private String token() {
-    int start = at;
-    char first = sql.charAt(at++);
-    hasEscapes &= first == '\'';
-    if (first == '\'' || ("eEbBxXnN".indexOf(first) >= 0 && sql.startsWith("'", at))) {
-      hasEscapes |= first == 'e' || first == 'E';
-      at += first == '\'' ? 0 : 1;
-      skipQuoted('\'');
-    } else if (first == '"') {
-      skipQuoted('"');
-      return sql.substring(start, at).replaceAll("\\p{Cc}", " ");
-    } else if (first == '$') {
-      skipParameterOrDollarQuoted(start);
-    } else if (first >= '0' && first <= '9') {
-      skipWhile(c -> c == '.' || isWordPart(c));
-    } else if (isWordPart(first)) {
-      skipWhile(c -> c == '$' || isWordPart(c));
-      String word = sql.substring(start, at).toLowerCase(Locale.ROOT);
-      return word.equals("true") || word.equals("false") ? "?" : word;
-    } else {
-      return String.valueOf(first);
-    }
-    return "?";
-  }
-
-  private void skipQuoted(char quote) {
-    while (at < sql.length()) {
-      char c = sql.charAt(at++);
-      if (at < sql.length() && (c == quote ? sql.charAt(at) == quote : hasEscapes && c == '\\')) {
-        at++;
-      } else if (c == quote) {
-        return;
-      }
+  private void appendAll(Supplier<Token> tokens, int charsMax) {
+    var previous = new Token(Token.Category.SIGN, ";", ";", 0, 0);
+    for (Token token = tokens.get();
+        token.category() != Token.Category.END && out.length() < charsMax;
+        token = tokens.get()) {
+      isSet = previous.is(";") ? token.is("SET") : isSet;
+      isInSetValue = isSet && (isInSetValue || previous.is("=") || previous.is("TO"));
+      append(shown(token), token.start() > previous.end());
+      isInSetValue &= !token.is(";");
+      previous = token;
     }
   }
 
-  private void skipParameterOrDollarQuoted(int start) {
-    skipWhile(StatementNormalizer::isWordPart);
-    if (sql.startsWith("$", at)) {
-      String tag = sql.substring(start, ++at);
-      int end = sql.indexOf(tag, at);
-      at = end < 0 ? sql.length() : end + tag.length();
-    }
+  private String shown(Token token) {
+    return switch (token.category()) {
+      case WORD ->
+          isInSetValue || token.is("TRUE") || token.is("FALSE")
+              ? "?"
+              : token.value().toLowerCase(Locale.ROOT);
+      case QUOTED -> isInSetValue ? "?" : token.sql().replaceAll("\\p{Cc}", " ");
+      case STRING, BYTES, NUMBER, PARAMETER -> "?";
+      case SIGN, END -> token.value().charAt(0) < ' ' ? "?" : token.value();
+    };
   }
 
-  private void skipWhile(IntPredicate test) {
-    while (at < sql.length() && test.test(sql.charAt(at))) {
-      at++;
-    }
-  }
-
-  private static boolean isWordPart(int c) {
-    return c >= 128 || c == '_' || Character.isLetterOrDigit(c);
-  }
-
-  private void append(String token) {
+  private void append(String token, boolean isAfterBlank) {
     char last = out.isEmpty() ? '(' : out.charAt(out.length() - 1);
     if (last == ',' || (isAfterBlank && last != '(' && !",);".contains(token))) {
       out.append(' ');
     }
-    isAfterBlank = false;
+
     out.append(token);
     if (token.equals("?")) {
       replaceEnd(" -?", " ?");

@@ -13,11 +13,12 @@ record Cursors(StatementRegistry names, TransactionBlock transaction, Planner pl
     if (isLast && !declare.isHeld()) {
       transaction.requireExplicit("DECLARE CURSOR");
     }
-    var query =
-        new PgPreparedStatement(new Command.Sql(declare.query()), List.of(), declare.query());
+    var command = new Command.Sql(declare.query());
+    var query = new PgPreparedStatement(command, List.of(), declare.query());
     var portal = new Portal(query, new ParameterBinding.Fixed(values), List.of());
     names.add(declare.name(), portal, declare.isHeld());
-    try (Result rows = transaction.run(planner.job(declare.query(), values), isLast)) {
+    try (Result rows =
+        transaction.run(planner.job(command.statement(), portal.binding()), isLast)) {
       names.retain(declare.name(), rows);
       portal.started(rows, rows.columns());
     }

@@ -93,7 +93,14 @@ final class PgConnection implements Runnable, SessionActivity.Control {
     try (SessionActivity activity = link.activity().open(owner, this);
         Connection jdbc = MeridianDriver.connect(lease.database());
         var session =
-            new PgSession(jdbc, settings, channel, canceller, server.limits().retained(), view)) {
+            new PgSession(
+                jdbc,
+                settings,
+                channel,
+                canceller,
+                server.limits().retained(),
+                view,
+                activity::accept)) {
       jdbc.unwrap(SqlSession.class).shareSequences(SharedSequences.of(lease.database()));
       channel.send(new BackendMessage.AuthenticationOk());
       channel.send(new BackendMessage.KeyData(key));

@@ -4,16 +4,18 @@ import java.lang.ref.WeakReference;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import meridian.gateway.activity.Fingerprint;
 import meridian.gateway.pg.command.Command;
+import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
+import meridian.sql.syntax.StatementText;
 
 /// A prepared statement.
 final class PgPreparedStatement {
-  private static final int NODE_BYTES = 100;
 
   /// The columns that the client expects, and the version of the schema that they came from.
   record Description(List<Column> columns, long schemaVersion) {}
@@ -23,31 +25,50 @@ final class PgPreparedStatement {
   /// @param given the client's OIDs
   record Inference(List<Integer> given, long schemaVersion) {}
 
-  private final String text;
+  private final StatementText text;
+  private final Fingerprint fingerprint;
   private List<Integer> types;
   private List<DomainParameter> domains = List.of();
   private Optional<Inference> inference = Optional.empty();
 
-  /// The parsed statement, held weakly: a parse tree takes twenty times the memory of its text, and
+  /// The command, if it has no tree.
+  private final Optional<Command> small;
+
+  /// The command, held weakly: a parse tree takes twenty times the memory of its text, and
   /// connection pools keep thousands of statements.
   private WeakReference<Command> parsed;
 
   private Optional<Description> description = Optional.empty();
 
-  PgPreparedStatement(Command command, List<Integer> types, List<Node> source) {
-    this.text = WrittenStatement.text(source);
+  PgPreparedStatement(Command command, List<Integer> types, List<Node> source) throws SQLException {
+    this.text =
+        command instanceof Command.Sql(var statement)
+            ? statement.text()
+            : WrittenStatement.text(source);
+    this.fingerprint = Fingerprint.of(text);
+    this.small =
+        Optional.of(command)
+            .filter(
+                one ->
+                    one instanceof Command.Sql
+                        || one instanceof Command.End
+                        || one instanceof Command.Begin);
     this.types = types;
     this.parsed = new WeakReference<>(command);
   }
 
   String text() {
-    return text;
+    return text.sql();
+  }
+
+  Fingerprint fingerprint() {
+    return fingerprint;
   }
 
   Command command() throws SQLException {
-    Command command = parsed.get();
+    Command command = small.orElse(parsed.get());
     if (command == null) {
-      command = PgCommandParser.parse(SqlTree.parse(text).stream().findFirst().orElse(List.of()));
+      command = PgCommandParser.parse(SqlTree.nodes(text));
       parsed = new WeakReference<>(command);
     }
     return command;
@@ -81,15 +102,10 @@ final class PgPreparedStatement {
   }
 
   long bytes() {
-    return text.length() + 20L * types.size() + 6L * NODE_BYTES * domains.size();
-  }
-
-  static long bytes(List<Node> nodes) {
-    long sum = 0;
-    for (Node node : nodes) {
-      sum += NODE_BYTES + node.text().length() + bytes(node.children());
-    }
-    return sum;
+    return text.sql().length()
+        + fingerprint.text().length()
+        + 20L * types.size()
+        + 6L * EngineStatement.NODE_BYTES * domains.size();
   }
 
   Optional<Description> description() {

@@ -2,7 +2,6 @@ package meridian.gateway.pg;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -34,7 +33,7 @@ import org.h2.value.ValueVarchar;
 
 /// Runs the commands of one connection.
 final class PgSession implements AutoCloseable {
-  private final Connection jdbc;
+  private final Runnable whenAccepted;
   private final SqlSession sql;
   private final SessionSettings settings;
   private final MessageChannel channel;
@@ -64,10 +63,11 @@ final class PgSession implements AutoCloseable {
       MessageChannel channel,
       StatementCanceller canceller,
       MessageBudget retained,
-      ActivityView activity)
+      ActivityView activity,
+      Runnable whenAccepted)
       throws SQLException {
     this.activity = activity;
-    this.jdbc = jdbc;
+    this.whenAccepted = whenAccepted;
     this.sql = jdbc.unwrap(SqlSession.class);
     this.settings = settings;
     this.channel = channel;
@@ -84,7 +84,8 @@ final class PgSession implements AutoCloseable {
     this.names = new StatementRegistry(retained);
 
     this.planner =
-        new Planner(jdbc, settings, canceller, warning -> channel.warn(warning, "01000"));
+        new Planner(
+            jdbc, settings, canceller, warning -> channel.warn(warning, "01000"), whenAccepted);
     this.foreignKeys = new DeferredForeignKeys(sql, planner);
     this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys);
     this.describer = new StatementDescriber(sql, planner, names);
@@ -183,10 +184,17 @@ final class PgSession implements AutoCloseable {
   Result run(Command command, ParameterBinding binding, boolean isLast) throws SQLException {
     List<Value> values = binding.values();
     transaction.checkAllowed(command);
+    if (command instanceof Command.CopyTable
+        || command instanceof Command.End
+        || command instanceof Command.Lock) {
+      whenAccepted.run(); // these may wait, and have no values
+    }
     return switch (command) {
-      case Command.Sql(var nodes) -> {
-        Result result = transaction.run(planner.job(nodes, binding), isLast);
-        foreignKeys.observe(nodes);
+      case Command.Sql(var statement) -> {
+        Result result = transaction.run(planner.job(statement, binding), isLast);
+        if (statement.startsWith("ALTER")) {
+          foreignKeys.observe(statement.nodes());
+        }
         yield result;
       }
       case Command.Empty() -> Result.of("");
@@ -287,14 +295,8 @@ final class PgSession implements AutoCloseable {
       sql.invalidatePlans();
     }
     if (!reads.equals(settings.get(Setting.MERIDIAN_READS))) {
-      configure("SET READS " + settings.get(Setting.MERIDIAN_READS));
+      sql.setReads(settings.get(Setting.MERIDIAN_READS));
       reads = settings.get(Setting.MERIDIAN_READS);
-    }
-  }
-
-  private void configure(String text) throws SQLException {
-    try (Statement statement = jdbc.createStatement()) {
-      statement.execute(text);
     }
   }
 

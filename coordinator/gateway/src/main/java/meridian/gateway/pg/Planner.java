@@ -15,17 +15,20 @@ import java.util.function.Consumer;
 import meridian.gateway.pg.catalog.CatalogQuery;
 import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.catalog.Types;
-import meridian.gateway.pg.command.PgCommandParser;
+import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.PgDialect;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.TruncateOrder;
-import meridian.gateway.pg.dialect.WrittenStatement;
+import meridian.gateway.pg.dialect.UnsupportedFeatures;
 import meridian.gateway.pg.wire.Column;
+import meridian.sql.ScriptPreparer;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.h2.ClassifiedStatement;
+import meridian.sql.syntax.Control;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Script;
 import meridian.sql.syntax.SqlError;
 import org.h2.value.Value;
 
@@ -34,28 +37,33 @@ final class Planner implements AutoCloseable {
   private static final int CACHED_MAX = 64;
   private static final int CACHED_CHARS_MAX = 4_096;
 
-  private final Connection jdbc;
+  private final ScriptPreparer driver;
   private final SqlSession sql;
   private final SessionValues session;
   private final PgCatalog catalog;
   private final StatementCanceller canceller;
   private final Consumer<String> warnings;
+  private final Runnable whenAccepted;
 
   /// The prepared statements by SQL text, least recently used first.
   private final LinkedHashMap<String, PreparedStatement> cache = new LinkedHashMap<>();
 
+  /// @param whenAccepted called when a statement begins to run, and so has only valid names
   Planner(
       Connection jdbc,
       SessionValues session,
       StatementCanceller canceller,
-      Consumer<String> warnings)
+      Consumer<String> warnings,
+      Runnable whenAccepted)
       throws SQLException {
-    this.jdbc = jdbc;
+    this.driver = jdbc.unwrap(ScriptPreparer.class);
     this.sql = jdbc.unwrap(SqlSession.class);
     this.session = session;
     this.catalog = new PgCatalog(sql, session, TextCast.class);
     this.canceller = canceller;
     this.warnings = warnings;
+    this.whenAccepted = whenAccepted;
+    sql.onExecution(whenAccepted);
     sql.usePostgresDefaults(TextCast.class);
     sql.setSessionFacts(session.facts());
   }
@@ -63,82 +71,109 @@ final class Planner implements AutoCloseable {
   /// Returns the type OIDs that can be inferred, by parameter number.
   ///
   /// @param given the OIDs that the client sent, of which some are unspecified
-  Map<Integer, Integer> parameterTypes(List<Node> written, List<Integer> given)
+  Map<Integer, Integer> parameterTypes(EngineStatement written, List<Integer> given)
       throws SQLException {
-    List<Node> inlined = SequenceNames.inline(written, catalog);
-    List<Node> nodes =
-        SetvalOrSleepCall.of(inlined).map(SetvalOrSleepCall::arguments).orElse(inlined);
+    EngineStatement inlined = inlined(written);
+    Optional<SetvalOrSleepCall> call = call(inlined);
+    EngineStatement statement =
+        call.isPresent() ? new EngineStatement(call.get().arguments()) : inlined;
     var types = new HashMap<Integer, Integer>();
-    if (isDescribable(nodes) || SqlTree.find(nodes, 0, "as") < nodes.size()) {
-      List<Value> samples = used(nodes, SampleValues.of(given));
-      located(
-              nodes,
-              () ->
-                  catalog.isQueried(nodes)
-                      ? catalog.prepare(nodes, samples).parameters()
-                      : plan(nodes, samples).translation().expected())
+    if (statement.isDescribable() || hasQuery(statement)) {
+      List<Value> samples = used(statement, SampleValues.of(given));
+      (queriesCatalog(statement)
+              ? prepareCatalogQuery(statement, samples).parameters()
+              : plan(statement, samples).translation().expected())
           .forEach((number, type) -> types.put(number, Types.oid(type)));
     }
     return types;
   }
 
+  private EngineStatement inlined(EngineStatement statement) throws SQLException {
+    if (statement.isPlain()) {
+      return statement;
+    }
+    List<Node> nodes = statement.nodes();
+    List<Node> inlined = SequenceNames.inline(nodes, catalog);
+    return inlined.equals(nodes) ? statement : new EngineStatement(inlined);
+  }
+
+  private static Optional<SetvalOrSleepCall> call(EngineStatement statement) throws SQLException {
+    return statement.isPlain() ? Optional.empty() : SetvalOrSleepCall.of(statement.nodes());
+  }
+
+  private boolean queriesCatalog(EngineStatement statement) throws SQLException {
+    return !statement.isPlain() && catalog.isQueried(statement.nodes());
+  }
+
+  /// Whether a definition has a query, as CREATE TABLE AS does.
+  private static boolean hasQuery(EngineStatement definition) throws SQLException {
+    return definition.nodes().stream().anyMatch(node -> node.is("as"));
+  }
+
   /// Adds the position in the client's text to an error of the parser or the binder.
-  private static <T> T located(List<Node> nodes, SqlSession.Work<T> work) throws SQLException {
+  private static <T> T located(EngineStatement statement, SqlSession.Work<T> work)
+      throws SQLException {
     try {
       return work.run();
     } catch (SQLException failure) {
       for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
         if (cause instanceof SqlError error
-            && nodes instanceof WrittenStatement written
-            && isDescribable(nodes)) {
-          error
-              .offset()
-              .ifPresent(
-                  offset ->
-                      failure.addSuppressed(new ErrorResponses.Position(written.position(offset))));
+            && error.offset().isPresent()
+            && statement.isDescribable()) {
+          statement
+              .position(error.offset().getAsInt())
+              .ifPresent(at -> failure.addSuppressed(new ErrorResponses.Position(at)));
         }
       }
       throw failure;
     }
   }
 
-  private ClassifiedStatement plan(List<Node> nodes, List<Value> values) throws SQLException {
-    List<Value> used = used(nodes, values);
-    return sql.plan(PgDialect.translate(nodes).getFirst(), number -> used.get(number - 1));
+  private ClassifiedStatement plan(EngineStatement statement, List<Value> values)
+      throws SQLException {
+    List<Value> used = used(statement, values);
+    UnsupportedFeatures.checkCommand(statement.nodes());
+    return located(statement, () -> sql.plan(statement.text(), number -> used.get(number - 1)));
+  }
+
+  private CatalogQuery prepareCatalogQuery(EngineStatement statement, List<Value> values)
+      throws SQLException {
+    return located(statement, () -> catalog.prepare(statement.nodes(), values));
   }
 
   /// The columns of a statement's result; none if it returns no rows.
-  List<Column> columns(List<Node> written, List<Integer> types) throws SQLException {
-    List<Node> nodes = SequenceNames.inline(written, catalog);
-    Optional<SetvalOrSleepCall> call = SetvalOrSleepCall.of(nodes);
+  List<Column> columns(List<Node> nodes, List<Integer> types) throws SQLException {
+    return columns(new EngineStatement(nodes), types);
+  }
+
+  List<Column> columns(EngineStatement written, List<Integer> types) throws SQLException {
+    EngineStatement statement = inlined(written);
+    Optional<SetvalOrSleepCall> call = call(statement);
     if (call.isPresent()) {
       return call.get().columns();
     }
     List<Value> samples = SampleValues.of(types);
-    if (nodes.getFirst().is("show") || nodes.getFirst().is("check")) {
-      try (Result report = job(nodes, samples).work().run()) {
+    if (statement.startsWith("SHOW") || statement.startsWith("CHECK")) {
+      try (Result report = job(statement, new ParameterBinding.Fixed(samples)).work().run()) {
         return report.columns();
       }
     }
-    if (!isDescribable(nodes)) {
+    if (!statement.isDescribable()) {
       return List.of();
     }
-    if (catalog.isQueried(nodes)) {
-      return located(nodes, () -> catalog.prepare(nodes, used(nodes, samples))).columns();
+    if (queriesCatalog(statement)) {
+      return prepareCatalogQuery(statement, used(statement, samples)).columns();
     }
-    ClassifiedStatement plan = located(nodes, () -> plan(nodes, samples));
+    ClassifiedStatement plan = plan(statement, samples);
     try (PreparedStatement h2 = sql.h2().prepareStatement(plan.h2Sql())) {
       ResultSetMetaData result = h2.getMetaData();
       return result == null ? List.of() : Types.columns(plan.translation().columns(), result);
     }
   }
 
-  private static boolean isDescribable(List<Node> nodes) {
-    return PgCommandParser.isDataStatement(nodes) || nodes.getFirst().is("explain");
-  }
-
-  private static List<Value> used(List<Node> nodes, List<Value> values) throws SQLException {
-    int count = SqlTree.parameterCount(nodes);
+  private static List<Value> used(EngineStatement statement, List<Value> values)
+      throws SQLException {
+    int count = statement.text().parameters();
     if (count > values.size()) {
       throw new SQLException("there is no parameter $" + count, "42P02");
     }
@@ -146,81 +181,86 @@ final class Planner implements AutoCloseable {
   }
 
   ExecutableStatement job(List<Node> nodes, List<Value> values) throws SQLException {
-    return job(nodes, new ParameterBinding.Fixed(values));
+    return job(new EngineStatement(nodes), new ParameterBinding.Fixed(values));
   }
 
-  ExecutableStatement job(List<Node> written, ParameterBinding binding) throws SQLException {
-    List<Node> nodes = SequenceNames.inline(written, catalog);
-    Optional<SetvalOrSleepCall> call = SetvalOrSleepCall.of(nodes);
+  ExecutableStatement job(EngineStatement written, ParameterBinding binding) throws SQLException {
+    EngineStatement statement = inlined(written);
+    Optional<SetvalOrSleepCall> call = call(statement);
     if (call.isPresent()) {
-      return call.get().job(job(call.get().arguments(), binding), sql, canceller);
+      return call.get()
+          .job(job(new EngineStatement(call.get().arguments()), binding), sql, canceller);
     }
-    List<Value> values = used(nodes, binding.values());
-    long bytes = PgPreparedStatement.bytes(nodes) + binding.bytes();
-    if (catalog.isQueried(nodes)) {
+    List<Value> values = used(statement, binding.values());
+    long bytes = statement.bytes() + binding.bytes();
+    if (queriesCatalog(statement)) {
       return new ExecutableStatement(
-          () -> queryCatalog(nodes, values), ExecutableStatement.Effect.READS, bytes);
+          () -> queryCatalog(statement, values), ExecutableStatement.Effect.READS, bytes);
     }
     int count = values.size();
     // A replay must see the settings as they are now.
     Optional<SessionFacts> facts =
-        SqlTree.any(nodes, (level, i) -> level.get(i).isName("current_setting"))
-            ? Optional.of(session.facts())
-            : Optional.empty();
-    List<String> statements =
-        nodes.getFirst().is("truncate")
-            ? TruncateOrder.translate(nodes, sql.searchPath().in(sql.catalog()))
-            : PgDialect.translate(nodes);
-
-    String text = String.join("; ", statements);
+        statement.readsSettings() ? Optional.of(session.facts()) : Optional.empty();
+    Optional<Script> script = script(statement);
     ParameterBinding.Execution execution =
         decoded -> {
           facts.ifPresent(sql::setSessionFacts);
-          return located(nodes, () -> execute(nodes, prepare(text), decoded.subList(0, count)));
+          return located(
+              statement,
+              () -> execute(statement, prepare(script.orElseThrow()), decoded.subList(0, count)));
         };
     return new ExecutableStatement(
-        () -> text.isEmpty() ? Result.of(PgCommandParser.tag(nodes)) : binding.run(sql, execution),
-        effect(nodes),
-        text.length() + bytes);
+        () -> script.isEmpty() ? Result.of(statement.tag()) : binding.run(sql, execution),
+        !statement.isData()
+            ? ExecutableStatement.Effect.OTHER
+            : statement.onlyReads()
+                ? ExecutableStatement.Effect.READS
+                : ExecutableStatement.Effect.CHANGES_ROWS,
+        bytes);
   }
 
-  private static ExecutableStatement.Effect effect(List<Node> nodes) {
-    if (!PgCommandParser.isDataStatement(nodes)) {
-      return ExecutableStatement.Effect.OTHER;
+  /// Returns what the engine runs for a statement; empty if that has no effect.
+  private Optional<Script> script(EngineStatement statement) throws SQLException {
+    if (statement.startsWith("TRUNCATE")) {
+      List<String> steps =
+          TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog()));
+      return Optional.of(Script.of(String.join("; ", steps), Profile.GATEWAY));
     }
-    boolean hasChange =
-        SqlTree.any(
-            nodes,
-            (level, i) ->
-                (i == 0 && level.getFirst().isAny(PgCommandParser.CHANGES))
-                    || level.get(i).isName("pg_notify"));
-    return PgCommandParser.tag(nodes).equals("SELECT") && !hasChange
-        ? ExecutableStatement.Effect.READS
-        : ExecutableStatement.Effect.CHANGES_ROWS;
+    if (!statement.isData()) {
+      UnsupportedFeatures.checkCommand(statement.nodes());
+    }
+    return statement.startsWith("VACUUM")
+            && !(statement.text().parsed().statement() instanceof Control)
+        ? Optional.empty()
+        : Optional.of(Script.of(statement.text()));
   }
 
-  private Result execute(List<Node> nodes, PreparedStatement statement, List<Value> values)
+  private Result execute(EngineStatement statement, PreparedStatement prepared, List<Value> values)
       throws SQLException {
-    bind(statement, values);
-    canceller.watch(statement);
-    String tag = PgCommandParser.tag(nodes);
-    boolean countsRows = PgCommandParser.isDataStatement(nodes);
+    bind(prepared, values);
+    canceller.watch(prepared);
+    String tag = statement.tag();
     boolean hasRows;
     try {
-      hasRows = statement.execute();
+      hasRows = prepared.execute();
     } finally {
       sql.takeWarnings().forEach(warnings);
     }
     if (hasRows) {
-      ResultSet rows = statement.getResultSet();
+      ResultSet rows = prepared.getResultSet();
       return new Result(
           tag,
-          countsRows,
+          statement.isData(),
           Types.columns(
-              isDescribable(nodes) ? sql.resultColumns() : Optional.empty(), rows.getMetaData()),
+              statement.isDescribable() ? sql.resultColumns() : Optional.empty(),
+              rows.getMetaData()),
           rows);
     }
-    if (nodes.getFirst().is("alter")
+    if (statement.isData()) {
+      return Result.of(tag + " " + prepared.getLargeUpdateCount());
+    }
+    List<Node> nodes = statement.nodes();
+    if (statement.startsWith("ALTER")
         && SqlTree.find(nodes, 0, "restart", "with") < nodes.size()
         && sql.isInTransaction()
         && !sql.locking().restartsAtCommit()) {
@@ -228,24 +268,25 @@ final class Planner implements AutoCloseable {
           "the sequence has restarted, and ROLLBACK will not undo that; with meridian.conventions = postgres it would");
     }
     if ((tag.equals("CREATE TABLE") || tag.equals("CREATE MATERIALIZED VIEW"))
-        && SqlTree.find(nodes, 0, "as") < nodes.size()) {
+        && hasQuery(statement)) {
       return Result.of(
           SqlTree.has(nodes, nodes.size() - 2, "no", "data")
               ? tag.replace("TABLE", "TABLE AS")
-              : "SELECT " + statement.getLargeUpdateCount());
+              : "SELECT " + prepared.getLargeUpdateCount());
     }
-    return Result.of(countsRows ? tag + " " + statement.getLargeUpdateCount() : tag);
+    return Result.of(tag);
   }
 
-  private Result queryCatalog(List<Node> nodes, List<Value> values) throws SQLException {
-    CatalogQuery query = located(nodes, () -> catalog.prepare(nodes, values));
+  private Result queryCatalog(EngineStatement statement, List<Value> values) throws SQLException {
+    CatalogQuery query = prepareCatalogQuery(statement, values);
+    whenAccepted.run();
     canceller.watch(query.statement());
     return new Result("SELECT", true, query.columns(), query.execute());
   }
 
   /// Runs a statement in the engine's dialect for each row, atomically.
   Result batch(String text, List<List<Value>> rows) throws SQLException {
-    try (PreparedStatement statement = jdbc.prepareStatement(text)) {
+    try (PreparedStatement statement = driver.prepare(Script.of(text, Profile.GATEWAY))) {
       for (List<Value> row : rows) {
         bind(statement, row);
         statement.addBatch();
@@ -266,10 +307,11 @@ final class Planner implements AutoCloseable {
 
   /// Returns a cached or new JDBC statement. Uncached ones need no closing, since they hold only
   /// memory.
-  private PreparedStatement prepare(String text) throws SQLException {
+  private PreparedStatement prepare(Script script) throws SQLException {
+    String text = script.sql();
     PreparedStatement statement = cache.get(text);
     if (statement == null || statement.isClosed()) {
-      statement = jdbc.prepareStatement(text);
+      statement = driver.prepare(script);
     }
     if (text.length() <= CACHED_CHARS_MAX) {
       cache.putLast(text, statement);

@@ -6,22 +6,27 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.gateway.activity.Fingerprint;
 import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.BackendMessage.Signal;
 import meridian.gateway.pg.wire.Column;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.FrontendMessage.Target;
+import meridian.sql.syntax.StatementText;
 import org.h2.value.Value;
 
 /// Answers the messages of the simple and extended query protocols.
 final class QueryProtocol {
+  private static final Fingerprint COMMIT = Fingerprint.of("commit");
+
   private final MessageChannel channel;
   private final PgSession session;
   private final SessionSettings settings;
@@ -97,7 +102,8 @@ final class QueryProtocol {
 
   private void answer(FrontendMessage message) throws SQLException {
     switch (message) {
-      case FrontendMessage.Query(String sql) -> activity.execute(sql, () -> query(sql));
+      case FrontendMessage.Query(String sql) ->
+          activity.execute(sql, Fingerprint.PENDING, () -> query(sql));
       case FrontendMessage.Parse parse ->
           activity.prepare(parse.sql(), () -> session.cancellable(() -> parse(parse)));
       case FrontendMessage.Bind bind -> session.cancellable(() -> bind(bind));
@@ -133,7 +139,13 @@ final class QueryProtocol {
   private void sync() throws SQLException {
     SessionActivity.Work commit = () -> session.cancellable(transaction::endImplicit);
     if (transaction.hasImplicitWork()) {
-      activity.execute("commit", commit);
+      activity.execute(
+          "commit",
+          COMMIT,
+          () -> {
+            activity.accept();
+            commit.run();
+          });
     } else {
       commit.run();
     }
@@ -143,13 +155,21 @@ final class QueryProtocol {
     names.closeStatement("");
     names.closePortal("");
     var commands = new ArrayDeque<Command>();
+    var texts = new ArrayDeque<StatementText>();
     for (List<Node> statement : statements(sql)) {
       commands.add(PgCommandParser.parse(statement));
+      texts.add(WrittenStatement.text(statement));
     }
     if (commands.isEmpty()) {
       commands.add(new Command.Empty());
     }
+    boolean isSingle = texts.size() == 1;
     while (!commands.isEmpty()) {
+      // The whole text is known to be valid only with its last statement.
+      activity.identify(
+          isSingle || commands.size() > 1
+              ? Fingerprint.of(texts.removeFirst())
+              : Fingerprint.of(sql));
       session.cancellable(() -> runSimple(commands.removeFirst(), commands.isEmpty()));
     }
   }
@@ -248,9 +268,9 @@ final class QueryProtocol {
     SessionActivity.Work work =
         () -> session.cancellable(() -> runPortal(portal, execute, describes, isLast));
     if (portal.result().isEmpty()) {
-      activity.execute(portal.statement().text(), work);
+      activity.execute(portal.statement().text(), portal.statement().fingerprint(), work);
     } else {
-      activity.fetch(portal.statement().text(), work);
+      activity.fetch(portal.statement().text(), portal.statement().fingerprint(), work);
     }
   }
 
@@ -325,7 +345,7 @@ final class QueryProtocol {
   }
 
   private static boolean isQuery(PgPreparedStatement statement) throws SQLException {
-    return statement.command() instanceof Command.Sql(var nodes) && nodes.getFirst().is("select");
+    return statement.command() instanceof Command.Sql(var own) && own.startsWith("SELECT");
   }
 
   private List<List<Node>> statements(String text) throws SQLException {

@@ -7,8 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.gateway.pg.command.Command;
-import meridian.gateway.pg.command.PgCommandParser;
-import meridian.gateway.pg.dialect.Node;
+import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.wire.Column;
 import meridian.gateway.pg.wire.PgType;
@@ -20,7 +19,6 @@ import org.h2.value.ValueNull;
 /// Finds the types of parameters and result columns without running a statement.
 final class StatementDescriber {
   private static final int UNKNOWN_OID = 705;
-  private static final int PARAMETERS_MAX = 65_535;
 
   private final SqlSession sql;
   private final Planner planner;
@@ -35,36 +33,34 @@ final class StatementDescriber {
   /// Completes the types that the client has given. A type that cannot be inferred is text.
   void inferTypes(PgPreparedStatement statement, List<Integer> given) throws SQLException {
     Command command = statement.command();
-    List<Node> nodes =
+    Optional<EngineStatement> query =
         switch (command) {
-          case Command.Sql(var own) -> own;
-          case Command.Declare declare -> declare.query();
+          case Command.Sql(var own) -> Optional.of(own);
+          case Command.Declare declare -> Optional.of(new EngineStatement(declare.query()));
           case Command.SetConfig config ->
-              SqlTree.sql(
-                  "with \"$arguments\" as ($1), \"$result\" as ($2) select from \"$arguments\", \"$result\"",
-                  config.arguments(),
-                  config.result());
-          default -> List.of();
+              Optional.of(
+                  new EngineStatement(
+                      SqlTree.sql(
+                          "with \"$arguments\" as ($1), \"$result\" as ($2) select from \"$arguments\", \"$result\"",
+                          config.arguments(),
+                          config.result())));
+          default -> Optional.empty();
         };
-    int count = SqlTree.parameterCount(nodes);
-    if (count > PARAMETERS_MAX) {
-      throw new SQLException(
-          "a statement may have at most " + PARAMETERS_MAX + " parameters", "54000");
-    }
+    int count = query.map(one -> one.text().parameters()).orElse(0);
     var types = new ArrayList<>(given);
     types.replaceAll(type -> type == UNKNOWN_OID ? PgType.UNSPECIFIED : type);
     types.addAll(Collections.nCopies(Math.max(0, count - given.size()), PgType.UNSPECIFIED));
     boolean isIncomplete = types.subList(0, count).contains(PgType.UNSPECIFIED);
     // Types are inferred from the cached schema. Queries and DML detect an outdated schema when
     // they execute (see [ParameterBinding]). For other statements that read tables, refresh it now.
-    boolean isCheckedLater =
-        command instanceof Command.Sql && PgCommandParser.isDataStatement(nodes);
+    boolean isCheckedLater = command instanceof Command.Sql(var own) && own.isData();
     if (isIncomplete) {
-      if (!isCheckedLater && SqlTree.any(nodes, (level, i) -> level.get(i).is("from"))) {
+      if (!isCheckedLater
+          && SqlTree.any(query.orElseThrow().nodes(), (level, i) -> level.get(i).is("from"))) {
         sql.refresh();
       }
       planner
-          .parameterTypes(nodes, types)
+          .parameterTypes(query.orElseThrow(), types)
           .forEach(
               (number, type) -> {
                 if (types.get(number - 1) == PgType.UNSPECIFIED) {
@@ -191,7 +187,7 @@ final class StatementDescriber {
 
   private List<Column> columns(PgPreparedStatement statement) throws SQLException {
     return switch (statement.command()) {
-      case Command.Sql(var nodes) -> planner.columns(nodes, statement.types());
+      case Command.Sql(var own) -> planner.columns(own, statement.types());
       case Command.SetConfig config -> planner.columns(config.result(), statement.types());
       case Command.Execute execute -> columns(names.statement(execute.name()));
       case Command.Fetch fetch when fetch.returnsRows() -> names.portal(fetch.name()).columns();

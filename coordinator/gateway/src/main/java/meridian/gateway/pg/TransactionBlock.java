@@ -141,7 +141,7 @@ final class TransactionBlock {
       // validates its reads.
       sql.setReadOnly(!settings.get(Setting.TRANSACTION_ISOLATION).startsWith("read "));
       if (settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
-        sql.control(sql.plan("BEGIN READ ONLY"));
+        sql.beginReadOnly();
       } else {
         sql.begin();
       }

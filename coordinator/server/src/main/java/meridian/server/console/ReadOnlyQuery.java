@@ -16,7 +16,8 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
-import meridian.sql.dialect.Script;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Script;
 
 /// The child of a [QueryProcess]. It reads a URI and a query, and prints [Rows] or an error.
 final class ReadOnlyQuery {
@@ -44,7 +45,7 @@ final class ReadOnlyQuery {
 
   static Rows run(Database database, String sql) throws SQLException {
     // Allow only one statement: a script could end the read-only transaction, and then write.
-    if (Script.of(sql).statements().size() != 1) {
+    if (Script.of(sql, Profile.JDBC).statements().size() != 1) {
       throw new SQLException("enter exactly one query");
     }
     try (Connection connection = MeridianDriver.connect(database);

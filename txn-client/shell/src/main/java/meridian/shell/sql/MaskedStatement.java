@@ -2,10 +2,11 @@ package meridian.shell.sql;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
 
 /// A statement whose literals (`'0'`) and quoted names (`"1"`) are replaced by numbered
 /// placeholders, and whose white space and comments are replaced by single spaces. Patterns can
@@ -25,31 +26,30 @@ final class MaskedStatement {
   /// @param hasBrackets whether `[name]` is a quoted name, as in SQLite
   MaskedStatement(String sql, boolean hasBrackets) {
     var masked = new StringBuilder();
-    for (int at = 0, end; at < sql.length(); at = end) {
-      char c = sql.charAt(at);
-      Optional<String> dollars = SqlStatementSplitter.dollarTag(sql, at);
-      if (c == '\'' || c == '"' || c == '`') {
-        end = afterQuoted(sql, at);
-        String quoted = sql.substring(at, end);
-        masked.append(
-            c == '\'' ? hide('\'', quoted) : hide('"', c == '"' ? quoted : requoted(quoted)));
-      } else if (c == '[' && hasBrackets) {
-        end = after(sql, "]", at);
-        masked.append(hide('"', requoted(sql.substring(at, end))));
-      } else if (dollars.isPresent()) {
-        end = after(sql, dollars.get(), at + dollars.get().length());
-        masked.append(hide('\'', sql.substring(at, end)));
-      } else {
-        end = afterSpace(sql, at);
-        if (end == at) {
-          masked.append(c);
-          end++;
-        } else if (!masked.isEmpty() && masked.charAt(masked.length() - 1) != ' ') {
-          masked.append(' ');
-        }
-      }
+    Lexer lexer = Lexer.verbatim(sql).withBracketedNames(hasBrackets);
+    int end = 0;
+    for (Token token = lexer.next(); token.category() != Token.Category.END; token = lexer.next()) {
+      masked.append(token.start() > end && end > 0 ? " " : "");
+      end = token.end();
+      masked.append(
+          switch (token.category()) {
+            case STRING, BYTES, QUOTED -> mask(token.value());
+            case WORD, NUMBER, PARAMETER, SIGN, END -> token.value();
+          });
     }
-    text = masked.toString().strip();
+    text = masked.toString();
+  }
+
+  /// Masks quoted text. A prefix such as `E` or `U&` stays visible.
+  private String mask(String written) {
+    int prefix = !Character.isLetter(written.charAt(0)) ? 0 : written.startsWith("&", 1) ? 2 : 1;
+    String quoted = written.substring(prefix);
+    return written.substring(0, prefix)
+        + switch (quoted.charAt(0)) {
+          case '\'', '$' -> hide('\'', quoted);
+          case '"' -> hide('"', quoted);
+          default -> hide('"', requoted(quoted));
+        };
   }
 
   private String hide(char quote, String original) {
@@ -59,44 +59,6 @@ final class MaskedStatement {
 
   private static String requoted(String name) {
     return Ddl.quoted(name.substring(1, Math.max(1, name.length() - 1)).replace("``", "`"));
-  }
-
-  private static int afterQuoted(String sql, int open) {
-    char quote = sql.charAt(open);
-    boolean hasEscapes = SqlStatementSplitter.opensEscapes(sql, open);
-    for (int at = open + 1; at < sql.length(); at++) {
-      char c = sql.charAt(at);
-      if ((hasEscapes && c == '\\') || (c == quote && sql.startsWith("" + quote, at + 1))) {
-        at++;
-      } else if (c == quote) {
-        return at + 1;
-      }
-    }
-    return sql.length();
-  }
-
-  /// The end of the white space or comment at a position; that position if there is none.
-  private static int afterSpace(String sql, int at) {
-    int end = at;
-    if (sql.startsWith("--", at)) {
-      while (end < sql.length() && sql.charAt(end) != '\n' && sql.charAt(end) != '\r') {
-        end++;
-      }
-    } else if (sql.startsWith("/*", at)) {
-      for (int open = 0; end < sql.length() && (open > 0 || end == at); ) {
-        int step = sql.startsWith("/*", end) ? 1 : sql.startsWith("*/", end) ? -1 : 0;
-        open += step;
-        end += step == 0 ? 1 : 2;
-      }
-    } else if (Character.isWhitespace(sql.charAt(at))) {
-      end++;
-    }
-    return end;
-  }
-
-  private static int after(String sql, String close, int from) {
-    int at = sql.indexOf(close, from);
-    return at < 0 ? sql.length() : at + close.length();
   }
 
   String text() {
@@ -127,7 +89,7 @@ final class MaskedStatement {
     }
     char quote = token.charAt(0);
     String quoted = hidden.get(Integer.parseInt(token, 1, token.length() - 1, 10));
-    int tag = SqlStatementSplitter.dollarTag(quoted, 0).map(String::length).orElse(1);
+    int tag = quoted.startsWith("$") ? quoted.indexOf('$', 1) + 1 : 1;
     String inner = quoted.substring(tag, Math.max(tag, quoted.length() - tag));
     return tag > 1 ? inner : inner.replace("" + quote + quote, "" + quote);
   }

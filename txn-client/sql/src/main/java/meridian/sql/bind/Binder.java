@@ -1,6 +1,5 @@
 package meridian.sql.bind;
 
-import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -23,6 +22,7 @@ import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.lower.Write;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
@@ -30,6 +30,7 @@ import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
 
 /// Translates one statement, and holds what the parts of the binder share while they do.
@@ -97,25 +98,26 @@ public final class Binder {
     this.markedItems = markedItems;
   }
 
-  /// @param given the type of each parameter's value, by number; unknown for a string or NULL
   public static Translation translate(String sql, Environment environment, IntFunction<Type> given)
       throws SQLException {
-    try {
-      StatementParser.Parsed parsed = StatementParser.parse(sql, environment.profile());
-      long budget = BASE_BUDGET + BUDGET_PER_TOKEN * parsed.tokens() + sql.length();
-      var marked = new HashSet<Integer>();
-      Translation first = new Binder(environment, given, budget, marked).translation(parsed);
-      // Only the select list shows which FROM items need a marker, and it is bound after them.
-      return marked.isEmpty()
-          ? first
-          : new Binder(environment, given, budget, marked).translation(parsed);
-    } catch (SqlError invalid) {
-      throw invalid.in(sql);
-    } catch (ArithmeticException overflow) {
-      throw new SQLDataException("a number is out of range", "22003", overflow);
-    } catch (StackOverflowError deep) {
-      throw SqlError.tooComplex("nested too deeply for this thread's stack (-Xss)").in(sql);
-    }
+    return translate(StatementText.of(sql, environment.profile()), environment, given);
+  }
+
+  /// @param given the type of each parameter's value, by number; unknown for a string or NULL
+  public static Translation translate(
+      StatementText text, Environment environment, IntFunction<Type> given) throws SQLException {
+    StatementParser.Parsed parsed = text.parsed();
+    long budget = BASE_BUDGET + BUDGET_PER_TOKEN * parsed.tokens() + text.sql().length();
+    return SqlError.checked(
+        text.sql(),
+        () -> {
+          var marked = new HashSet<Integer>();
+          Translation first = new Binder(environment, given, budget, marked).translation(parsed);
+          // Only the select list shows which FROM items need a marker, and it is bound after them.
+          return marked.isEmpty()
+              ? first
+              : new Binder(environment, given, budget, marked).translation(parsed);
+        });
   }
 
   /// A bound statement. It has no fields if only H2 knows its result.
@@ -160,6 +162,8 @@ public final class Binder {
               Optional.empty(),
               Optional.empty());
       case Statement.Change change -> new ChangeBinder(this, change, Scope.outermost()).bind();
+      case Control _, Statement.Expiry _ ->
+          new Bound(Sql.empty(), Optional.empty(), Optional.empty());
       case Statement.Utility utility ->
           new Bound(new UtilityBinder(this, utility).bind(), Optional.empty(), Optional.empty());
     };

@@ -83,7 +83,7 @@ final class Prerequisites {
       case SchemaAction.RenameColumn other -> Stream.empty();
       case SchemaAction.Expect other -> Stream.empty();
       case SchemaAction.DropTable other -> Stream.empty();
-      case SchemaAction.SetSearchPath other -> Stream.empty();
+      case SchemaAction.OnSession other -> Stream.empty();
     };
   }
 

@@ -6,14 +6,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.StatementText;
 
 /// Splits an ALTER TABLE with several actions, because H2 takes one at a time.
 public final class AlterTableSplitter {
-  /// A cheap test for statements that may be an ALTER, so that most others need not be parsed.
-  private static final Pattern CANDIDATE = Pattern.compile("(?i)\\s*+(?:ALTER\\b|--|/\\*)");
 
   private static final Set<String> CLAUSES =
       Set.of(
@@ -47,11 +45,8 @@ public final class AlterTableSplitter {
 
   /// Splits an ALTER TABLE with several actions into one statement per action, in execution order.
   /// Returns an empty list for any other statement.
-  public static List<String> of(String sql) throws SQLException {
-    if (!CANDIDATE.matcher(sql).lookingAt()) {
-      return List.of();
-    }
-    List<SyntaxNode> nodes = SyntaxNode.parse(sql).stream().filter(node -> !node.is(";")).toList();
+  public static List<String> of(StatementText text) throws SQLException {
+    List<SyntaxNode> nodes = ifAlter(text);
     if (!SyntaxNode.startsWith(nodes, 0, "ALTER", "TABLE")) {
       return List.of();
     }
@@ -74,6 +69,10 @@ public final class AlterTableSplitter {
     return actions.stream().map(action -> head + " " + SyntaxNode.written(action)).toList();
   }
 
+  private static List<SyntaxNode> ifAlter(StatementText text) throws SQLException {
+    return text.verb().equals("ALTER") ? SyntaxNode.parse(text.sql(), text.tokens()) : List.of();
+  }
+
   /// Supplies the columns with ON UPDATE of the table that a statement alters, unless it is
   /// missing.
   public interface SelfUpdatingColumns {
@@ -83,12 +82,9 @@ public final class AlterTableSplitter {
   /// Splits ADD COLUMN into the plain column and one statement for each of its checks, unique keys
   /// and foreign keys. A default that differs by row becomes an UPDATE. Returns an empty list if
   /// there is nothing to split.
-  public static List<String> ofNewColumn(String sql, SelfUpdatingColumns selfUpdating)
+  public static List<String> ofNewColumn(StatementText text, SelfUpdatingColumns selfUpdating)
       throws SQLException {
-    List<SyntaxNode> nodes =
-        CANDIDATE.matcher(sql).lookingAt()
-            ? SyntaxNode.parse(sql).stream().filter(node -> !node.is(";")).toList()
-            : List.of();
+    List<SyntaxNode> nodes = ifAlter(text);
     List<SyntaxNode> action = nodes.stream().dropWhile(node -> !node.is("ADD")).toList();
     SyntaxNode name = SyntaxNode.at(action, columnAt(action));
     if (!name.isName() || name.is("IF") || pass(action) != Pass.COLUMN) {

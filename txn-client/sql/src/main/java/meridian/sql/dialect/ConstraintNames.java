@@ -15,6 +15,8 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
 
 /// Lets ALTER TABLE and ON CONFLICT find an unnamed constraint by the name that PostgreSQL would
 /// have given it, such as `t_a_fkey`. The stored names stay those that H2 generates.
@@ -139,12 +141,12 @@ public final class ConstraintNames {
   /// Returns the name of the column that a CHECK reads, or an empty string unless it reads exactly
   /// one. H2 stores column names in quotes.
   private static String onlyColumn(TableDefinition table, ConstraintDefinition.Check check) {
-    List<Token> tokens = Token.of(check.expression());
+    List<Token> tokens = Lexer.verbatim(check.expression()).remaining();
     List<String> read =
         table.columns().stream()
             .map(ColumnDefinition::name)
             .filter(
-                name -> tokens.stream().anyMatch(token -> token.is(SyntaxNode.quoted(name).text())))
+                name -> tokens.stream().anyMatch(token -> token.value().equals(Token.quoted(name))))
             .toList();
     return read.size() == 1 ? read.getFirst() : "";
   }

@@ -6,19 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
 
-/// Operations on SQL text that need no types: the corrections of stored definitions, and helpers
-/// for statements without expressions.
+/// Operations on SQL text that need no types, mostly the corrections of stored definitions.
 public final class Dialect {
-  /// The normalized form of all statements that begin a read-only transaction. H2 does not support
-  /// it, so Meridian executes it itself.
-  public static final String BEGIN_READ_ONLY = "BEGIN READ ONLY";
-
   /// Detects a WITH query in SQL that H2 has generated, where its name is always quoted.
   private static final Pattern WITH_QUERY = Pattern.compile("WITH\\s+(RECURSIVE\\s+)?(U&)?\"");
-
-  private static final Pattern CONTROL =
-      Pattern.compile("(?i)\\W*+(BEGIN|START|COMMIT|END|SAVEPOINT|RELEASE|ROLLBACK|ABORT)");
 
   private static final Pattern MAY_NEED_FENCE =
       Pattern.compile("\\b(QUALIFY|ROWNUM|OFFSET|FETCH)\\b");
@@ -42,14 +36,6 @@ public final class Dialect {
       Pattern.compile("EXTRACT\\(.*[a-z]|\\) AS\\R(?s:.*)[a-z]");
 
   private Dialect() {}
-
-  /// Translates a transaction control statement to H2's syntax. Returns empty for any other
-  /// statement.
-  public static Optional<String> ofTransactionControl(String sql) throws SQLException {
-    return CONTROL.matcher(withoutComments(sql)).lookingAt()
-        ? TransactionControlTranslator.translate(sql, Token.of(sql))
-        : Optional.empty();
-  }
 
   /// Rewrites a stored definition so that it keeps its meaning in a new statement. H2 stores
   /// `year(d)` as an EXTRACT, which would follow PostgreSQL's rules for fractions and time zones.
@@ -94,7 +80,7 @@ public final class Dialect {
     var sql = new StringBuilder(stored);
     var areSubscripts = new ArrayList<Boolean>();
     boolean followsArray = false;
-    for (Token token : Token.of(stored)) {
+    for (Token token : Lexer.verbatim(stored).remaining()) {
       int shift = sql.length() - stored.length();
       if (token.is("[")) {
         areSubscripts.add(!followsArray);
@@ -129,56 +115,25 @@ public final class Dialect {
     }
   }
 
-  /// Returns a statement with its comments removed.
-  public static String withoutComments(String sql) {
-    return sql.contains("--") || sql.contains("/*") ? withoutComments(sql, Token.of(sql)) : sql;
-  }
-
-  private static String withoutComments(String sql, List<Token> tokens) {
-    var kept = new StringBuilder();
-    int at = 0;
-    for (Token token : tokens) {
-      String before = sql.substring(at, token.start());
-      kept.append(before.isBlank() ? before : " ").append(sql, token.start(), token.end());
-      at = token.end();
-    }
-    return kept.toString();
-  }
-
-  /// Returns the index of the first occurrence of a sequence of words outside all parentheses, or
-  /// -1.
-  static int find(List<Token> tokens, int from, String... words) {
-    for (int i = from; i + words.length <= tokens.size(); i++) {
-      boolean isHere = tokens.get(i).depth() == 0;
-      for (int k = 0; k < words.length && isHere; k++) {
-        isHere = tokens.get(i + k).is(words[k]);
-      }
-      if (isHere) {
-        return i;
-      }
-    }
-    return -1;
-  }
-
   /// Gives each table without an alias its own name as an alias, in a query that H2 has generated.
   /// Column references then use that alias too.
   ///
   /// @param schema the schema that qualifies all table names
   /// @param isTable tests whether a name in that schema is a table
   public static String withAliases(String query, String schema, Predicate<String> isTable) {
-    List<Token> tokens = Token.of(query);
+    List<Token> tokens = Lexer.verbatim(query).remaining();
     var sql = new StringBuilder(query);
-    for (int i = tokens.size() - 1; i >= 2; i--) {
+    for (int i = tokens.size() - 2; i >= 2; i--) {
       Token name = tokens.get(i);
       boolean isNamed =
-          tokens.get(i - 2).is('"' + schema + '"')
+          tokens.get(i - 2).value().equals('"' + schema + '"')
               && tokens.get(i - 1).is(".")
-              && isTable.test(name.word().replace("\"", ""));
-      String next = i + 1 < tokens.size() ? tokens.get(i + 1).word() : "";
+              && isTable.test(name.value().replace("\"", ""));
+      String next = tokens.get(i + 1).value();
       if (isNamed && next.equals(".")) {
         sql.delete(tokens.get(i - 2).start(), name.start());
       } else if (isNamed && !next.startsWith("\"")) {
-        sql.insert(name.end(), " " + name.word());
+        sql.insert(name.end(), " " + name.value());
       }
     }
     return sql.toString();
@@ -186,18 +141,19 @@ public final class Dialect {
 
   /// Returns the items of a query's select list as written, such as `count(*)` and `a + 1`.
   public static List<String> selected(String sql) {
-    List<Token> tokens = Token.of(sql);
-    if (tokens.isEmpty() || !tokens.getFirst().is("SELECT")) {
-      return List.of();
-    }
-    int from = find(tokens, 1, "FROM");
-    int end = from < 0 ? tokens.size() : from;
+    List<Token> tokens = Lexer.verbatim(sql).remaining();
     var texts = new ArrayList<String>();
-    int start = 1;
-    for (int i = 1; i <= end; i++) {
-      if (i == end || (tokens.get(i).depth() == 0 && tokens.get(i).is(","))) {
+    for (int i = 1, start = 1, depth = 0;
+        tokens.getFirst().is("SELECT") && i < tokens.size();
+        i++) {
+      Token token = tokens.get(i);
+      depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+      if (i == tokens.size() - 1 || (depth == 0 && (token.is(",") || token.is("FROM")))) {
         if (start < i) {
           texts.add(sql.substring(tokens.get(start).start(), tokens.get(i - 1).end()));
+        }
+        if (token.is("FROM")) {
+          break;
         }
         start = i + 1;
       }

@@ -1,47 +1,27 @@
 package meridian.sql.dialect;
 
 import java.sql.SQLException;
-import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.Statement;
 
 /// Translates `ALTER TABLE t SET EXPIRY (column)` and `ALTER TABLE t DROP EXPIRY POLICY` to changes
 /// of the constraint that stores an [ExpiryPolicy].
 public final class ExpiryClause {
-  private static final String NAME = "(\"(?:[^\"]|\"\")++\"|[^\\s\";().,]++)";
-  private static final Pattern STATEMENT =
-      Pattern.compile(
-          "(?i)\\s*+ALTER\\s++TABLE\\s++"
-              + StatementTokenReader.QUALIFIED_NAME
-              + "\\s++(?:SET\\s++EXPIRY\\s*+\\(\\s*+"
-              + NAME
-              + "\\s*+\\)|DROP\\s++EXPIRY\\s++POLICY)[\\s;]*+");
-
   private ExpiryClause() {}
 
-  /// Translates SET EXPIRY or DROP EXPIRY POLICY. Returns empty for any other statement.
-  ///
-  /// @param sql the statement, with its comments removed
-  public static Optional<String> translate(String sql, SearchPath path) throws SQLException {
-    Catalog catalog = path.catalog();
-    Matcher statement = STATEMENT.matcher(sql);
-    if (!statement.matches()) {
-      return Optional.empty();
-    }
-    String name = StatementTokenReader.relation(statement.group(1), path);
-    if (!(catalog.named(name).orElse(null) instanceof TableDefinition table)) {
+  public static String translate(Statement.Expiry statement, SearchPath path) throws SQLException {
+    String name = path.relation(statement.table());
+    if (!(path.catalog().named(name).orElse(null) instanceof TableDefinition table)) {
       throw new SQLException("there is no table " + name, "42S02");
     }
-    return Optional.of(
-        statement.group(2) == null
-            ? drop(table)
-            : set(table, SequenceRestart.unquoted(statement.group(2)), catalog));
+    return statement.column().isEmpty()
+        ? drop(table)
+        : set(table, statement.column().get(), path.catalog());
   }
 
   private static String set(TableDefinition table, String name, Catalog catalog)

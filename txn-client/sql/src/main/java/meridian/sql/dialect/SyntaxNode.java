@@ -8,16 +8,16 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import meridian.sql.syntax.Literals;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
 
 /// A token of a statement, or a pair of brackets with the nodes between them. A list of nodes at
 /// one nesting depth is a *level*. Rewrites move whole nodes, and a parameter carries its number,
 /// so a rewrite can neither split a literal nor renumber a parameter.
 ///
 /// @param space the white space before the node; a comment counts as one blank
-/// @param text the text as written; for a group, its opening bracket; for a parameter, its number
+/// @param text the text as written; for a group, its opening bracket
 /// @param word the form used in comparisons: upper case for an unquoted word, otherwise the text
 record SyntaxNode(Kind kind, String space, String text, String word, List<SyntaxNode> children) {
   /// The placeholder returned for a position outside a list of nodes.
@@ -30,10 +30,8 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
   enum Kind {
     WORD,
     QUOTED_NAME,
-    /// A literal in plain single quotes.
-    STRING,
+    LITERAL,
     NUMBER,
-    PARAMETER,
     GROUP,
     /// An operator, punctuation, or any other token that is passed to H2 uninterpreted.
     SIGN
@@ -48,12 +46,14 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
   // --- reading ---
 
   static List<SyntaxNode> parse(String sql) throws SQLException {
+    return parse(sql, Lexer.verbatim(sql).remaining());
+  }
+
+  static List<SyntaxNode> parse(String sql, List<Token> tokens) throws SQLException {
     var outer = new ArrayDeque<List<SyntaxNode>>();
     List<SyntaxNode> level = new ArrayList<>();
-    int plain = 0;
-    boolean hasNumbered = false;
     int at = 0;
-    for (Token token : Token.of(sql)) {
+    for (Token token : tokens.subList(0, tokens.size() - 1)) {
       String before = sql.substring(at, token.start());
       String space = before.isBlank() ? before : " ";
       String text = sql.substring(token.start(), token.end());
@@ -74,64 +74,44 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
           throw syntax("unexpected \"%s\" at character %d".formatted(text, token.end()));
         }
         level = outer.pop();
-      } else if (text.equals("?")) {
-        level.add(parameter(++plain).after(space));
       } else {
-        level.add(of(space, text, token.word()));
-        hasNumbered |= level.getLast().kind == Kind.PARAMETER;
+        level.add(of(token, space, text));
       }
     }
     if (!outer.isEmpty()) {
       throw syntax(
           "\"%s\" or a closing quote is missing".formatted(outer.peek().getLast().closing()));
     }
-    if (plain > 0 && hasNumbered) {
-      throw syntax("write all parameters as ?, or all with numbers such as $1");
-    }
     return level;
   }
 
-  private static SyntaxNode of(String space, String text, String word) throws SQLException {
-    char first = text.charAt(0);
-    boolean isClosed = text.length() > 1 && text.charAt(text.length() - 1) == first;
-    if ((first == '?' || first == '$') && text.matches(".0*[1-9]\\d{0,5}")) {
-      return parameter(Integer.parseInt(text.substring(1))).after(space);
-    }
-    if (first == '$' && Token.DOLLAR_TAG.matcher(text).lookingAt()) {
-      return string(Literals.dollarQuoted(text)).after(space);
-    }
-    if (text.regionMatches(true, 0, "E'", 0, 2)) {
-      return string(Literals.escaped(text)).after(space.isEmpty() ? " " : space);
-    }
-    Kind kind;
-    if (first == '\'' && isClosed) {
-      kind = Kind.STRING;
-    } else if ((first == '"' || first == '`') && isClosed) {
-      kind = Kind.QUOTED_NAME;
-    } else if (Character.isDigit(first) || (first == '.' && text.length() > 1)) {
-      kind = Kind.NUMBER;
-    } else if (Token.startsWord(first) && text.indexOf('\'') < 0 && text.indexOf('"') < 0) {
-      kind = Kind.WORD;
-    } else {
-      kind = Kind.SIGN;
-    }
-    return new SyntaxNode(kind, space, text, word, List.of());
+  private static SyntaxNode of(Token token, String space, String text) {
+    Kind kind =
+        switch (token.category()) {
+          case WORD -> Kind.WORD;
+          case QUOTED ->
+              Character.isLetter(text.charAt(0)) ? Kind.SIGN : Kind.QUOTED_NAME; // U&"..."
+          case STRING, BYTES, PARAMETER -> Kind.LITERAL;
+          case NUMBER -> Kind.NUMBER;
+          case SIGN, END -> Kind.SIGN;
+        };
+    boolean isUnnumbered =
+        text.equals("?")
+            && token.category() == Token.Category.PARAMETER
+            && !token.value().equals(text);
+    return new SyntaxNode(
+        kind,
+        space,
+        isUnnumbered ? token.sql() : text,
+        kind == Kind.WORD ? token.key() : text,
+        List.of());
   }
 
   // --- building ---
 
-  static SyntaxNode string(String value) {
-    String text = "'" + value.replace("'", "''") + "'";
-    return new SyntaxNode(Kind.STRING, " ", text, text, List.of());
-  }
-
   static SyntaxNode quoted(String name) {
     String text = '"' + name.replace("\"", "\"\"") + '"';
     return new SyntaxNode(Kind.QUOTED_NAME, " ", text, text, List.of());
-  }
-
-  static SyntaxNode parameter(int number) {
-    return new SyntaxNode(Kind.PARAMETER, " ", Integer.toString(number), "?", List.of());
   }
 
   /// Parses a SQL template, replacing each `#` with the next part.
@@ -189,9 +169,9 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
     return kind == Kind.WORD || kind == Kind.QUOTED_NAME;
   }
 
-  /// A name or a string without its quotes.
+  /// A name without its quotes.
   String value() {
-    if (kind != Kind.QUOTED_NAME && kind != Kind.STRING) {
+    if (kind != Kind.QUOTED_NAME) {
       return text;
     }
     String quote = text.substring(0, 1);
@@ -202,10 +182,6 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
   /// quoted.
   String key() {
     return value().toUpperCase(Locale.ROOT);
-  }
-
-  int number() {
-    return Integer.parseInt(text);
   }
 
   static SyntaxNode at(List<SyntaxNode> level, int index) {
@@ -260,25 +236,20 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
 
   /// Returns the SQL text of a list of nodes, with numbered parameters.
   static String written(List<SyntaxNode> level) {
-    return written(level, number -> "?" + number);
-  }
-
-  static String written(List<SyntaxNode> level, IntFunction<String> parameter) {
     var sql = new StringBuilder();
-    write(sql, level, parameter);
+    write(sql, level);
     return sql.toString().strip();
   }
 
-  private static void write(
-      StringBuilder sql, List<SyntaxNode> level, IntFunction<String> parameter) {
+  private static void write(StringBuilder sql, List<SyntaxNode> level) {
     SyntaxNode previous = NONE;
     for (SyntaxNode node : level) {
       // Insert a space where a rewrite has made two nodes adjacent that would be read as one token.
       boolean wouldMerge = node.space.isEmpty() && previous.isWordLike() && node.isWordLike();
       sql.append(wouldMerge ? " " : node.space);
-      sql.append(node.kind == Kind.PARAMETER ? parameter.apply(node.number()) : node.text);
+      sql.append(node.text);
       if (node.kind == Kind.GROUP) {
-        write(sql, node.children, parameter);
+        write(sql, node.children);
         sql.append(node.closing());
       }
       previous = node;

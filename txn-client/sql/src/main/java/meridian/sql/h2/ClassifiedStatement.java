@@ -1,19 +1,20 @@
 package meridian.sql.h2;
 
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Pattern;
 import meridian.sql.bind.Translation;
-import meridian.sql.dialect.Dialect;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
 import org.h2.value.Value;
 
 /// The properties of a statement that determine how a session runs it.
 ///
-/// @param sql the user's text
+/// @param text the user's statement
+/// @param control present if the kind is `CONTROL`
 /// @param translation its translation for H2
 /// @param writes how the rows that it changes are written
 /// @param isOneRequest whether a query probably needs only one store request, whose result is
@@ -24,7 +25,8 @@ import org.h2.value.Value;
 /// @param readsCatalog whether it relies on definitions that no per-table version check covers
 /// @param definitions H2's schema modification ID when the statement was planned
 public record ClassifiedStatement(
-    String sql,
+    StatementText text,
+    Optional<Control> control,
     Translation translation,
     EngineOperators.Installed operators,
     WriteStrategy writes,
@@ -44,72 +46,20 @@ public record ClassifiedStatement(
     QUERY,
     CHANGE,
     DEFINITION,
-    BEGIN,
-    BEGIN_READ_ONLY,
-    COMMIT,
-    ROLLBACK,
-    SAVEPOINT,
-    ROLLBACK_TO_SAVEPOINT,
-    RELEASE_SAVEPOINT,
-    AUTOCOMMIT_ON,
-    AUTOCOMMIT_OFF,
-    /// Checks that a table is consistent with its indexes and constraints.
-    CHECK_TABLE,
-    /// Collects the planner's statistics.
-    ANALYZE,
-    /// Rebuilds indexes.
-    REINDEX,
-    /// Sets the read consistency of later queries.
-    SET_READS,
-    SHOW_READS,
-    /// Changes the `LockSettings`.
-    SET_LOCKING,
-    /// Grants or revokes privileges.
-    GRANT,
-    SHOW_GRANTS,
-    /// Allows existing tables to change to format 2.
-    UPGRADE_CATALOG,
-    /// Restarts a sequence.
-    RESTART_SEQUENCE,
     /// Changes how the connection behaves, and nothing else.
-    SETTING;
-
-    /// Returns whether H2, instead of the session, executes this kind of statement.
-    public boolean isForH2() {
-      return switch (this) {
-        case QUERY, CHANGE, DEFINITION, SETTING -> true;
-        case BEGIN,
-            BEGIN_READ_ONLY,
-            COMMIT,
-            ROLLBACK,
-            SAVEPOINT,
-            ROLLBACK_TO_SAVEPOINT,
-            RELEASE_SAVEPOINT,
-            AUTOCOMMIT_ON,
-            AUTOCOMMIT_OFF,
-            CHECK_TABLE,
-            REINDEX,
-            ANALYZE,
-            SET_READS,
-            SET_LOCKING,
-            GRANT,
-            SHOW_GRANTS,
-            SHOW_READS,
-            RESTART_SEQUENCE,
-            UPGRADE_CATALOG ->
-            false;
-      };
-    }
+    SETTING,
+    /// Executed by the session instead of H2.
+    CONTROL
   }
 
-  /// Returns the plan of a statement that the session executes without H2.
-  public static ClassifiedStatement own(String sql, Kind kind) {
+  static ClassifiedStatement of(StatementText text, Control control) {
     return new ClassifiedStatement(
-        sql,
-        Translation.plain(sql),
+        text,
+        Optional.of(control),
+        Translation.plain(text.sql()),
         EngineOperators.Installed.NONE,
         WriteStrategy.DIRECT,
-        kind,
+        Kind.CONTROL,
         false,
         false,
         false,
@@ -130,6 +80,10 @@ public record ClassifiedStatement(
     return true;
   }
 
+  public String sql() {
+    return text.sql();
+  }
+
   /// Returns the statement as translated for H2.
   public String h2Sql() {
     return translation.text().sql();
@@ -140,18 +94,9 @@ public record ClassifiedStatement(
     return translation.asOf();
   }
 
-  /// Returns the savepoint name at the end of the statement.
-  public String savepointName() {
-    String text = h2Sql().strip().replaceAll("[;\\s]+$", "");
-    int quote = text.endsWith("\"") ? text.lastIndexOf('"', text.length() - 2) : -1;
-    return quote >= 0
-        ? text.substring(quote + 1, text.length() - 1)
-        : text.replaceFirst("(?s).*\\s", "").toLowerCase(Locale.ROOT);
-  }
-
   /// Returns whether this is an EXPLAIN.
   public boolean explains() {
-    return kind == Kind.QUERY && sql.strip().toUpperCase(Locale.ROOT).startsWith("EXPLAIN");
+    return kind == Kind.QUERY && text.verb().equals("EXPLAIN");
   }
 
   /// Whether it may have FOR UPDATE, which a query that streams from a snapshot would ignore.
@@ -179,16 +124,14 @@ public record ClassifiedStatement(
   /// Whether the statement is an ALTER TABLE without CASCADE, which may drop a column but not the
   /// foreign keys that reference it.
   boolean keepsForeignKeys() {
-    return alters && !Dialect.withoutComments(sql).matches("(?is).*\\sCASCADE[\\s;]*");
+    return alters
+        && translation.actions().stream()
+            .noneMatch(action -> action instanceof SchemaAction.DropColumn drop && drop.cascades());
   }
 
   /// Returns whether this is an ALTER TABLE that converts values with USING.
   boolean converts() {
-    return alters
-        && USING
-            .matcher(Dialect.withoutComments(h2Sql()))
-            .results()
-            .anyMatch(one -> one.group(1) != null);
+    return alters && USING.matcher(h2Sql()).results().anyMatch(one -> one.group(1) != null);
   }
 
   public boolean hasAction(Class<? extends SchemaAction> action) {

@@ -31,6 +31,7 @@ import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementText;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.engine.User;
@@ -574,13 +575,15 @@ public final class Engine implements AutoCloseable {
   /// Parses and classifies a statement, and rejects it if it is unsupported.
   ///
   /// @param parameters the values, numbered as in the user's statement; NULL where unknown
-  public ClassifiedStatement plan(String sql, IntFunction<Value> parameters) throws SQLException {
-    return StatementClassifier.inspect(this, sql, parameters);
+  public ClassifiedStatement plan(StatementText text, IntFunction<Value> parameters)
+      throws SQLException {
+    return StatementClassifier.inspect(this, text, parameters);
   }
 
   /// Returns whether a plan was made with H2's current schema.
   public boolean isCurrent(ClassifiedStatement plan) {
-    return plan.definitions() == h2.database().getModificationMetaId();
+    return plan.control().isPresent()
+        || plan.definitions() == h2.database().getModificationMetaId();
   }
 
   public Sequences sequences() {

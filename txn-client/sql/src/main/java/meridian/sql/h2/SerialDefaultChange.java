@@ -2,7 +2,6 @@ package meridian.sql.h2;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.sql.dialect.Dialect;
 import org.h2.message.DbException;
 import org.h2.schema.Sequence;
 import org.h2.table.Column;
@@ -29,7 +28,7 @@ final class SerialDefaultChange {
   /// Before a statement: detaches the sequence from the column whose default it replaces. The
   /// sequence stays and keeps its counter, as in PostgreSQL.
   static void prepare(Engine engine, Sequences sequences, ClassifiedStatement plan) {
-    Matcher statement = STATEMENT.matcher(Dialect.withoutComments(plan.h2Sql()));
+    Matcher statement = STATEMENT.matcher(plan.h2Sql());
     if (!statement.matches()) {
       return;
     }

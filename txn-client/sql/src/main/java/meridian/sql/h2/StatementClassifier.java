@@ -3,16 +3,16 @@ package meridian.sql.h2;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.Translation;
-import meridian.sql.dialect.Dialect;
 import meridian.sql.dialect.ExpiryClause;
-import meridian.sql.dialect.SequenceRestart;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.lower.Write;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.StatementText;
 import org.h2.command.Command;
 import org.h2.command.CommandInterface;
 import org.h2.command.dml.MergeUsing;
@@ -22,85 +22,27 @@ import org.h2.message.DbException;
 import org.h2.table.TableFilter;
 import org.h2.value.Value;
 
-/// Parses and classifies a statement, and rejects unsupported ones, such as H2's statements that
-/// read files, run Java code or open connections.
+/// Classifies a statement, and rejects unsupported ones, such as H2's statements that read files,
+/// run Java code or open connections.
 final class StatementClassifier {
   private StatementClassifier() {}
 
-  private static final Pattern RESTARTS = Pattern.compile("(?i)\\bRESTART\\s+IDENTITY[\\s;]*$");
-
-  /// Matches H2's lazy execution setting, which is rejected: rows would be read after their
-  /// statement has ended.
-  private static final Pattern LAZY = Pattern.compile("(?i)\\bLAZY_QUERY_EXECUTION\\b");
-
-  private static final Pattern ANALYZE =
-      Pattern.compile("(?is)\\s*(VACUUM\\b.*\\b)?ANALY[SZ]E\\b.*");
-  private static final Pattern REINDEX = Pattern.compile("(?is)\\s*REINDEX\\b.*");
-
-  private static final Pattern UPGRADE =
-      Pattern.compile("(?i)\\s*ALTER\\s+CATALOG\\s+UPGRADE[\\s;]*");
-
-  private static final Pattern CHECK_TABLE = Pattern.compile("(?is)\\s*CHECK\\s+TABLE\\b.*");
-
-  /// Matches an assignment to a session variable, whose value may come from tables.
-  private static final Pattern VARIABLE = Pattern.compile("(?is)\\s*SET\\s+@.*");
-
-  /// Matches RELEASE SAVEPOINT, which is a no-op in H2.
-  private static final Pattern RELEASE = Pattern.compile("(?i)RELEASE\\s+SAVEPOINT\\s.*");
-
-  private static final Pattern READS = Pattern.compile("(?is)\\s*(SET|SHOW)\\s+READS\\b.*");
-
-  private static final Pattern GRANT =
-      Pattern.compile("(?is)\\s*(GRANT|REVOKE|(SHOW)\\s+GRANTS)\\b.*");
-
-  private static final Pattern USERS =
-      Pattern.compile("(?is)\\s*(CREATE|ALTER|DROP)\\s+(USER|ROLE)\\b.*");
-
-  static ClassifiedStatement inspect(Engine engine, String written, IntFunction<Value> parameters)
-      throws SQLException {
-    String bare = Dialect.withoutComments(written);
-    Matcher reads = READS.matcher(bare);
-    if (reads.matches()) {
-      boolean isShown = reads.group(1).equalsIgnoreCase("SHOW");
-      return ClassifiedStatement.own(bare, isShown ? Kind.SHOW_READS : Kind.SET_READS);
+  static ClassifiedStatement inspect(
+      Engine engine, StatementText written, IntFunction<Value> parameters) throws SQLException {
+    StatementParser.Parsed parsed = written.parsed();
+    if (parsed.statement() instanceof Control control) {
+      return ClassifiedStatement.of(written, control);
     }
-    Matcher grant = GRANT.matcher(bare);
-    if (grant.matches()) {
-      return ClassifiedStatement.own(bare, grant.group(2) == null ? Kind.GRANT : Kind.SHOW_GRANTS);
-    }
-    if (USERS.matcher(bare).matches()) {
-      throw new SQLException(
-          "users and roles belong to the cluster: see `meridian admin user --help`", "0A000");
-    }
-    if (ANALYZE.matcher(bare).matches()) {
-      return ClassifiedStatement.own(bare, Kind.ANALYZE);
-    }
-
-    if (UPGRADE.matcher(bare).matches()) {
-      return ClassifiedStatement.own(bare, Kind.UPGRADE_CATALOG);
-    }
-    if (REINDEX.matcher(bare).matches()) {
-      return ClassifiedStatement.own(bare, Kind.REINDEX);
-    }
-    if (CHECK_TABLE.matcher(bare).matches()) {
-      return ClassifiedStatement.own(bare, Kind.CHECK_TABLE);
-    }
-    if (SequenceRestart.of(bare, engine.searchPath()).isPresent()) {
-      return ClassifiedStatement.own(bare, Kind.RESTART_SEQUENCE);
-    }
-    String standard = ExpiryClause.translate(bare, engine.searchPath()).orElse(written);
-    Optional<String> control = Dialect.ofTransactionControl(bare);
     Translation translation =
-        control.isPresent()
-            ? Translation.plain(control.get())
-            : Binder.translate(
-                standard,
-                engine.environment(),
-                number -> H2Types.ofParameter(parameters.apply(number)));
+        Binder.translate(
+            parsed.statement() instanceof Statement.Expiry expiry
+                ? StatementText.of(
+                    ExpiryClause.translate(expiry, engine.searchPath()),
+                    engine.environment().profile())
+                : written,
+            engine.environment(),
+            number -> H2Types.ofParameter(parameters.apply(number)));
     String sql = translation.text().sql();
-    if (sql.equals(Dialect.BEGIN_READ_ONLY)) {
-      return ClassifiedStatement.own(written, Kind.BEGIN_READ_ONLY);
-    }
     SessionLocal session = engine.session();
     try {
       EngineOperators.Installed operators = engine.operators().install(translation.operators());
@@ -108,19 +50,18 @@ final class StatementClassifier {
       try {
 
         int type = command.getCommandType();
-        if (type == CommandInterface.TRUNCATE_TABLE && RESTARTS.matcher(sql).find()) {
-          throw new SQLException(
-              "RESTART IDENTITY: run ALTER TABLE t ALTER COLUMN id RESTART WITH 1 afterwards",
-              "0A000");
+        if (type == CommandInterface.SET_AUTOCOMMIT_TRUE
+            || type == CommandInterface.SET_AUTOCOMMIT_FALSE) {
+          return ClassifiedStatement.of(
+              written, new Control.SetAutoCommit(type == CommandInterface.SET_AUTOCOMMIT_TRUE));
         }
-
         boolean isQuery = type == CommandInterface.SELECT;
-        boolean isChange = isQuery && translation.changesRows();
-        if (type == CommandInterface.SET && LAZY.matcher(sql).find()) {
-          throw new SQLException("LAZY_QUERY_EXECUTION: use setFetchSize to stream rows", "0A000");
-        }
+        boolean isChange =
+            (isQuery && translation.changesRows())
+                || translation.actions().contains(new SchemaAction.SetVariable());
         return new ClassifiedStatement(
             written,
+            Optional.empty(),
             translation,
             operators,
             translation.write().isPresent()
@@ -128,7 +69,7 @@ final class StatementClassifier {
                 : WriteStrategy.DIRECT,
             isChange
                 ? Kind.CHANGE
-                : sql.isEmpty() && !bare.matches("[\\s;]*") ? Kind.DEFINITION : kind(type, sql),
+                : sql.isEmpty() && !written.verb().isEmpty() ? Kind.DEFINITION : kind(type, sql),
             isQuery
                 && !isChange
                 && translation.operators().isEmpty()
@@ -139,7 +80,7 @@ final class StatementClassifier {
                 || type == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME,
             type == CommandInterface.CREATE_INDEX,
             CatalogReadDetector.occurIn(
-                translation.operators().isEmpty() ? sql : written, engine.catalog()),
+                translation.operators().isEmpty() ? sql : written.sql(), engine.catalog()),
             engine.database().getModificationMetaId());
       } finally {
         command.close();
@@ -189,9 +130,7 @@ final class StatementClassifier {
   }
 
   private static Kind kind(int type, String sql) throws SQLException {
-    if (RELEASE.matcher(sql).matches()) {
-      return Kind.RELEASE_SAVEPOINT;
-    }
+
     return switch (type) {
       case CommandInterface.SELECT,
           CommandInterface.CALL,
@@ -232,15 +171,9 @@ final class StatementClassifier {
           CommandInterface.ALTER_TABLE_RENAME,
           CommandInterface.COMMENT ->
           Kind.DEFINITION;
-      case CommandInterface.BEGIN -> Kind.BEGIN;
-      case CommandInterface.COMMIT -> Kind.COMMIT;
-      case CommandInterface.ROLLBACK -> Kind.ROLLBACK;
-      case CommandInterface.SAVEPOINT -> Kind.SAVEPOINT;
-      case CommandInterface.ROLLBACK_TO_SAVEPOINT -> Kind.ROLLBACK_TO_SAVEPOINT;
-      case CommandInterface.SET_AUTOCOMMIT_TRUE -> Kind.AUTOCOMMIT_ON;
-      case CommandInterface.SET_AUTOCOMMIT_FALSE -> Kind.AUTOCOMMIT_OFF;
+
       // H2 itself rejects every setting that is not local to the session.
-      case CommandInterface.SET -> VARIABLE.matcher(sql).matches() ? Kind.CHANGE : Kind.SETTING;
+      case CommandInterface.SET -> Kind.SETTING;
       default -> {
         String words = sql.strip();
         throw new SQLException(

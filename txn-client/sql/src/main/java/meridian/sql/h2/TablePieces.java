@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.sql.SQLException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.syntax.Statement;
-import meridian.sql.syntax.StatementParser;
 import org.h2.command.Prepared;
 import org.h2.command.dml.DataChangeStatement;
 import org.h2.command.dml.Delete;
@@ -44,12 +44,11 @@ public final class TablePieces implements AutoCloseable {
   }
 
   /// Whether a statement changes each row once, and in the same way, if it runs in pieces.
-  public static boolean canDivide(Engine engine, ClassifiedStatement plan) {
+  public static boolean canDivide(Engine engine, ClassifiedStatement plan) throws SQLException {
     if (!(plan.h2Sql().startsWith("UPDATE") || plan.h2Sql().startsWith("DELETE"))
         || !plan.translation().operators().isEmpty()
         || !engine.isCurrent(plan)
-        || !(StatementParser.parse(plan.sql(), engine.environment().profile()).statement()
-            instanceof Statement.Change written)
+        || !(plan.text().parsed().statement() instanceof Statement.Change written)
         || !(engine.session().prepare(plan.h2Sql()) instanceof DataChangeStatement change)
         || !(change.getTable() instanceof KvTable table)) {
       return false;

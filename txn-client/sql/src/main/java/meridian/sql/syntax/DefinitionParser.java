@@ -41,6 +41,11 @@ final class DefinitionParser {
       case "TRUNCATE" -> {
         out.replace(() -> in.take("TABLE"), "TABLE");
         out.name(Statement.Role.RELATION);
+        if (in.is("RESTART", "IDENTITY")) {
+          throw new SqlError(
+              "0A000",
+              "RESTART IDENTITY: run ALTER TABLE t ALTER COLUMN id RESTART WITH 1 afterwards");
+        }
       }
       case "COMMENT ON" -> comment();
       case "SET" -> setting();
@@ -72,6 +77,14 @@ final class DefinitionParser {
       in.label();
       in.takeAny("=", "TO");
       evaluated(queries.expressions()::expression);
+      out.act(new SchemaAction.SetVariable());
+    } else if (in.peek().value().equalsIgnoreCase("LAZY_QUERY_EXECUTION")) {
+      // Rows would be read after their statement has ended.
+      throw new SqlError("0A000", "LAZY_QUERY_EXECUTION: use setFetchSize to stream rows");
+    } else if (in.take("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION")) {
+      isolation(true);
+    } else if (in.take("TRANSACTION")) {
+      isolation(false);
     } else if (in.is("TIMEZONE")) {
       out.replace(() -> in.expectAny("TIMEZONE =", "TIMEZONE TO"), "TIME ZONE");
     } else if (in.is("SEARCH_PATH")) {
@@ -83,6 +96,14 @@ final class DefinitionParser {
                     in.take("DEFAULT") ? List.of() : in.list(() -> in.next().value())));
           },
           "SCHEMA \"main\"");
+    }
+  }
+
+  private void isolation(boolean isForSession) {
+    if (in.take("ISOLATION", "LEVEL")) {
+      out.act(
+          new SchemaAction.SetIsolation(
+              in.is("SERIALIZABLE") || in.is("REPEATABLE"), isForSession));
     }
   }
 

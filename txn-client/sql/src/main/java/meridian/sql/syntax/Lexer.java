@@ -7,12 +7,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Token.Category;
 
-/// Splits SQL text into tokens.
+/// Splits SQL text into tokens, for the parser and for every tool that reads SQL.
 public final class Lexer {
   /// Bounds memory, since a token and its nodes take far more space than their text.
-  static final int TOKENS_MAX = 4_000_000;
+  private static final int TOKENS_MAX = 4_000_000;
+
+  /// A gateway's connections share one heap.
+  private static final int GATEWAY_TOKENS_MAX = 1_000_000;
 
   private static final int PARAMETERS_MAX = 100_000;
+  private static final int GATEWAY_PARAMETERS_MAX = 65_535;
+
   private static final Pattern NUMBER =
       Pattern.compile(
           "0[xXbBoO][\\p{XDigit}_]++|(?:\\d[\\d_]*+(?:\\.[\\d_]*+)?|\\.\\d[\\d_]*+)(?:[eE][+-]?\\d++)?L?");
@@ -24,37 +29,77 @@ public final class Lexer {
 
   private final String text;
   private final boolean isJdbc;
+
+  /// Whether tokens keep their text as written, and no text is an error.
+  private final boolean isVerbatim;
+
   private final Matcher matcher;
+  private boolean hasBracketedNames;
+  private String unclosed = "";
   private int start;
   private int at;
   private int unnumbered;
   private boolean hasNumbered;
 
-  private Lexer(String text, Profile profile) {
+  private Lexer(String text, Profile profile, boolean isVerbatim) {
     this.text = text;
     this.isJdbc = profile == Profile.JDBC;
+    this.isVerbatim = isVerbatim;
     this.matcher = NUMBER.matcher(text);
+  }
+
+  public static Lexer of(String text, Profile profile) {
+    return new Lexer(text, profile, false);
+  }
+
+  /// Returns a lexer that accepts any text, such as a part of a statement or another database's
+  /// dump. The value of each token is its text as written.
+  public static Lexer verbatim(String text) {
+    return new Lexer(text, Profile.JDBC, true);
+  }
+
+  /// Makes `[name]` a quoted name, as in SQLite.
+  public Lexer withBracketedNames(boolean on) {
+    hasBracketedNames = on;
+    return this;
+  }
+
+  /// If the text has ended within quotes or a comment, returns a text that opens them again.
+  /// Otherwise returns an empty string.
+  public String unclosed() {
+    return unclosed;
   }
 
   /// Returns the tokens of a text. The last one marks its end.
   public static List<Token> tokens(String text, Profile profile) {
-    var lexer = new Lexer(text, profile);
+    return of(text, profile).remaining();
+  }
+
+  /// Returns the tokens that have not been read. The last one marks the end.
+  public List<Token> remaining() {
+    int limit = isVerbatim ? Integer.MAX_VALUE : isJdbc ? TOKENS_MAX : GATEWAY_TOKENS_MAX;
     var tokens = new ArrayList<Token>();
-    try {
-      do {
-        if (tokens.size() > TOKENS_MAX) {
-          throw new SqlError(
-              "54000", "the statement has more than " + TOKENS_MAX + " tokens: split it");
-        }
-        tokens.add(lexer.next());
-      } while (tokens.getLast().category() != Category.END);
-    } catch (SqlError invalid) {
-      throw invalid.at(lexer.start);
-    }
+    do {
+      if (tokens.size() > limit) {
+        String remedy = isJdbc ? "split it" : "split it, or use COPY";
+        throw new SqlError("54000", "the statement has more than " + limit + " tokens: " + remedy)
+            .at(start);
+      }
+      tokens.add(next());
+    } while (tokens.getLast().category() != Category.END);
     return tokens;
   }
 
-  private Token next() {
+  /// @throws SqlError if the token is malformed, unless this lexer is [#verbatim]
+  public Token next() {
+    try {
+      return read();
+    } catch (SqlError invalid) {
+      throw invalid.at(start);
+    }
+  }
+
+  private Token read() {
     skipSpace();
     start = at;
     if (at == text.length()) {
@@ -68,6 +113,10 @@ public final class Lexer {
       String quote = String.valueOf(first);
       return token(Category.QUOTED, delimited(false).replace(quote + quote, quote));
     }
+    if (first == '[' && hasBracketedNames) {
+      at++;
+      return token(Category.QUOTED, until("]", "["));
+    }
     if (Character.isLetter(first) || first == '_' || isForeignLetter(first)) {
       return word();
     }
@@ -75,12 +124,14 @@ public final class Lexer {
       take(NUMBER);
       return token(Category.NUMBER, matcher.group());
     }
-    if (first == '?' && isJdbc && peek(1) == '?') {
+    if (first == '?' && isJdbc && !isVerbatim && peek(1) == '?') {
       at++; // as in PostgreSQL's driver, ?? stands for the operator ?
     } else if ((first == '?' && isJdbc) || (first == '$' && isDigit(peek(1)))) {
       return parameter();
     }
-    return first == '$' && take(DOLLAR_TAG) ? dollarQuoted(matcher.group()) : sign();
+    return first == '$' && take(DOLLAR_TAG)
+        ? token(Category.STRING, until(matcher.group(), matcher.group()))
+        : sign();
   }
 
   private Token sign() {
@@ -109,10 +160,12 @@ public final class Lexer {
       return unicode();
     }
     return switch (peek(0) == '\'' ? key : "") {
-      case "E" ->
-          token(
-              Category.STRING,
-              SqlError.unchecked(() -> Literals.escaped("E'" + string(true) + "'")));
+      case "E" -> {
+        String body = string(true);
+        yield token(
+            Category.STRING,
+            isVerbatim ? body : SqlError.unchecked(() -> Literals.escaped("E'" + body + "'")));
+      }
       case "N" -> token(Category.STRING, string(false).replace("''", "'"));
       case "X" -> token(Category.BYTES, string(false));
       default -> new Token(Category.WORD, isJdbc ? word : folded(word), key, start, at);
@@ -132,6 +185,9 @@ public final class Lexer {
     boolean isName = peek(0) == '"';
     String body =
         isName ? delimited(false).replace("\"\"", "\"") : string(false).replace("''", "'");
+    if (isVerbatim) {
+      return token(isName ? Category.QUOTED : Category.STRING, body);
+    }
     String mark = take(UESCAPE) ? matcher.group(1) : "\\";
     var escapes =
         Pattern.compile(
@@ -159,11 +215,17 @@ public final class Lexer {
       at++;
     } while (isDigit(peek(0)));
     String digits = text.substring(start + 1, at);
+    if (isVerbatim) {
+      return token(Category.PARAMETER, digits);
+    }
     hasNumbered |= !digits.isEmpty();
     int number =
         digits.isEmpty() ? ++unnumbered : digits.length() > 9 ? 0 : Integer.parseInt(digits);
     if (hasNumbered && unnumbered > 0) {
       throw new SqlError("42601", "numbered and unnumbered parameters cannot be mixed");
+    }
+    if (!isJdbc && (number < 1 || number > GATEWAY_PARAMETERS_MAX)) {
+      throw new SqlError("42P02", "parameters are numbered from $1 to $" + GATEWAY_PARAMETERS_MAX);
     }
     if (number < 1 || number > PARAMETERS_MAX) {
       throw new SqlError("42601", "parameters are numbered from 1 to " + PARAMETERS_MAX);
@@ -171,26 +233,40 @@ public final class Lexer {
     return token(Category.PARAMETER, Integer.toString(number));
   }
 
-  private Token dollarQuoted(String tag) {
-    int end = text.indexOf(tag, at);
+  /// Reads quoted text that has no escapes, from after its opening delimiter.
+  private String until(String closing, String opening) {
+    int from = at;
+    int end = text.indexOf(closing, from);
     if (end < 0) {
-      throw missing(tag, false);
+      endWithin(opening, closing, "dollar-quoted string", false);
+      return "";
     }
-    at = end + tag.length();
-    return token(Category.STRING, text.substring(start + tag.length(), end));
+    at = end + closing.length();
+    return text.substring(from, end);
   }
 
   /// Reads the undecoded text of a string, and of the strings that continue it.
   private String string(boolean hasEscapes) {
-    var body = new StringBuilder();
-    int end;
-    do {
+    var body = new StringBuilder(delimited(hasEscapes));
+    while (!isVerbatim && skipToContinuation()) {
       body.append(delimited(hasEscapes));
-      end = at;
-      skipSpace();
-    } while (peek(0) == '\'');
-    at = end;
+    }
     return body.toString();
+  }
+
+  /// H2 joins any two strings, and PostgreSQL only those with a line break between them.
+  private boolean skipToContinuation() {
+    int end = at;
+    if (isJdbc) {
+      skipSpace();
+    } else {
+      skipBlanks();
+    }
+    boolean continues =
+        peek(0) == '\''
+            && (isJdbc || text.indexOf('\n', end, at) >= 0 || text.indexOf('\r', end, at) >= 0);
+    at = continues ? at : end;
+    return continues;
   }
 
   private String delimited(boolean hasEscapes) {
@@ -202,20 +278,31 @@ public final class Lexer {
         return text.substring(from, at++);
       }
     }
-    throw missing("quote", !hasEscapes);
+    endWithin(
+        (hasEscapes ? "E" : "") + quote,
+        "quote",
+        quote == '"' ? "quoted identifier" : "quoted string",
+        !hasEscapes);
+    return "";
   }
 
   private void skipSpace() {
+    for (skipBlanks(); text.startsWith("/*", at); skipBlanks()) {
+      start = at;
+      skipComment();
+    }
+  }
+
+  /// Skips white space and line comments.
+  private void skipBlanks() {
     while (at < text.length()) {
       char c = peek(0);
-      if (c <= ' ' || (isJdbc && Character.isSpaceChar(c))) {
+      if (isJdbc ? c <= ' ' || Character.isSpaceChar(c) : " \t\n\r\f".indexOf(c) >= 0) {
         at++;
-      } else if (c == peek(1) && (c == '-' || (isJdbc && c == '/'))) {
+      } else if (c == peek(1) && (c == '-' || (c == '/' && isJdbc && !isVerbatim))) {
         while (at < text.length() && peek(0) != '\n' && peek(0) != '\r') {
           at++;
         }
-      } else if (c == '/' && peek(1) == '*') {
-        skipComment();
       } else {
         return;
       }
@@ -223,11 +310,11 @@ public final class Lexer {
   }
 
   private void skipComment() {
-    int from = at;
     int open = 0;
     do {
       if (at >= text.length()) {
-        throw missing("*/", true).at(from);
+        endWithin("/* ".repeat(open), "*/", "/* comment", true);
+        return;
       }
       int step = text.startsWith("/*", at) ? 1 : text.startsWith("*/", at) ? -1 : 0;
       open += step;
@@ -235,9 +322,18 @@ public final class Lexer {
     } while (open > 0);
   }
 
+  /// Handles the end of the text within quotes or a comment.
+  ///
+  /// @param name PostgreSQL's name of the notation
   /// @param isReadByH2 whether H2 has the notation too, and so determines the SQLSTATE
-  private static SqlError missing(String delimiter, boolean isReadByH2) {
-    return new SqlError(isReadByH2 ? "42000" : "42601", "the closing " + delimiter + " is missing");
+  private void endWithin(String opening, String closing, String name, boolean isReadByH2) {
+    if (!isVerbatim) {
+      throw isJdbc
+          ? new SqlError(isReadByH2 ? "42000" : "42601", "the closing " + closing + " is missing")
+          : new SqlError("42601", "unterminated " + name);
+    }
+    unclosed = opening;
+    at = text.length();
   }
 
   private boolean take(Pattern pattern) {
@@ -247,7 +343,7 @@ public final class Lexer {
   }
 
   private Token token(Category category, String value) {
-    return new Token(category, value, "", start, at);
+    return new Token(category, isVerbatim ? text.substring(start, at) : value, "", start, at);
   }
 
   private char peek(int ahead) {

@@ -85,15 +85,6 @@ public final class Literals {
     return elements;
   }
 
-  /// Returns the value of a dollar-quoted string, `$tag$...$tag$`.
-  public static String dollarQuoted(String token) throws SQLException {
-    String tag = token.substring(0, token.indexOf('$', 1) + 1);
-    if (token.length() < 2 * tag.length() || !token.endsWith(tag)) {
-      throw new SQLException("the closing " + tag + " is missing", "42601");
-    }
-    return token.substring(tag.length(), token.length() - tag.length());
-  }
-
   /// Returns the value of an escape string, `E'...'`.
   public static String escaped(String token) throws SQLException {
     if (token.length() < 3 || !token.endsWith("'")) {

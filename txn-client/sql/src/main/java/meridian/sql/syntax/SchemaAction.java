@@ -126,6 +126,17 @@ public sealed interface SchemaAction {
   /// VALIDATE CONSTRAINT.
   record Validate(String constraint) implements SchemaAction {}
 
+  /// A SET statement that H2 does not handle alone.
+  sealed interface OnSession extends SchemaAction {}
+
   /// SET search_path.
-  record SetSearchPath(List<String> schemas) implements SchemaAction {}
+  record SetSearchPath(List<String> schemas) implements OnSession {}
+
+  /// An assignment to a variable, whose value may come from tables.
+  record SetVariable() implements OnSession {}
+
+  /// ISOLATION LEVEL, for the session or for one transaction.
+  ///
+  /// @param isStronger whether the level is above READ COMMITTED
+  record SetIsolation(boolean isStronger, boolean isForSession) implements OnSession {}
 }

@@ -6,6 +6,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLSyntaxErrorException;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 
 /// An error in a statement. It is unchecked within the front end, and leaves it as the cause of an
 /// [SQLException].
@@ -43,6 +44,19 @@ public final class SqlError extends RuntimeException {
       return computation.get();
     } catch (SQLException invalid) {
       throw new SqlError(invalid.getSQLState(), String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  /// Runs a stage of the front end, and converts its errors for the user.
+  public static <T> T checked(String sql, Supplier<T> stage) throws SQLException {
+    try {
+      return stage.get();
+    } catch (SqlError invalid) {
+      throw invalid.in(sql);
+    } catch (ArithmeticException overflow) {
+      throw new SQLDataException("a number is out of range", "22003", overflow);
+    } catch (StackOverflowError deep) {
+      throw tooComplex("nested too deeply for this thread's stack (-Xss)").in(sql);
     }
   }
 

@@ -4,7 +4,13 @@ import java.util.List;
 import java.util.Optional;
 
 /// A statement as written.
-public sealed interface Statement {
+public sealed interface Statement
+    permits Statement.Read,
+        Statement.Explain,
+        Statement.Change,
+        Statement.Utility,
+        Statement.Expiry,
+        Control {
   /// A query.
   record Read(Query query) implements Statement {}
 
@@ -32,6 +38,9 @@ public sealed interface Statement {
       List<SchemaAction> actions,
       List<String> warnings)
       implements Statement {}
+
+  /// `ALTER TABLE t SET EXPIRY (column)`, or without a column, `DROP EXPIRY POLICY`.
+  record Expiry(List<String> table, Optional<String> column) implements Statement {}
 
   /// What a [Change] does to its table.
   sealed interface Action {}

@@ -25,17 +25,15 @@ public final class StatementParser {
     this.expressions = queries.expressions();
   }
 
+  /// Parses a stored query. For a user's statement, see [StatementText#parsed].
+  ///
   /// @throws SqlError if the text is not one valid statement
   public static Parsed parse(String sql, Profile profile) {
-    List<Token> tokens = withoutEscapes(Lexer.tokens(sql, profile));
-    while (tokens.size() > 1 && tokens.get(tokens.size() - 2).is(";")) {
-      tokens.remove(tokens.size() - 2);
-    }
-    tokens.subList(0, (int) tokens.stream().takeWhile(token -> token.is(";")).count()).clear();
-    if (tokens.stream().anyMatch(token -> token.is(";"))) {
-      throw new SqlError(
-          "42601", "the SQL text contains several statements: run them one at a time");
-    }
+    return parse(Lexer.tokens(sql, profile), profile);
+  }
+
+  static Parsed parse(List<Token> written, Profile profile) {
+    List<Token> tokens = withoutEscapes(written);
     Optional<String> asOf = removeAsOf(tokens);
     var in = new Tokens(tokens, profile);
     Statement statement = new StatementParser(in).statement();
@@ -122,7 +120,9 @@ public final class StatementParser {
     }
     return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
         ? data()
-        : new DefinitionParser(in, queries).statement();
+        : new ControlParser(in)
+            .statement()
+            .orElseGet(() -> new DefinitionParser(in, queries).statement());
   }
 
   private Statement data() {

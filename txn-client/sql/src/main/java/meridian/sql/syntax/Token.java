@@ -30,7 +30,7 @@ public record Token(Category category, String value, String key, int start, int 
     return keywords.contains(key);
   }
 
-  boolean isName() {
+  public boolean isName() {
     return category == Category.WORD || category == Category.QUOTED;
   }
 

@@ -47,6 +47,9 @@ final class Tokens {
   /// The offsets of the column references that have been read.
   final Set<Integer> columnOffsets = new HashSet<>();
 
+  /// The statement's form, for syntax errors; empty if it is too long to show.
+  private String usage = "";
+
   private int index;
   private int depth;
 
@@ -87,6 +90,15 @@ final class Tokens {
 
   int index() {
     return index;
+  }
+
+  /// Continues at an [#index].
+  void seek(int to) {
+    index = to;
+  }
+
+  void setUsage(String form) {
+    usage = form;
   }
 
   int offset() {
@@ -164,6 +176,19 @@ final class Tokens {
       parts.add(label());
     }
     return parts;
+  }
+
+  /// Reads a name with an optional schema, in a position where even reserved words are names.
+  List<String> relation() {
+    String first = label();
+    return take(".") ? List.of(first, label()) : List.of(first);
+  }
+
+  /// Reads the remaining tokens, and returns their text.
+  String rest() {
+    int first = index;
+    index = all.size() - 1;
+    return textSince(first);
   }
 
   /// Reserves the word RETURNING in the change that comes next, except within its parentheses.
@@ -287,6 +312,12 @@ final class Tokens {
   }
 
   SqlError expected(String what) {
+    if (!usage.isEmpty()) {
+      return new SqlError(
+          "42601",
+          "syntax error at character %d: expected %s; write %s"
+              .formatted(offset() + 1, what, usage));
+    }
     return new SqlError("42001", syntaxError() + ": expected " + what).at(offset());
   }
 

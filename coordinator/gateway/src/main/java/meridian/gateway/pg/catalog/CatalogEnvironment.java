@@ -14,6 +14,7 @@ import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.h2.H2Environment;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.StatementText;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcResultSet;
 import org.h2.message.DbException;
@@ -88,7 +89,7 @@ final class CatalogEnvironment extends H2Environment {
 
   private Rows select(SystemRelation relation, String text) {
     try {
-      var query = CatalogQuery.prepare(context, text, List.of());
+      var query = CatalogQuery.prepare(context, StatementText.of(text, Profile.GATEWAY), List.of());
       var rows = new ArrayList<Row>();
       try (var result = (JdbcResultSet) query.execute()) {
         while (result.next()) {

@@ -11,6 +11,7 @@ import meridian.sql.bind.Binder;
 import meridian.sql.bind.Translation;
 import meridian.sql.h2.H2Types;
 import meridian.sql.h2.PlainDatabase;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
@@ -23,12 +24,12 @@ public final class CatalogQuery {
   private final PreparedStatement statement;
   private final List<Column> columns;
 
-  static CatalogQuery prepare(CatalogContext context, String text, List<Value> parameters)
+  static CatalogQuery prepare(CatalogContext context, StatementText text, List<Value> parameters)
       throws SQLException {
     return context.run(() -> new CatalogQuery(context, text, parameters));
   }
 
-  private CatalogQuery(CatalogContext context, String text, List<Value> parameters)
+  private CatalogQuery(CatalogContext context, StatementText text, List<Value> parameters)
       throws SQLException {
     this.context = context;
     JdbcConnection reader = context.database().connect();

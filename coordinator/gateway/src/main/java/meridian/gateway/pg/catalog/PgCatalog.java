@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.OperandBoundaries;
-import meridian.gateway.pg.dialect.PgDialect;
 import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlStates;
@@ -49,13 +48,33 @@ public final class PgCatalog {
     return hasSystemName(statement) || readsSequence(statement);
   }
 
+  /// Whether [#isQueried] can be true under any schema, or a name is that of a system function.
+  public static boolean mayBeQueried(List<Node> statement) {
+    return readsOneRelation(statement)
+        || SqlTree.any(
+            statement,
+            (level, i) -> {
+              String name = level.get(i).text();
+              return level.get(i).isName()
+                  && (name.startsWith("pg_")
+                      || name.equals("information_schema")
+                      || OID_TYPES.contains(name)
+                      || (has(level, i + 1, "(") && CatalogDatabase.hasFunction(name)));
+            });
+  }
+
+  private static boolean readsOneRelation(List<Node> statement) {
+    int from = SqlTree.find(statement, 0, "from");
+    return has(statement, 0, "select")
+        && statement.size() == from + (has(statement, from + 2, ".") ? 4 : 2);
+  }
+
   /// Whether a query reads a sequence as a table.
   private boolean readsSequence(List<Node> statement) throws SQLException {
-    int from = SqlTree.find(statement, 0, "from");
-    boolean isQualified = has(statement, from + 2, ".");
-    if (!has(statement, 0, "select") || statement.size() != from + (isQualified ? 4 : 2)) {
+    if (!readsOneRelation(statement)) {
       return false;
     }
+    int from = SqlTree.find(statement, 0, "from");
     if (SqlTree.any(statement, (level, i) -> level.get(i).isAny(SEQUENCE_COLUMNS))) {
       session.refresh();
     }
@@ -70,11 +89,19 @@ public final class PgCatalog {
     for (int i = 0; i < statement.size(); i++) {
       List<Node> inner = statement.get(i).children();
       if (isSystemName(statement, i)
-          || (!PgDialect.namesSequence(at(statement, i - 1), inner) && hasSystemName(inner))) {
+          || (!namesSequence(at(statement, i - 1), inner) && hasSystemName(inner))) {
         return true;
       }
     }
     return false;
+  }
+
+  /// Whether a call is `nextval` or `currval` of a literal, which needs no catalog for
+  /// `::regclass`.
+  private static boolean namesSequence(Node function, List<Node> arguments) {
+    return (function.is("nextval") || function.is("currval"))
+        && at(arguments, 0).kind() == Node.Kind.STRING
+        && arguments.size() == (has(arguments, 1, "::", "regclass") ? 3 : 1);
   }
 
   private boolean isSystemName(List<Node> level, int index) throws SQLException {

@@ -1,5 +1,6 @@
 package meridian.gateway.pg.command;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import meridian.gateway.pg.dialect.Node;
@@ -7,7 +8,11 @@ import meridian.gateway.pg.dialect.Node;
 /// A parsed statement.
 public sealed interface Command {
   /// A statement for the SQL engine.
-  record Sql(List<Node> nodes) implements Command {}
+  record Sql(EngineStatement statement) implements Command {
+    public Sql(List<Node> nodes) throws SQLException {
+      this(new EngineStatement(nodes));
+    }
+  }
 
   record Empty() implements Command {}
 

@@ -12,7 +12,7 @@ import meridian.gateway.pg.dialect.SqlTree;
 
 /// Parses a statement into a [Command].
 public final class PgCommandParser {
-  public static final Set<String> CHANGES = SqlTree.words("insert update delete merge");
+  static final Set<String> CHANGES = SqlTree.words("insert update delete merge");
   private static final Set<String> QUERIES = SqlTree.words("select with values table (");
   static final Set<String> DATA_STATEMENTS =
       SqlTree.words("select with values table ( insert update delete merge");
@@ -70,13 +70,8 @@ public final class PgCommandParser {
     return command;
   }
 
-  /// Whether a statement only reads or changes rows. Its tag then ends with a row count.
-  public static boolean isDataStatement(List<Node> nodes) {
-    return nodes.getFirst().isAny(DATA_STATEMENTS);
-  }
-
   /// The command tag of a statement for the engine, without a row count.
-  public static String tag(List<Node> nodes) {
+  static String tag(List<Node> nodes) {
     Node verb = nodes.getFirst();
     for (int i = 1; verb.is("with") && i < nodes.size(); i++) {
       if (nodes.get(i - 1).is("(") && nodes.get(i).isAny(CHANGES)) {

@@ -11,6 +11,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
@@ -65,9 +66,7 @@ final class ErrorDetails {
     List<Token> tokens;
     try {
       // H2 doubles these characters in a message.
-      tokens =
-          meridian.sql.syntax.Lexer.tokens(
-              literals.replace("\"\"", "\"").replace("\\\\", "\\"), Profile.JDBC);
+      tokens = Lexer.tokens(literals.replace("\"\"", "\"").replace("\\\\", "\\"), Profile.JDBC);
     } catch (SqlError abbreviated) {
       return literals;
     }

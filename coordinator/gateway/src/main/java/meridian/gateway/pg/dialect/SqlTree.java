@@ -2,56 +2,58 @@ package meridian.gateway.pg.dialect;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import meridian.gateway.pg.dialect.Node.Kind;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Script;
+import meridian.sql.syntax.StatementText;
+import meridian.sql.syntax.Token;
 
-/// Parses, searches and prints statements as lists of [Node]s. A *level* is a whole statement or
-/// the contents of one pair of brackets.
+/// Groups the tokens of statements into lists of [Node]s, and searches and prints those. A *level*
+/// is a whole statement or the contents of one pair of brackets.
 public final class SqlTree {
   private static final int DEPTH_MAX = 200;
 
-  /// The maximum number of tokens in a text. Each takes about 100 bytes, so the message size limit
-  /// alone would not bound memory.
-  private static final int TOKENS_MAX = 1_000_000;
-
-  private final Lexer lexer;
-  private int tokens;
-
-  /// The offsets of the semicolons.
-  private final List<Integer> ends = new ArrayList<>();
+  private final String sql;
+  private final Iterator<Token> tokens;
 
   /// Rewrites the nodes of one nesting level.
   public interface Rule {
     List<Node> apply(List<Node> level) throws SQLException;
   }
 
-  private SqlTree(String text) {
-    lexer = new Lexer(text);
+  private SqlTree(StatementText statement) {
+    sql = statement.sql();
+    tokens = statement.tokens().iterator();
   }
 
   /// Parses a text into its non-empty statements.
   public static List<List<Node>> parse(String text) throws SQLException {
-    var tree = new SqlTree(text);
-    List<List<Node>> parts = split(tree.level("", 0), ";");
-    tree.ends.add(text.length());
     var statements = new ArrayList<List<Node>>();
-    for (int i = 0, start = 0, characters = 0; i < parts.size(); i++) {
-      int end = tree.ends.get(i);
-      if (!parts.get(i).isEmpty()) {
-        statements.add(new WrittenStatement(parts.get(i), text.substring(start, end), characters));
+    int counted = 0;
+    int characters = 0;
+    for (StatementText one : Script.of(text, Profile.GATEWAY).statements()) {
+      characters += text.codePointCount(counted, one.offset());
+      counted = one.offset();
+      List<Node> nodes = nodes(one);
+      if (!nodes.isEmpty()) {
+        statements.add(new WrittenStatement(nodes, one, characters));
       }
-      characters += text.codePointCount(start, end) + 1;
-      start = end + 1;
     }
     return statements;
   }
 
   /// Parses a text for which `standard_conforming_strings` is off.
   public static List<List<Node>> parseWithEscapes(String text) throws SQLException {
-    return parse(new Lexer(text).withEscapeStrings());
+    return parse(PgTokens.withEscapeStrings(text));
+  }
+
+  public static List<Node> nodes(StatementText statement) throws SQLException {
+    return new SqlTree(statement).level("", 0);
   }
 
   private List<Node> level(String closing, int depth) throws SQLException {
@@ -68,7 +70,7 @@ public final class SqlTree {
           node.kind() == Kind.STRING
               && last(nodes).kind() == Kind.STRING
               && !has(nodes, nodes.size() - 2, "language");
-      if (node.is(")") || node.is("]") || (node.is(";") && depth > 0) || isSecondString) {
+      if (node.is(")") || node.is("]") || isSecondString) {
         throw SqlStates.syntaxAt(node.text());
       }
       nodes.add(
@@ -83,15 +85,7 @@ public final class SqlTree {
   }
 
   private Node next() throws SQLException {
-    if (tokens++ > TOKENS_MAX) {
-      throw new SQLException(
-          "the query has more than " + TOKENS_MAX + " tokens: split it, or use COPY", "54000");
-    }
-    Node node = lexer.next();
-    if (node.is(";")) {
-      ends.add(lexer.position() - 1);
-    }
-    return node;
+    return PgTokens.node(tokens.next(), sql);
   }
 
   private static String closing(Node opening) {
@@ -102,7 +96,7 @@ public final class SqlTree {
   @SafeVarargs
   public static List<Node> sql(String template, List<Node>... arguments) throws SQLException {
     return rewrite(
-        new SqlTree(template).level("", 0),
+        nodes(StatementText.of(template, Profile.GATEWAY)),
         level -> {
           var out = new ArrayList<Node>();
           for (Node node : level) {

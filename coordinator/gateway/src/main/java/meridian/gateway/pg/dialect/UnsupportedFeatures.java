@@ -23,7 +23,7 @@ public final class UnsupportedFeatures {
 
   private UnsupportedFeatures() {}
 
-  static void checkCommand(List<Node> statement) throws SQLException {
+  public static void checkCommand(List<Node> statement) throws SQLException {
     Node verb = at(statement, 0);
     if (verb.isAny(OTHER_COMMANDS)) {
       throw named(verb.text());

@@ -18,12 +18,8 @@ class PgDialectTest {
                   + "public,current_setting,nextval,returning ,a,é,😀,e,u&,x,1,1e,.,',','a',\",\"b\",$,$1,$$,\\,--,/*,*/,\n, ,;,(,),(),(a),[],[,],::,:,-,*,/,<,~,?,`")
               .split(","));
 
-  private static List<String> translate(String text) throws SQLException {
-    return PgDialect.translate(SqlTree.parse(text).getFirst());
-  }
-
   private static void assertRefused(String text, String state, String named) {
-    SQLException error = assertThrows(SQLException.class, () -> translate(text));
+    SQLException error = assertThrows(SQLException.class, () -> SqlTree.parse(text));
     assertEquals(state, error.getSQLState(), error.getMessage());
     assertTrue(String.valueOf(error.getMessage()).contains(named), error.getMessage());
   }
@@ -70,7 +66,7 @@ class PgDialectTest {
       for (List<Node> statement : SqlTree.parse(text)) {
         assertEquals(
             List.of(statement), assertDoesNotThrow(() -> SqlTree.parse(SqlTree.text(statement))));
-        PgDialect.translate(statement);
+        UnsupportedFeatures.checkCommand(statement);
       }
     } catch (SQLException refused) {
       assertTrue(refused.getSQLState().matches("(42|22|0A)..."), refused.toString());

@@ -1,0 +1,84 @@
+package meridian.gateway.pg.dialect;
+
+import java.sql.SQLException;
+import meridian.gateway.pg.dialect.Node.Kind;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Token.Category;
+
+/// Holds tokens to the rules of PostgreSQL 15, which lacks some notations that the [Lexer] reads.
+final class PgTokens {
+  private static final String SIGN_CHARS = "()[],.:+-*/<>=~!@#%^&|`?";
+
+  /// The letters of `0x1f`, `1_000` and `1L`.
+  private static final String NUMBER_LETTERS = "xXbBoO_L";
+
+  private PgTokens() {}
+
+  /// Converts a token of a statement.
+  static Node node(Token token, String sql) throws SQLException {
+    String value = token.value();
+    char after = token.end() < sql.length() ? sql.charAt(token.end()) : ' ';
+    boolean precedesWord = after >= 128 || after == '_' || Character.isLetter(after);
+    if (token.category() == Category.BYTES || (token.is("B") && after == '\'')) {
+      throw SqlStates.unsupported("a bit string", "write bytes as '\\x00ff'");
+    }
+    return switch (token.category()) {
+      // Quote non-ASCII names: they cannot be keywords, and H2 would read some of their characters
+      // as white space.
+      case WORD -> value.chars().allMatch(c -> c < 128) ? Node.word(value) : Node.quoted(value);
+      case QUOTED -> {
+        if (value.isEmpty()) {
+          throw SqlStates.syntax("zero-length delimited identifier");
+        }
+        yield Node.quoted(value);
+      }
+      case STRING, BYTES -> {
+        if (value.endsWith(" ") && sql.regionMatches(true, token.start(), "N", 0, 1)) {
+          throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks");
+        }
+        yield Node.string(value);
+      }
+      case NUMBER -> {
+        if (precedesWord || value.chars().anyMatch(c -> NUMBER_LETTERS.indexOf(c) >= 0)) {
+          throw SqlStates.syntax("trailing junk after a number");
+        }
+        yield new Node(Kind.NUMBER, value);
+      }
+      case PARAMETER -> {
+        if (precedesWord) {
+          throw new SQLException("trailing junk after a parameter", "42P02");
+        }
+        yield new Node(Kind.PARAMETER, value);
+      }
+      case SIGN -> {
+        if (SIGN_CHARS.indexOf(value.charAt(0)) < 0) {
+          throw SqlStates.syntaxAt(value);
+        }
+        yield new Node(Kind.SIGN, value);
+      }
+      case END -> Node.END;
+    };
+  }
+
+  /// Turns each ordinary string with a backslash into an escape string.
+  static String withEscapeStrings(String text) throws SQLException {
+    var out = new StringBuilder();
+    int copied = 0;
+    for (Token token : SqlError.checked(text, () -> Lexer.tokens(text, Profile.GATEWAY))) {
+      if (token.category() == Category.STRING
+          && "'nN".indexOf(text.charAt(token.start())) >= 0
+          && token.value().contains("\\")) {
+        // Without \', a string ends at the same place under both settings.
+        if ((token.value().replace("\\\\", "") + "'").contains("\\'")) {
+          throw SqlStates.unsupported("\\' in an ordinary string", "write '', or use E'...'");
+        }
+        out.append(text, copied, token.start()).append(" E");
+        copied = text.indexOf('\'', token.start());
+      }
+    }
+    return out.append(text, copied, text.length()).toString();
+  }
+}

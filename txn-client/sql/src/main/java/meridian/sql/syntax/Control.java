@@ -1,0 +1,66 @@
+package meridian.sql.syntax;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+
+/// A statement without expressions, which the session executes instead of H2.
+public sealed interface Control extends Statement {
+  /// BEGIN or START TRANSACTION.
+  ///
+  /// @param isStronger whether it asks for a level above READ COMMITTED
+  record Begin(boolean isReadOnly, boolean isStronger) implements Control {}
+
+  /// COMMIT or END.
+  record Commit() implements Control {}
+
+  /// ROLLBACK or ABORT.
+  record Rollback() implements Control {}
+
+  /// SAVEPOINT.
+  record Savepoint(String name) implements Control {}
+
+  /// ROLLBACK TO SAVEPOINT.
+  record RollbackTo(String name) implements Control {}
+
+  /// RELEASE SAVEPOINT.
+  record Release(String name) implements Control {}
+
+  /// SET AUTOCOMMIT.
+  record SetAutoCommit(boolean isOn) implements Control {}
+
+  /// SET READS, with the text that follows.
+  record SetReads(String level) implements Control {}
+
+  /// SHOW READS.
+  record ShowReads() implements Control {}
+
+  /// SET of `lock_timeout`, `meridian.read_committed` or `meridian.large_changes`, in lower case.
+  record SetLocking(String name, String value) implements Control {}
+
+  /// GRANT or REVOKE.
+  record ChangePrivileges(Grant grant) implements Control {}
+
+  /// GRANT or REVOKE of privileges on a schema that are not needed, or never held.
+  record VacuousGrant() implements Control {}
+
+  /// SHOW GRANTS FOR.
+  record ShowGrants(String grantee) implements Control {}
+
+  /// CHECK TABLE.
+  record CheckTables(List<List<String>> tables) implements Control {}
+
+  /// ANALYZE, of all tables if it names none.
+  record Analyze(List<List<String>> tables) implements Control {}
+
+  /// REINDEX INDEX or REINDEX TABLE.
+  record Reindex(boolean isIndex, List<String> name) implements Control {}
+
+  /// ALTER CATALOG UPGRADE.
+  record UpgradeCatalog() implements Control {}
+
+  /// RESTART WITH, of a sequence or of a table's identity column.
+  ///
+  /// @param column empty if the name is that of the sequence
+  record Restart(List<String> name, Optional<String> column, BigInteger next) implements Control {}
+}
