@@ -134,6 +134,9 @@ final class Cancellation {
           }
           reason = reason.or(() -> Optional.of(why));
           session.cancel();
+          if (why != Reason.MEMORY) {
+            session.abandonWaits();
+          }
         }
       }
     }

@@ -67,7 +67,13 @@ record ControlStatements(
 
   void setSequence(List<String> name, long value, boolean isCalled) throws SQLException {
     willChangeSequence();
-    session.upkeep().setSequence(session.searchPath().relation(name), value, isCalled);
+    transaction
+        .waits()
+        .during(
+            () -> {
+              session.upkeep().setSequence(session.searchPath().relation(name), value, isCalled);
+              return true;
+            });
   }
 
   private void restartSequence(ClassifiedStatement plan, Control.Restart restart)

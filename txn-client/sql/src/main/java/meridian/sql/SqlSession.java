@@ -320,6 +320,12 @@ public final class SqlSession implements AutoCloseable {
     engine.cancel();
   }
 
+  /// Ends a cancelled statement's wait for the store, after a grace period. A commit then reports
+  /// an unknown outcome. Another thread must call this repeatedly until the statement has ended.
+  public void abandonWaits() {
+    transaction.waits().abandon();
+  }
+
   /// Withdraws a [#cancel] that came too late for its statement.
   public void clearCancellation() {
     engine.clearCancellation();

@@ -152,9 +152,15 @@ final class StatementDispatcher {
   private <T> T run(ClassifiedStatement plan, Duration timeout, Work<T> work) throws SQLException {
     try {
       Optional<Transaction> open = transaction.forStatement();
-      return open.isPresent()
-          ? runWithin(open.get(), plan, work)
-          : runAlone(plan, timeout.isZero() ? defaultTimeout : timeout, work);
+      Work<T> statement =
+          () ->
+              open.isPresent()
+                  ? runWithin(open.get(), plan, work)
+                  : runAlone(plan, timeout.isZero() ? defaultTimeout : timeout, work);
+      // A schema change in steps has to undo them after its cancellation.
+      boolean mayTakeSteps =
+          open.isEmpty() && (plan.kind() == Kind.DEFINITION || SchemaChanges.isTruncate(plan));
+      return mayTakeSteps ? statement.run() : transaction.waits().during(statement);
     } catch (MeridianException failed) {
       throw transaction.translated(failed);
     } finally {

@@ -38,6 +38,7 @@ final class UserTransaction implements AutoCloseable {
   private final Engine engine;
   private final CatalogCache known;
   private final LockSettings locking;
+  private final StoreWaits waits = new StoreWaits();
 
   /// Whether the open transaction runs at READ COMMITTED.
   private boolean isReadCommitted;
@@ -94,6 +95,10 @@ final class UserTransaction implements AutoCloseable {
     this.engine = engine;
     this.known = known;
     this.storeTimeout = kv.options().timeout();
+  }
+
+  StoreWaits waits() {
+    return waits;
   }
 
   void setStoreTimeout(Duration timeout) {
@@ -223,7 +228,7 @@ final class UserTransaction implements AutoCloseable {
 
   /// Loads the schema changes of other sessions, and returns whether there may have been any.
   boolean refreshCatalog() throws SQLException {
-    return held.isEmpty() && known.refresh(open);
+    return held.isEmpty() && waits.during(() -> known.refresh(open));
   }
 
   Optional<Snapshot> heldSnapshot() {
@@ -246,7 +251,7 @@ final class UserTransaction implements AutoCloseable {
     isReadOnly = onlyReads;
     mayHaveWritten = false;
     try {
-      open = Optional.of(atStore.get());
+      open = Optional.of(waits.during(atStore::get));
       engine.time().begin();
     } catch (MeridianException failed) {
       throw known.translated(failed);
@@ -310,10 +315,13 @@ final class UserTransaction implements AutoCloseable {
       boolean hasDefined = known.hasChanged();
       var ending = (OpenTransaction) leave();
       try (ending) {
-        fence(ending);
-        known.finish(ending);
-
-        known.markCommitted(ending.commit().txn());
+        known.markCommitted(
+            waits.during(
+                () -> {
+                  fence(ending);
+                  known.finish(ending);
+                  return ending.commit().txn();
+                }));
         lastCommitFailed = false;
         if (hasDefined) {
           GrantTransfers.tryToFinish(kv);
@@ -335,7 +343,10 @@ final class UserTransaction implements AutoCloseable {
     openedNanos = System.nanoTime();
     try {
       var result =
-          kv.withTimeout(RETRIES_MAX).<T, SQLException>execute(tx -> attempt(tx, statements));
+          waits.during(
+              () ->
+                  kv.withTimeout(RETRIES_MAX)
+                      .<T, SQLException>execute(tx -> attempt(tx, statements)));
       known.confirm(result.txn());
       return result.value();
     } catch (MeridianException failed) {

@@ -120,6 +120,7 @@ final class StatementCanceller {
     if (!isCancelled()) {
       grace.start(GRACE);
     }
+    session.abandonWaits(); // a commit, for example, belongs to no JDBC statement
     Optional<Statement> statement = target;
     try {
       if (statement.isPresent()) {

@@ -2,10 +2,12 @@ package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +16,7 @@ import meridian.sql.Local;
 import meridian.sql.SqlSession;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplayTest {
@@ -58,6 +61,29 @@ class ReplayTest {
     assertEquals(COMMITTED, commitAfterConflict());
     assertEquals("11", counter());
     assertEquals("1 a", Local.rows(other, "select * from log"));
+  }
+
+  @Test
+  @Tag("slow")
+  void theStatementTimeoutEndsACommitWithAnUnknownOutcome() throws Exception {
+    client.ask("set statement_timeout = '10min'; begin; " + INCREMENT);
+    client.ask("set statement_timeout = '2s'");
+    store.transport().lose(0, _ -> false, ClientMessage.Ended.class::isInstance);
+    // Without the timeout, the commit would wait for a minute.
+    assertEquals("E 08007, Z I", assertTimeout(Duration.ofSeconds(30), () -> client.ask("commit")));
+    store.transport().lose(0, _ -> false, _ -> false);
+    assertEquals("1", counter());
+    assertEquals("D 1, C SELECT 1, Z I", client.ask("select n from counter"));
+  }
+
+  @Test
+  @Tag("slow")
+  void theStatementTimeoutEndsAWaitForDefinitions() throws Exception {
+    client.ask("set statement_timeout = '10min'; begin; savepoint opened");
+    client.ask("set statement_timeout = '2s'");
+    store.transport().lose(0, ClientMessage.Read.class::isInstance, _ -> false);
+    assertEquals(
+        "E 57014, Z E", assertTimeout(Duration.ofSeconds(30), () -> client.ask("table absent")));
   }
 
   @Test
