@@ -39,6 +39,11 @@ public final class StatementReads {
   private Predicate<Key> claimsWithRead = key -> false;
   private Turns.Terms terms = Turns.Terms.IMPLICIT;
 
+  private boolean waitsWithClaim;
+
+  /// The key for which a read has waited.
+  private Optional<Key> awaited = Optional.empty();
+
   /// The keys that the statement has claimed, and that the transaction did not hold before.
   private final TreeSet<Key> claimed = new TreeSet<>();
 
@@ -74,6 +79,16 @@ public final class StatementReads {
   public void claimWithReads(Predicate<Key> selected, Turns.Terms how) {
     claimsWithRead = selected;
     terms = how;
+  }
+
+  /// Makes the first read that [claims][#claimWithReads] a turn wait for it, if it has one key.
+  public void waitWithFirstClaim() {
+    waitsWithClaim = true;
+  }
+
+  /// Whether a read has waited for a key for as long as its terms allow, without getting it.
+  public boolean hasAwaited(Key key) {
+    return awaited.filter(key::equals).isPresent() && isBusy(key);
   }
 
   public void claimNothingWithReads() {
@@ -265,6 +280,7 @@ public final class StatementReads {
   /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.
   public void end() {
     isStrict = false;
+    stopWaiting();
     claimNothingWithReads();
     redirection = redirection.map(any -> Timestamp.ZERO);
   }
@@ -290,7 +306,10 @@ public final class StatementReads {
       return Optional.empty();
     }
     claimed.addAll(keys);
-    return run.turns().nextClaim(keys, terms.takingFree(keys.size()));
+    boolean waits = waitsWithClaim && keys.size() == 1;
+    waitsWithClaim = false;
+    awaited = waits ? Optional.of(keys.getFirst()) : awaited;
+    return run.turns().nextClaim(keys, waits ? terms : terms.takingFree(keys.size()));
   }
 
   /// Whether a request is worth a majority's confirmation. The commit validates a locked key, and

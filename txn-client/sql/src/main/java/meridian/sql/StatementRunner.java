@@ -70,6 +70,8 @@ final class StatementRunner {
     try (var locks = new RowLocks(engine, tx, policy)) {
       if (plan.kind() == Kind.QUERY) {
         locks.beforeQuery();
+      } else if (plan.isKeyedWrite()) {
+        locks.beforeKeyedWrite();
       }
       return run(tx, writer, plan, work, cost, Optional.of(locks));
     }

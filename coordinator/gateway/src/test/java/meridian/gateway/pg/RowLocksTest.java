@@ -165,6 +165,50 @@ class RowLocksTest {
   }
 
   @Test
+  void aContendedTpcBTransactionMakesFourReads() throws Exception {
+    for (String table : List.of("account", "teller", "branch")) {
+      each(
+          first,
+          "create table " + table + "(id int primary key, balance int)",
+          "insert into " + table + " values (1, 0)");
+    }
+    each(first, "create table history(account int, delta int)");
+    String add = " set balance = balance + 1 where id = 1";
+    SqlSession driver = second.unwrap(SqlSession.class);
+    Callable<String> transfer =
+        () -> {
+          long reads = 0;
+          each(second, "begin");
+          for (String sql :
+              List.of(
+                  "update account" + add,
+                  "select balance from account where id = 1",
+                  "update teller" + add,
+                  "update branch" + add,
+                  "insert into history values (1, 1)")) {
+            each(second, sql);
+            reads += driver.cost().rounds();
+          }
+          each(second, "commit");
+          return reads + " reads";
+        };
+    transfer.call(); // loads the definitions
+    each(first, "begin", "update branch" + add);
+    Future<String> contended = blocked(transfer);
+    each(first, "commit");
+    assertEquals("4 reads", contended.get());
+    assertEquals("3", rows(first, "select balance from branch"));
+  }
+
+  @Test
+  void aWriteThatRejectsALockedRowDoesNotWaitForIt() throws Exception {
+    each(first, "begin", INCREMENT);
+    each(second, "begin");
+    threads.submit(() -> state(second, INCREMENT + " and v < 0")).get(4, TimeUnit.SECONDS);
+    each(first, "commit");
+  }
+
+  @Test
   void readCommittedLosesNoUpdateAndFailsNoTransaction() throws Exception {
     everywhere(READ_COMMITTED);
     Set<String> numbers = ConcurrentHashMap.newKeySet();

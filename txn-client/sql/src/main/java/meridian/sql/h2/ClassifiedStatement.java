@@ -19,6 +19,7 @@ import org.h2.value.Value;
 /// @param writes how the rows that it changes are written
 /// @param isOneRequest whether a query probably needs only one store request, whose result is
 ///   consistent without commit validation
+/// @param isKeyedWrite see [KeyedWrite]
 /// @param alters whether it may copy a table
 /// @param renames whether it renames a table, view or column
 /// @param createsIndex whether it is a CREATE INDEX
@@ -32,6 +33,7 @@ public record ClassifiedStatement(
     WriteStrategy writes,
     Kind kind,
     boolean isOneRequest,
+    boolean isKeyedWrite,
     boolean alters,
     boolean renames,
     boolean createsIndex,
@@ -60,6 +62,7 @@ public record ClassifiedStatement(
         EngineOperators.Installed.NONE,
         WriteStrategy.DIRECT,
         Kind.CONTROL,
+        false,
         false,
         false,
         false,

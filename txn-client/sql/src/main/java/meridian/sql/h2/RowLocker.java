@@ -36,7 +36,7 @@ final class RowLocker {
   }
 
   boolean isSettled(Key key) {
-    return waived.contains(key) || scope.query(reads -> reads.holds(key));
+    return waived.contains(key) || scope.query(reads -> reads.holds(key) || reads.hasAwaited(key));
   }
 
   boolean isBusy(Key key) {

@@ -101,6 +101,14 @@ public final class RowLocks implements AutoCloseable {
     }
   }
 
+  /// Prepares for a [KeyedWrite]. If its row is locked, waiting at once saves two of three reads.
+  /// Only a wait that ends by itself may begin before the row is known to exist.
+  public void beforeKeyedWrite() {
+    if (!policy.isFirm()) {
+      scope.run(StatementReads::waitWithFirstClaim);
+    }
+  }
+
   // --- during a run ---
 
   RunFootprint beginRun() {

@@ -74,6 +74,7 @@ final class StatementClassifier {
                 && !isChange
                 && translation.operators().isEmpty()
                 && isOneRequest(session.prepare(sql)),
+            KeyedWrite.is(parsed.statement(), translation, engine.environment()),
             isAlter(type),
             // The session may not know the table yet, and then has no statement for H2.
             translation.actions().stream().anyMatch(SchemaAction.Rename.class::isInstance)
