@@ -9,7 +9,7 @@ import meridian.client.Transaction;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.syntax.Control;
-import meridian.sql.syntax.Grant;
+import meridian.sql.syntax.Control.Grant;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.Token;
 
@@ -32,7 +32,7 @@ record ControlStatements(
       }
       case Control.UpgradeCatalog() -> session.upkeep().upgradeCatalog(transaction.isOpen());
       case Control.Reindex reindex -> session.upkeep().reindex(reindex, transaction.isOpen());
-      case Control.ChangePrivileges(Grant grant) -> grant(grant);
+      case Grant grant -> grant(grant);
       case Control.VacuousGrant() ->
           warnings.accept("no privileges were changed: a schema has none of its own");
       case Control.ShowGrants(String grantee) -> {

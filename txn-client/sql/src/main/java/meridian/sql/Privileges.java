@@ -21,7 +21,8 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.h2.Engine;
-import meridian.sql.syntax.Grant;
+import meridian.sql.syntax.Control.Grant;
+import meridian.sql.syntax.Token;
 
 /// Maps table privileges to access rights on key prefixes. SQL runs in the client, so only the
 /// servers can enforce privileges.
@@ -84,7 +85,7 @@ final class Privileges {
             case READ -> "SELECT";
             case WRITE -> "ALL";
           };
-      rows.add("(%s, '%s')".formatted(TableMaintenance.literal(object), privilege));
+      rows.add("(%s, '%s')".formatted(Token.literal(object), privilege));
     }
     return "SELECT * FROM (VALUES %s) AS grants(name, privilege) WHERE privilege <> ''"
         .formatted(String.join(", ", rows));

@@ -1,12 +1,11 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.client.Database;
 import meridian.client.PermanentException;
 import meridian.client.Result;
@@ -23,7 +22,10 @@ import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.DdlScanLimiter;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.Token;
 
 /// Runs schema changes and TRUNCATE outside of a user's transaction: in one transaction if the
 /// table is small, and otherwise in steps.
@@ -31,11 +33,6 @@ final class SchemaChanges {
   /// The largest table, in batches of rows, that TRUNCATE deletes row by row. It replaces a larger
   /// table, which requires the privilege to change the schema.
   private static final int TRUNCATE_STEPS = 20;
-
-  private static final Pattern IF_NOT_EXISTS =
-      Pattern.compile(
-          "(?is).*?\\bINDEX\\s+IF\\s+NOT\\s+EXISTS\\s+(?:\"?main\"?\\s*\\.\\s*)?"
-              + "(?:\"((?:[^\"]|\"\")+)\"|([^\\s\"]+)).*");
 
   private final Database kv;
   private final Engine engine;
@@ -207,11 +204,14 @@ final class SchemaChanges {
   /// Finishes building an existing, unfilled index that CREATE INDEX IF NOT EXISTS names, since
   /// that statement promises a usable index.
   private void finishExisting(ClassifiedStatement plan) throws SQLException {
-    Matcher named = IF_NOT_EXISTS.matcher(plan.h2Sql());
-    if (!named.matches()) {
-      return;
-    }
-    String name = named.group(1) == null ? named.group(2) : named.group(1).replace("\"\"", "\"");
+    List<Token> tokens = Lexer.tokens(plan.h2Sql(), Profile.JDBC);
+    String name =
+        tokens.stream()
+            .dropWhile(token -> !token.is("EXISTS"))
+            .skip(1)
+            .findFirst()
+            .map(Token::value)
+            .orElse("");
     for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
       Optional<IndexDefinition> index = table.indexNamed(name).filter(one -> !one.isFilled());
       if (index.isPresent()) {

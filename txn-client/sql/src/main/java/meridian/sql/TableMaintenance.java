@@ -23,6 +23,7 @@ import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.TableCheck;
 import meridian.sql.syntax.Control;
+import meridian.sql.syntax.Token;
 
 /// Maintenance operations that run outside user transactions, on tables of any size: CHECK TABLE,
 /// REINDEX, snapshot reads and sequence restarts.
@@ -47,11 +48,15 @@ public final class TableMaintenance {
             var check = new TableCheck(definitions, table, then);
             List<TableCheck.Problem> found = check.problems();
             for (TableCheck.Problem problem : found) {
-              problems.add("(%s, %s)".formatted(literal(problem.where()), literal(problem.what())));
+              problems.add(
+                  "(%s, %s)"
+                      .formatted(Token.literal(problem.where()), Token.literal(problem.what())));
             }
             if (found.isEmpty()) {
               problems.add(
-                  "(%s, %s)".formatted(literal(table), literal(check.rows() + " rows, all well")));
+                  "(%s, %s)"
+                      .formatted(
+                          Token.literal(table), Token.literal(check.rows() + " rows, all well")));
             }
           }
         });
@@ -115,10 +120,6 @@ public final class TableMaintenance {
     } catch (MeridianException failed) {
       throw SqlErrorTranslator.translated(failed, engine.catalog());
     }
-  }
-
-  static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
   }
 
   /// An operation on a snapshot.

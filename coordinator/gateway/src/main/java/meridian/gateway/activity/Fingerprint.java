@@ -1,5 +1,6 @@
 package meridian.gateway.activity;
 
+import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.Set;
 import meridian.sql.syntax.Lexer;
@@ -35,7 +36,7 @@ public record Fingerprint(String id, String text) {
     return ofNormalized(StatementNormalizer.normalize(sql, HASHED_CHARS_MAX));
   }
 
-  public static Fingerprint of(StatementText statement) {
+  public static Fingerprint of(StatementText statement) throws SQLException {
     return ofNormalized(
         StatementNormalizer.normalize(statement.tokens().iterator()::next, HASHED_CHARS_MAX));
   }

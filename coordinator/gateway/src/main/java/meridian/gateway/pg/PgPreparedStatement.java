@@ -1,6 +1,5 @@
 package meridian.gateway.pg;
 
-import java.lang.ref.WeakReference;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
 import meridian.sql.syntax.StatementText;
+import meridian.sql.syntax.WeakCache;
 
 /// A prepared statement.
 final class PgPreparedStatement {
@@ -34,10 +34,7 @@ final class PgPreparedStatement {
   /// The command, if it has no tree.
   private final Optional<Command> small;
 
-  /// The command, held weakly: a parse tree takes twenty times the memory of its text, and
-  /// connection pools keep thousands of statements.
-  private WeakReference<Command> parsed;
-
+  private final WeakCache<Command> parsed;
   private Optional<Description> description = Optional.empty();
 
   PgPreparedStatement(Command command, List<Integer> types, List<Node> source) throws SQLException {
@@ -54,7 +51,7 @@ final class PgPreparedStatement {
                         || one instanceof Command.End
                         || one instanceof Command.Begin);
     this.types = types;
-    this.parsed = new WeakReference<>(command);
+    this.parsed = new WeakCache<>(command);
   }
 
   String text() {
@@ -66,12 +63,9 @@ final class PgPreparedStatement {
   }
 
   Command command() throws SQLException {
-    Command command = small.orElse(parsed.get());
-    if (command == null) {
-      command = PgCommandParser.parse(SqlTree.nodes(text));
-      parsed = new WeakReference<>(command);
-    }
-    return command;
+    return small.isPresent()
+        ? small.get()
+        : parsed.get(() -> PgCommandParser.parse(SqlTree.nodes(text)));
   }
 
   /// The OIDs of the parameters.

@@ -76,7 +76,7 @@ final class Planner implements AutoCloseable {
     EngineStatement inlined = inlined(written);
     Optional<SetvalOrSleepCall> call = call(inlined);
     EngineStatement statement =
-        call.isPresent() ? new EngineStatement(call.get().arguments()) : inlined;
+        call.isPresent() ? EngineStatement.of(call.get().arguments()) : inlined;
     var types = new HashMap<Integer, Integer>();
     if (statement.isDescribable() || hasQuery(statement)) {
       List<Value> samples = used(statement, SampleValues.of(given));
@@ -94,7 +94,7 @@ final class Planner implements AutoCloseable {
     }
     List<Node> nodes = statement.nodes();
     List<Node> inlined = SequenceNames.inline(nodes, catalog);
-    return inlined.equals(nodes) ? statement : new EngineStatement(inlined);
+    return inlined.equals(nodes) ? statement : EngineStatement.of(inlined);
   }
 
   private static Optional<SetvalOrSleepCall> call(EngineStatement statement) throws SQLException {
@@ -143,7 +143,7 @@ final class Planner implements AutoCloseable {
 
   /// The columns of a statement's result; none if it returns no rows.
   List<Column> columns(List<Node> nodes, List<Integer> types) throws SQLException {
-    return columns(new EngineStatement(nodes), types);
+    return columns(EngineStatement.of(nodes), types);
   }
 
   List<Column> columns(EngineStatement written, List<Integer> types) throws SQLException {
@@ -181,7 +181,7 @@ final class Planner implements AutoCloseable {
   }
 
   ExecutableStatement job(List<Node> nodes, List<Value> values) throws SQLException {
-    return job(new EngineStatement(nodes), new ParameterBinding.Fixed(values));
+    return job(EngineStatement.of(nodes), new ParameterBinding.Fixed(values));
   }
 
   ExecutableStatement job(EngineStatement written, ParameterBinding binding) throws SQLException {
@@ -189,7 +189,7 @@ final class Planner implements AutoCloseable {
     Optional<SetvalOrSleepCall> call = call(statement);
     if (call.isPresent()) {
       return call.get()
-          .job(job(new EngineStatement(call.get().arguments()), binding), sql, canceller);
+          .job(job(EngineStatement.of(call.get().arguments()), binding), sql, canceller);
     }
     List<Value> values = used(statement, binding.values());
     long bytes = statement.bytes() + binding.bytes();

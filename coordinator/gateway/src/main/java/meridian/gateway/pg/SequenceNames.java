@@ -11,10 +11,11 @@ import meridian.gateway.pg.dialect.SqlTree;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// Resolves the sequence name in the first argument of `nextval`, `currval` and `setval`.
 final class SequenceNames {
-  private static final Set<String> FUNCTIONS = SqlTree.words("nextval currval setval");
+  private static final Set<String> FUNCTIONS = Token.words("nextval currval setval");
 
   private SequenceNames() {}
 
@@ -56,7 +57,7 @@ final class SequenceNames {
       return argument.subList(0, 1);
     }
     if (!SqlTree.has(argument, argument.size() - 2, "pg_get_serial_sequence", "(")
-        || SqlTree.parameterCount(argument) > 0) {
+        || SqlTree.any(argument, (level, i) -> level.get(i).kind() == Node.Kind.PARAMETER)) {
       return argument;
     }
     try (ResultSet row = catalog.prepare(SqlTree.sql("select $1", argument), List.of()).execute()) {

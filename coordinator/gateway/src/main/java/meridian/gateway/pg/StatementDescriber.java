@@ -36,10 +36,10 @@ final class StatementDescriber {
     Optional<EngineStatement> query =
         switch (command) {
           case Command.Sql(var own) -> Optional.of(own);
-          case Command.Declare declare -> Optional.of(new EngineStatement(declare.query()));
+          case Command.Declare declare -> Optional.of(EngineStatement.of(declare.query()));
           case Command.SetConfig config ->
               Optional.of(
-                  new EngineStatement(
+                  EngineStatement.of(
                       SqlTree.sql(
                           "with \"$arguments\" as ($1), \"$result\" as ($2) select from \"$arguments\", \"$result\"",
                           config.arguments(),

@@ -13,7 +13,8 @@ import java.util.function.BooleanSupplier;
 import meridian.shell.RowPrinter;
 import meridian.shell.RowPrinter.Column;
 import meridian.shell.RowPrinter.Kind;
-import meridian.sql.dialect.Dialect;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
 
 /// Prints the result of a query.
 ///
@@ -37,7 +38,7 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, Str
   /// @return the number of rows
   long print(ResultSet rows, String sql, BooleanSupplier isCancelled) throws SQLException {
     ResultSetMetaData meta = rows.getMetaData();
-    List<String> selected = Dialect.selected(sql);
+    List<String> selected = selected(sql);
     var columns = new ArrayList<Column>();
     for (int i = 1; i <= meta.getColumnCount(); i++) {
       String label = meta.getColumnLabel(i);
@@ -91,5 +92,27 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, Str
             default -> Kind.TEXT;
           };
     };
+  }
+
+  /// Returns the items of a query's select list as written, such as `count(*)` and `a + 1`.
+  private static List<String> selected(String sql) {
+    List<Token> tokens = Lexer.verbatim(sql).remaining();
+    var texts = new ArrayList<String>();
+    for (int i = 1, start = 1, depth = 0;
+        tokens.getFirst().is("SELECT") && i < tokens.size();
+        i++) {
+      Token token = tokens.get(i);
+      depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+      if (i == tokens.size() - 1 || (depth == 0 && (token.is(",") || token.is("FROM")))) {
+        if (start < i) {
+          texts.add(sql.substring(tokens.get(start).start(), tokens.get(i - 1).end()));
+        }
+        if (token.is("FROM")) {
+          break;
+        }
+        start = i + 1;
+      }
+    }
+    return texts;
   }
 }

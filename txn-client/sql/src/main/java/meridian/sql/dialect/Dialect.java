@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
 
-/// Operations on SQL text that need no types, mostly the corrections of stored definitions.
+/// Corrects the stored text of definitions, which is never bound again.
 public final class Dialect {
   /// Detects a WITH query in SQL that H2 has generated, where its name is always quoted.
   private static final Pattern WITH_QUERY = Pattern.compile("WITH\\s+(RECURSIVE\\s+)?(U&)?\"");
@@ -137,27 +137,5 @@ public final class Dialect {
       }
     }
     return sql.toString();
-  }
-
-  /// Returns the items of a query's select list as written, such as `count(*)` and `a + 1`.
-  public static List<String> selected(String sql) {
-    List<Token> tokens = Lexer.verbatim(sql).remaining();
-    var texts = new ArrayList<String>();
-    for (int i = 1, start = 1, depth = 0;
-        tokens.getFirst().is("SELECT") && i < tokens.size();
-        i++) {
-      Token token = tokens.get(i);
-      depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-      if (i == tokens.size() - 1 || (depth == 0 && (token.is(",") || token.is("FROM")))) {
-        if (start < i) {
-          texts.add(sql.substring(tokens.get(start).start(), tokens.get(i - 1).end()));
-        }
-        if (token.is("FROM")) {
-          break;
-        }
-        start = i + 1;
-      }
-    }
-    return texts;
   }
 }

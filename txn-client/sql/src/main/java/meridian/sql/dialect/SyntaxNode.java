@@ -31,7 +31,6 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
     WORD,
     QUOTED_NAME,
     LITERAL,
-    NUMBER,
     GROUP,
     /// An operator, punctuation, or any other token that is passed to H2 uninterpreted.
     SIGN
@@ -91,8 +90,7 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
           case WORD -> Kind.WORD;
           case QUOTED ->
               Character.isLetter(text.charAt(0)) ? Kind.SIGN : Kind.QUOTED_NAME; // U&"..."
-          case STRING, BYTES, PARAMETER -> Kind.LITERAL;
-          case NUMBER -> Kind.NUMBER;
+          case STRING, BYTES, NUMBER, PARAMETER -> Kind.LITERAL;
           case SIGN, END -> Kind.SIGN;
         };
     boolean isUnnumbered =
@@ -110,7 +108,7 @@ record SyntaxNode(Kind kind, String space, String text, String word, List<Syntax
   // --- building ---
 
   static SyntaxNode quoted(String name) {
-    String text = '"' + name.replace("\"", "\"\"") + '"';
+    String text = Token.quoted(name);
     return new SyntaxNode(Kind.QUOTED_NAME, " ", text, text, List.of());
   }
 

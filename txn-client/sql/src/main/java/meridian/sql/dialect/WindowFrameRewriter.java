@@ -38,7 +38,7 @@ final class WindowFrameRewriter {
       if (offset.is("UNBOUNDED") && !(excludes && frame.get(i + 1).is("PRECEDING"))) {
         continue;
       }
-      if (!offset.text().matches("\\d{1,3}") || offset.kind() != SyntaxNode.Kind.NUMBER) {
+      if (!offset.text().matches("\\d{1,3}")) {
         List<SyntaxNode> rows =
             offset.is("UNBOUNDED") ? SyntaxNode.sql("2147483647") : List.of(offset);
         frame.remove(i);

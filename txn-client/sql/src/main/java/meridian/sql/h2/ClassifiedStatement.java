@@ -3,9 +3,9 @@ package meridian.sql.h2;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import meridian.sql.bind.Translation;
 import meridian.sql.syntax.Control;
+import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
@@ -39,9 +39,6 @@ public record ClassifiedStatement(
     boolean createsIndex,
     boolean readsCatalog,
     long definitions) {
-  /// Matches the keyword USING, or a literal or identifier that may contain it and must be skipped.
-  private static final Pattern USING =
-      Pattern.compile("(?iU)(USING)(?![\\w$])|'[^']*'|\"[^\"]*\"|(?s:\\$\\$.*?\\$\\$)|[\\w$]+");
 
   /// Kinds of statements.
   public enum Kind {
@@ -134,7 +131,7 @@ public record ClassifiedStatement(
 
   /// Returns whether this is an ALTER TABLE that converts values with USING.
   boolean converts() {
-    return alters && USING.matcher(h2Sql()).results().anyMatch(one -> one.group(1) != null);
+    return alters && Lexer.verbatim(h2Sql()).remaining().stream().anyMatch(one -> one.is("USING"));
   }
 
   public boolean hasAction(Class<? extends SchemaAction> action) {

@@ -2,10 +2,10 @@ package meridian.sql.h2;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintReferential;
 import org.h2.constraint.ConstraintUnique;
@@ -21,10 +21,6 @@ import org.h2.util.StringUtils;
 /// H2 lets a foreign key share any index on its columns. It then refuses to drop that index, and
 /// keeps the index of a dropped key, which continues to reject duplicates.
 final class KeyConstraintDropHandler {
-  private static final Pattern DROP_INDEX =
-      Pattern.compile(
-          "(?is)DROP\\s+INDEX\\s+(?:IF\\s+EXISTS\\s+)?(?:\"?main\"?\\s*\\.\\s*)?"
-              + "(?:\"((?:[^\"]|\"\")+)\"|([^\\s\"]+)).*");
 
   private final Engine engine;
   private final KvSchema schema;
@@ -36,12 +32,10 @@ final class KeyConstraintDropHandler {
 
   /// Before DROP INDEX, gives the foreign keys that use the index their own indexes.
   void prepare(String sql) {
-    Matcher drop = DROP_INDEX.matcher(sql);
-    if (!drop.matches()) {
-      return;
-    }
-    String name = drop.group(1) == null ? drop.group(2) : drop.group(1).replace("\"\"", "\"");
-    if (schema.findIndex(engine.session(), name) instanceof KvIndex index
+    if (sql.regionMatches(true, 0, "DROP INDEX ", 0, 11)
+        && schema.findIndex(
+                engine.session(), Lexer.tokens(sql, Profile.JDBC).reversed().get(1).value())
+            instanceof KvIndex index
         && !index.getIndexType().getBelongsToConstraint()) {
       engine.withMeta(() -> moveForeignKeysOff(index));
     }

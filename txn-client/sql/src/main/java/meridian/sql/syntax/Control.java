@@ -3,6 +3,7 @@ package meridian.sql.syntax;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
+import meridian.model.Access;
 
 /// A statement without expressions, which the session executes instead of H2.
 public sealed interface Control extends Statement {
@@ -39,7 +40,27 @@ public sealed interface Control extends Statement {
   record SetLocking(String name, String value) implements Control {}
 
   /// GRANT or REVOKE.
-  record ChangePrivileges(Grant grant) implements Control {}
+  ///
+  /// @param access the access level that a GRANT gives, or the highest that remains after a REVOKE
+  /// @param grantee a user or a role
+  record Grant(boolean isRevoke, Access access, Target target, String grantee) implements Control {
+    /// The objects that a GRANT or REVOKE applies to.
+    public sealed interface Target {
+      /// The named tables and sequences.
+      record Named(List<List<String>> names) implements Target {}
+
+      /// All tables that currently exist.
+      record AllTables(Optional<String> schema) implements Target {}
+
+      /// The whole schema, including its definitions and tables that are created later.
+      record Schema() implements Target {}
+    }
+
+    /// Whether the grantee is PostgreSQL's name for all users. A role may have that name too.
+    public boolean isForPublic() {
+      return grantee.equalsIgnoreCase("public");
+    }
+  }
 
   /// GRANT or REVOKE of privileges on a schema that are not needed, or never held.
   record VacuousGrant() implements Control {}

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import meridian.model.Access;
+import meridian.sql.syntax.Control.Grant;
 
 /// Parses GRANT and REVOKE, from after their first word.
 record GrantParser(Tokens in, boolean isRevoke) {
@@ -27,7 +28,7 @@ record GrantParser(Tokens in, boolean isRevoke) {
     Access access = access();
     in.expect("ON");
     Grant.Target target = target();
-    return new Control.ChangePrivileges(new Grant(isRevoke, access, target, grantee()));
+    return new Grant(isRevoke, access, target, grantee());
   }
 
   /// Refuses a statement on a schema if ignoring it would mislead a named user's administrator.

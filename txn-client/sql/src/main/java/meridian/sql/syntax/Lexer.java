@@ -163,8 +163,7 @@ public final class Lexer {
       case "E" -> {
         String body = string(true);
         yield token(
-            Category.STRING,
-            isVerbatim ? body : SqlError.unchecked(() -> Literals.escaped("E'" + body + "'")));
+            Category.STRING, isVerbatim ? body : SqlError.unchecked(() -> Literals.escaped(body)));
       }
       case "N" -> token(Category.STRING, string(false).replace("''", "'"));
       case "X" -> token(Category.BYTES, string(false));

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 public final class Literals {
   private static final Pattern ESCAPE =
       Pattern.compile(
-          "(?s)\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))|''|['\\\\]");
+          "(?s)\\\\(?:([0-7]{1,3})|x(\\p{XDigit}{1,2})|u(\\p{XDigit}{4})|U(\\p{XDigit}{8})|(.))|''");
 
   private static final Pattern BYTE_ESCAPE = Pattern.compile("\\\\(\\\\|[0-3][0-7]{2})?");
 
@@ -85,12 +85,8 @@ public final class Literals {
     return elements;
   }
 
-  /// Returns the value of an escape string, `E'...'`.
-  public static String escaped(String token) throws SQLException {
-    if (token.length() < 3 || !token.endsWith("'")) {
-      throw new SQLException("the closing quote of E'...' is missing", "42601");
-    }
-    String body = token.substring(2, token.length() - 1);
+  /// Decodes the text between the quotes of an escape string, `E'...'`.
+  static String escaped(String body) throws SQLException {
     var text = new StringBuilder();
     // Octal and hexadecimal escapes are bytes, and several in a row may be one character.
     var bytes = new ByteArrayOutputStream();
@@ -120,9 +116,7 @@ public final class Literals {
     if (digits != null || "u".equalsIgnoreCase(plain)) {
       throw new SQLDataException("invalid Unicode escape: write \\uXXXX or \\UXXXXXXXX", "22025");
     }
-    if (plain == null && escape.group().length() == 1) {
-      throw new SQLException("the closing quote of E'...' is missing", "42601");
-    }
+
     return switch (plain) {
       case null -> "'";
       case "b" -> "\b";

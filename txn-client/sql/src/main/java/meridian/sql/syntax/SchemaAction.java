@@ -114,6 +114,9 @@ public sealed interface SchemaAction {
   /// RENAME COLUMN.
   record RenameColumn(String from, String to) implements SchemaAction {}
 
+  /// SET DEFAULT or DROP DEFAULT.
+  record ChangeDefault(String column) implements SchemaAction {}
+
   /// DROP COLUMN.
   record DropColumn(String name, boolean ifExists, boolean cascades) implements SchemaAction {}
 

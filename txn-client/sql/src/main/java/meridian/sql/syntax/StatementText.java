@@ -1,28 +1,25 @@
 package meridian.sql.syntax;
 
-import java.lang.ref.WeakReference;
 import java.sql.SQLException;
 import java.util.List;
 
-/// One statement of a [Script]. Every layer passes it on, so the statement is parsed once.
-///
-/// Its tokens and its tree take twenty times the memory of its text, and connection pools keep
-/// thousands of statements. So they are held weakly: only planning needs them. Not thread-safe.
+/// One statement of a [Script]. Every layer passes it on, so the statement is parsed once. Only
+/// planning needs its tokens and its tree, so they are held weakly.
 public final class StatementText {
   private final String sql;
   private final Profile profile;
   private final int offset;
   private final String verb;
   private final int parameters;
-  private WeakReference<List<Token>> tokens;
-  private WeakReference<StatementParser.Parsed> tree = new WeakReference<>(null);
+  private final WeakCache<List<Token>> tokens;
+  private final WeakCache<StatementParser.Parsed> tree = new WeakCache<>(null);
 
   StatementText(String sql, Profile profile, int offset, List<Token> tokens) {
     this.sql = sql;
     this.profile = profile;
     this.offset = offset;
     this.verb = tokens.getFirst().key();
-    this.tokens = new WeakReference<>(tokens);
+    this.tokens = new WeakCache<>(tokens);
     int highest = 0;
     for (Token token : tokens) {
       if (token.category() == Token.Category.PARAMETER) {
@@ -63,22 +60,16 @@ public final class StatementText {
   }
 
   /// Returns the tokens, without semicolons. The last one marks the end.
-  public List<Token> tokens() {
-    List<Token> known = tokens.get();
-    if (known == null) {
-      known = Script.split(Lexer.tokens(sql, profile)).getFirst();
-      tokens = new WeakReference<>(known);
-    }
-    return known;
+  public List<Token> tokens() throws SQLException {
+    return tokens.get(() -> Script.split(Lexer.tokens(sql, profile)).getFirst());
   }
 
   /// @throws SQLException if the statement is not valid
   public StatementParser.Parsed parsed() throws SQLException {
-    StatementParser.Parsed known = tree.get();
-    if (known == null) {
-      known = SqlError.checked(sql, () -> StatementParser.parse(tokens(), profile));
-      tree = new WeakReference<>(known);
-    }
-    return known;
+    return tree.get(
+        () -> {
+          List<Token> all = tokens();
+          return SqlError.checked(sql, () -> StatementParser.parse(all, profile));
+        });
   }
 }

@@ -163,6 +163,9 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   }
 
   private void alterColumn(String name) {
+    if ((in.is("SET", "DEFAULT") || in.is("DROP", "DEFAULT")) && !in.peek(2).is("ON")) {
+      out.act(new SchemaAction.ChangeDefault(name));
+    }
     if (in.take("RENAME")) {
       renameColumn(name);
     } else if (in.take("ADD", "GENERATED")) {

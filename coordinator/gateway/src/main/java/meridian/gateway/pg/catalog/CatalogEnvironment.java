@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.h2.H2Environment;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.StatementText;
+import meridian.sql.syntax.Token;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcResultSet;
 import org.h2.message.DbException;
@@ -28,7 +28,7 @@ final class CatalogEnvironment extends H2Environment {
 
   /// The views whose rows depend on more than the definitions.
   private static final Set<String> UNSHARED =
-      SqlTree.words(
+      Token.words(
           "pg_user pg_sequences information_schema.table_privileges information_schema.role_table_grants");
 
   private final SessionLocal reader;

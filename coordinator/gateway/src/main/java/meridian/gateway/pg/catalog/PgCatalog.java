@@ -17,6 +17,7 @@ import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Definition;
+import meridian.sql.syntax.Token;
 import org.h2.value.Value;
 
 /// The system catalogs as one connection sees them.
@@ -27,9 +28,9 @@ public final class PgCatalog {
   private static final Pattern UNSUPPORTED = Pattern.compile("42S.*|4200.|90...|HY...|07001");
 
   private static final Set<String> OID_TYPES =
-      SqlTree.words("regclass regtype regnamespace regproc regprocedure regrole");
-  private static final Set<String> BEFORE_TABLE = SqlTree.words("from join update");
-  private static final Set<String> SEQUENCE_COLUMNS = SqlTree.words("last_value is_called");
+      Token.words("regclass regtype regnamespace regproc regprocedure regrole");
+  private static final Set<String> BEFORE_TABLE = Token.words("from join update");
+  private static final Set<String> SEQUENCE_COLUMNS = Token.words("last_value is_called");
 
   private final SqlSession session;
   private final SessionValues values;

@@ -10,7 +10,7 @@ public sealed interface Command {
   /// A statement for the SQL engine.
   record Sql(EngineStatement statement) implements Command {
     public Sql(List<Node> nodes) throws SQLException {
-      this(new EngineStatement(nodes));
+      this(EngineStatement.of(nodes));
     }
   }
 

@@ -12,13 +12,14 @@ import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.wire.CopyFormat;
 import meridian.gateway.pg.wire.PgType;
 import meridian.gateway.pg.wire.TextInput;
+import meridian.sql.syntax.Token;
 import org.h2.value.Value;
 
 /// The options of COPY.
 public record CopyOptions(CopyFormat format, boolean hasHeader) {
   private static final Set<String> KNOWN =
-      SqlTree.words("format header freeze encoding delimiter null quote escape");
-  private static final Set<String> FLAGS = SqlTree.words("header freeze");
+      Token.words("format header freeze encoding delimiter null quote escape");
+  private static final Set<String> FLAGS = Token.words("header freeze");
 
   /// Parses what follows FROM or TO, in the current syntax or the one without parentheses.
   static CopyOptions parse(CommandTokenReader in) throws SQLException {

@@ -9,15 +9,16 @@ import java.util.Set;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.syntax.Token;
 
 /// Parses a statement into a [Command].
 public final class PgCommandParser {
-  static final Set<String> CHANGES = SqlTree.words("insert update delete merge");
-  private static final Set<String> QUERIES = SqlTree.words("select with values table (");
+  static final Set<String> CHANGES = Token.words("insert update delete merge");
+  private static final Set<String> QUERIES = Token.words("select with values table (");
   static final Set<String> DATA_STATEMENTS =
-      SqlTree.words("select with values table ( insert update delete merge");
+      Token.words("select with values table ( insert update delete merge");
   private static final Set<String> OBJECTS =
-      SqlTree.words("table index view sequence schema type domain extension");
+      Token.words("table index view sequence schema type domain extension");
 
   private PgCommandParser() {}
 

@@ -6,35 +6,22 @@ import static meridian.gateway.pg.dialect.SqlTree.has;
 
 import java.util.List;
 import java.util.Set;
+import meridian.sql.syntax.Token;
 
-/// Finds where operands and type names start and end in a list of tokens.
+/// Recognizes identifiers and type names among nodes.
 public final class OperandBoundaries {
   private static final Set<String> KEYWORDS =
-      SqlTree.words(
+      Token.words(
           """
       all and as between by case default distinct else escape except from having ilike in intersect
       is join like limit not offset on or over returning select set then union using values when where
       """);
-  static final Set<String> INTERVAL_FIELDS = SqlTree.words("year month day hour minute second to");
 
   private OperandBoundaries() {}
 
   /// Whether a node is a name, excluding the keywords that precede operands.
   public static boolean isIdentifier(Node node) {
     return node.isName() && !node.isAny(KEYWORDS);
-  }
-
-  /// The position after the type name that starts at a position.
-  public static int endOfType(List<Node> level, int start) {
-    int end = start + (has(level, start + 1, ".") ? 3 : 1);
-    while (has(level, start, "interval") && at(level, end).isAny(INTERVAL_FIELDS)) {
-      end++;
-    }
-    end += has(level, end, "varying") || has(level, end, "precision") ? 1 : 0;
-    end += has(level, end, "(") ? 1 : 0;
-    end += has(level, end + 1, "time", "zone") && !has(level, end, "at") ? 3 : 0;
-    end += has(level, end, "[") ? 1 : 0;
-    return Math.min(end, level.size());
   }
 
   /// PostgreSQL's internal name of a type, such as `int4`; for an array, that of its elements.

@@ -4,11 +4,12 @@ import static meridian.gateway.pg.dialect.SqlTree.at;
 
 import java.util.List;
 import java.util.Set;
+import meridian.sql.syntax.Token;
 
 /// Finds the end of a select list, and of the clauses that follow it.
 public final class SelectList {
   private static final Set<String> CLAUSES =
-      SqlTree.words(
+      Token.words(
           "from where group having window order limit offset fetch for union intersect except");
 
   private SelectList() {}

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiPredicate;
 import meridian.gateway.pg.dialect.Node.Kind;
 import meridian.sql.catalog.Ddl;
@@ -26,7 +25,7 @@ public final class SqlTree {
     List<Node> apply(List<Node> level) throws SQLException;
   }
 
-  private SqlTree(StatementText statement) {
+  private SqlTree(StatementText statement) throws SQLException {
     sql = statement.sql();
     tokens = statement.tokens().iterator();
   }
@@ -216,24 +215,5 @@ public final class SqlTree {
       out.addAll(part);
     }
     return tail(out, 1);
-  }
-
-  /// Returns the highest parameter number used, or 0 if there is none.
-  public static int parameterCount(List<Node> level) {
-    int count = 0;
-    for (Node node : level) {
-      count =
-          Math.max(
-              count,
-              node.kind() == Kind.PARAMETER
-                  ? Integer.parseInt(node.text())
-                  : parameterCount(node.children()));
-    }
-    return count;
-  }
-
-  /// The set of the words in a text.
-  public static Set<String> words(String text) {
-    return Set.of(text.strip().split("\\s+"));
   }
 }

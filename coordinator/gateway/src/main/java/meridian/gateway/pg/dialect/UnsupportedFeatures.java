@@ -7,19 +7,20 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import meridian.sql.syntax.Token;
 
 /// Rejects, with specific messages, the PostgreSQL features that the SQL engine would misread or
 /// report as syntax errors.
 public final class UnsupportedFeatures {
   private static final String MANUAL = "see docs/sql/differences.md";
   private static final Set<String> COMMANDS =
-      SqlTree.words(
+      Token.words(
           """
       ( select values table with insert update delete merge explain create alter drop truncate comment
       grant revoke reindex check show set vacuum analyze analyse refresh
       """);
   private static final Set<String> OTHER_COMMANDS =
-      SqlTree.words("do call lock cluster checkpoint load reassign security import");
+      Token.words("do call lock cluster checkpoint load reassign security import");
 
   private UnsupportedFeatures() {}
 
