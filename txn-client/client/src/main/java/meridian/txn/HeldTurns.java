@@ -223,6 +223,9 @@ final class HeldTurns {
   }
 
   void release(Collection<Key> keys) {
+    if (keys.isEmpty()) {
+      return;
+    }
     List<Key> released = keys.stream().filter(held::contains).distinct().toList();
     if (!released.isEmpty()) {
       forget(released);

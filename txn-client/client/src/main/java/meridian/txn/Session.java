@@ -113,6 +113,9 @@ public final class Session {
 
   /// Returns and clears the actions that the host must perform, in order.
   public List<SessionOutput> takeOutputs() {
+    if (outputs.isEmpty()) {
+      return List.of();
+    }
     List<SessionOutput> taken = outputs;
     outputs = new ArrayList<>();
     return taken;

@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -193,7 +194,7 @@ public final class StatementReads {
 
   /// Returns the keys that this statement has locked.
   public List<Key> locked() {
-    return claimed.stream().filter(this::holds).toList();
+    return claimed.isEmpty() ? List.of() : claimed.stream().filter(this::holds).toList();
   }
 
   public void release(Collection<Key> keys) {
@@ -292,14 +293,13 @@ public final class StatementReads {
   }
 
   Optional<Turns.Claim> claimFor(List<Reading.Range> ranges) {
-    List<Key> keys =
-        ranges.stream()
-            .limit(Limits.PAGE_ROWS_MAX)
-            .map(Reading.Range::keys)
-            .filter(KeyRange::isPoint)
-            .map(KeyRange::start)
-            .filter(key -> claimsWithRead.test(key) && !holds(key))
-            .toList();
+    List<Key> keys = new ArrayList<>();
+    for (Reading.Range range : ranges.subList(0, Math.min(ranges.size(), Limits.PAGE_ROWS_MAX))) {
+      Key key = range.keys().start();
+      if (range.keys().isPoint() && claimsWithRead.test(key) && !holds(key)) {
+        keys.add(key);
+      }
+    }
     if (keys.isEmpty()
         || !attempt.readsLatest()
         || redirection.filter(Timestamp.ZERO::isBefore).isPresent()) {

@@ -21,6 +21,7 @@ import meridian.gateway.pg.wire.TextStyle;
 final class SessionSettings implements SessionValues {
   private static final int CHARS_MAX = 64 << 10;
   private static final int COUNT_MAX = 250;
+  private static final int DURATIONS_MAX = 16;
   private static final Pattern OPTION =
       Pattern.compile("\\G\\s*+(?:-c\\s*+|--)([\\w.-]++)=((?:[^\\s\\\\]|\\\\.)*+)");
   private static final Pattern SCHEMA = Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^\\s\",]++");
@@ -36,6 +37,10 @@ final class SessionSettings implements SessionValues {
   private final String database;
   private final int processId;
   private final Map<String, String> defaults = new HashMap<>();
+
+  /// The values of timeouts by their text, since every message needs them.
+  private final Map<String, Duration> durations = new HashMap<>();
+
   private State committed;
   private State state;
 
@@ -154,7 +159,10 @@ final class SessionSettings implements SessionValues {
   }
 
   Duration duration(Setting setting) {
-    return Durations.parse(get(setting));
+    if (durations.size() > DURATIONS_MAX) {
+      durations.clear();
+    }
+    return durations.computeIfAbsent(get(setting), Durations::parse);
   }
 
   void set(Assignment assignment) throws SQLException {

@@ -323,7 +323,9 @@ public final class RowLocks implements AutoCloseable {
   /// Keeps the locks that the final run needs, and exempts the reads from validation that its level
   /// allows.
   public void succeed() {
-    markRows();
+    if (!isPlainQuery() || !footprint.viewRows.isEmpty() || !footprint.changedRows.isEmpty()) {
+      markRows();
+    }
     if (!validatesAllReads()) {
       if (policy.isReadCommitted() && isPlainQuery()) {
         // Forget the stamps too, so that the next statement notices a schema change.

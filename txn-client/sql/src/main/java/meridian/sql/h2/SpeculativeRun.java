@@ -102,6 +102,9 @@ public final class SpeculativeRun implements StatementRun {
     if (!wanted.isEmpty() || stamps.keySet().stream().anyMatch(key -> !isKnown(key))) {
       fetch(wanted);
     }
+    if (spans.isEmpty()) {
+      return !mustRerun && guesses.stream().allMatch(this::wasEmpty);
+    }
     // If a range that covers several keys is not empty, each of those keys has to be read
     // separately.
     List<AssumedAbsentKeys.Span> taken =
