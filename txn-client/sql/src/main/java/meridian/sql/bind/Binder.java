@@ -121,7 +121,9 @@ public final class Binder {
   }
 
   /// A bound statement. It has no fields if only H2 knows its result.
-  record Bound(Sql sql, Optional<List<Field>> fields, Optional<Write> write) {}
+  record Bound(Sql sql, Optional<List<Field>> fields, Optional<Write> write) {
+    static final Bound NOTHING = new Bound(Sql.empty(), Optional.empty(), Optional.empty());
+  }
 
   private Translation translation(StatementParser.Parsed parsed) {
     Bound bound = statement(parsed.statement());
@@ -162,8 +164,8 @@ public final class Binder {
               Optional.empty(),
               Optional.empty());
       case Statement.Change change -> new ChangeBinder(this, change, Scope.outermost()).bind();
-      case Control _, Statement.Expiry _ ->
-          new Bound(Sql.empty(), Optional.empty(), Optional.empty());
+      case Control control -> Bound.NOTHING;
+      case Statement.Expiry expiry -> Bound.NOTHING;
       case Statement.Utility utility ->
           new Bound(new UtilityBinder(this, utility).bind(), Optional.empty(), Optional.empty());
     };

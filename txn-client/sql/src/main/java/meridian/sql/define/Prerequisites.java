@@ -83,7 +83,8 @@ final class Prerequisites {
       case SchemaAction.RenameColumn other -> Stream.empty();
       case SchemaAction.Expect other -> Stream.empty();
       case SchemaAction.DropTable other -> Stream.empty();
-      case SchemaAction.OnSession _, SchemaAction.ChangeDefault _ -> Stream.empty();
+      case SchemaAction.OnSession other -> Stream.empty();
+      case SchemaAction.ChangeDefault other -> Stream.empty();
     };
   }
 

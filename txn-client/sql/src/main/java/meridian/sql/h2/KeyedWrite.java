@@ -45,8 +45,10 @@ final class KeyedWrite {
     return switch (condition) {
       case Expr.Logical all when all.operator().equals("AND") ->
           all.operands().stream().flatMap(KeyedWrite::comparedColumns);
-      case Expr.Infix(_, String operator, Expr.Name column, Expr value)
-          when operator.equals("=") && isValue(value) ->
+      case Expr.Infix test
+          when test.operator().equals("=")
+              && test.left() instanceof Expr.Name column
+              && isValue(test.right()) ->
           Stream.of(column.parts().getLast().toLowerCase(Locale.ROOT));
       default -> Stream.of("");
     };
