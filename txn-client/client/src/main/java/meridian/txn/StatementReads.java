@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,11 @@ public final class StatementReads {
   private Predicate<Key> claimsWithRead = key -> false;
   private Turns.Terms terms = Turns.Terms.IMPLICIT;
 
+  private boolean waitsWithClaim;
+
+  /// The key for which a read has waited.
+  private Optional<Key> awaited = Optional.empty();
+
   /// The keys that the statement has claimed, and that the transaction did not hold before.
   private final TreeSet<Key> claimed = new TreeSet<>();
 
@@ -74,6 +80,16 @@ public final class StatementReads {
   public void claimWithReads(Predicate<Key> selected, Turns.Terms how) {
     claimsWithRead = selected;
     terms = how;
+  }
+
+  /// Makes the first read that [claims][#claimWithReads] a turn wait for it, if it has one key.
+  public void waitWithFirstClaim() {
+    waitsWithClaim = true;
+  }
+
+  /// Whether a read has waited for a key for as long as its terms allow, without getting it.
+  public boolean hasAwaited(Key key) {
+    return awaited.filter(key::equals).isPresent() && isBusy(key);
   }
 
   public void claimNothingWithReads() {
@@ -178,7 +194,7 @@ public final class StatementReads {
 
   /// Returns the keys that this statement has locked.
   public List<Key> locked() {
-    return claimed.stream().filter(this::holds).toList();
+    return claimed.isEmpty() ? List.of() : claimed.stream().filter(this::holds).toList();
   }
 
   public void release(Collection<Key> keys) {
@@ -265,6 +281,7 @@ public final class StatementReads {
   /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.
   public void end() {
     isStrict = false;
+    stopWaiting();
     claimNothingWithReads();
     redirection = redirection.map(any -> Timestamp.ZERO);
   }
@@ -276,21 +293,23 @@ public final class StatementReads {
   }
 
   Optional<Turns.Claim> claimFor(List<Reading.Range> ranges) {
-    List<Key> keys =
-        ranges.stream()
-            .limit(Limits.PAGE_ROWS_MAX)
-            .map(Reading.Range::keys)
-            .filter(KeyRange::isPoint)
-            .map(KeyRange::start)
-            .filter(key -> claimsWithRead.test(key) && !holds(key))
-            .toList();
+    List<Key> keys = new ArrayList<>();
+    for (Reading.Range range : ranges.subList(0, Math.min(ranges.size(), Limits.PAGE_ROWS_MAX))) {
+      Key key = range.keys().start();
+      if (range.keys().isPoint() && claimsWithRead.test(key) && !holds(key)) {
+        keys.add(key);
+      }
+    }
     if (keys.isEmpty()
         || !attempt.readsLatest()
         || redirection.filter(Timestamp.ZERO::isBefore).isPresent()) {
       return Optional.empty();
     }
     claimed.addAll(keys);
-    return run.turns().nextClaim(keys, terms.takingFree(keys.size()));
+    boolean waits = waitsWithClaim && keys.size() == 1;
+    waitsWithClaim = false;
+    awaited = waits ? Optional.of(keys.getFirst()) : awaited;
+    return run.turns().nextClaim(keys, waits ? terms : terms.takingFree(keys.size()));
   }
 
   /// Whether a request is worth a majority's confirmation. The commit validates a locked key, and

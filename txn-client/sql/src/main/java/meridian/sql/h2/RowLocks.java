@@ -101,6 +101,14 @@ public final class RowLocks implements AutoCloseable {
     }
   }
 
+  /// Prepares for a [KeyedWrite]. If its row is locked, waiting at once saves two of three reads.
+  /// Only a wait that ends by itself may begin before the row is known to exist.
+  public void beforeKeyedWrite() {
+    if (!policy.isFirm()) {
+      scope.run(StatementReads::waitWithFirstClaim);
+    }
+  }
+
   // --- during a run ---
 
   RunFootprint beginRun() {
@@ -315,7 +323,9 @@ public final class RowLocks implements AutoCloseable {
   /// Keeps the locks that the final run needs, and exempts the reads from validation that its level
   /// allows.
   public void succeed() {
-    markRows();
+    if (!isPlainQuery() || !footprint.viewRows.isEmpty() || !footprint.changedRows.isEmpty()) {
+      markRows();
+    }
     if (!validatesAllReads()) {
       if (policy.isReadCommitted() && isPlainQuery()) {
         // Forget the stamps too, so that the next statement notices a schema change.

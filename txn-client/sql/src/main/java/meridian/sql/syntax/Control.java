@@ -1,0 +1,87 @@
+package meridian.sql.syntax;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Access;
+
+/// A statement without expressions, which the session executes instead of H2.
+public sealed interface Control extends Statement {
+  /// BEGIN or START TRANSACTION.
+  ///
+  /// @param isStronger whether it asks for a level above READ COMMITTED
+  record Begin(boolean isReadOnly, boolean isStronger) implements Control {}
+
+  /// COMMIT or END.
+  record Commit() implements Control {}
+
+  /// ROLLBACK or ABORT.
+  record Rollback() implements Control {}
+
+  /// SAVEPOINT.
+  record Savepoint(String name) implements Control {}
+
+  /// ROLLBACK TO SAVEPOINT.
+  record RollbackTo(String name) implements Control {}
+
+  /// RELEASE SAVEPOINT.
+  record Release(String name) implements Control {}
+
+  /// SET AUTOCOMMIT.
+  record SetAutoCommit(boolean isOn) implements Control {}
+
+  /// SET READS, with the text that follows.
+  record SetReads(String level) implements Control {}
+
+  /// SHOW READS.
+  record ShowReads() implements Control {}
+
+  /// SET of `lock_timeout`, `meridian.read_committed` or `meridian.large_changes`, in lower case.
+  record SetLocking(String name, String value) implements Control {}
+
+  /// GRANT or REVOKE.
+  ///
+  /// @param access the access level that a GRANT gives, or the highest that remains after a REVOKE
+  /// @param grantee a user or a role
+  record Grant(boolean isRevoke, Access access, Target target, String grantee) implements Control {
+    /// The objects that a GRANT or REVOKE applies to.
+    public sealed interface Target {
+      /// The named tables and sequences.
+      record Named(List<List<String>> names) implements Target {}
+
+      /// All tables that currently exist.
+      record AllTables(Optional<String> schema) implements Target {}
+
+      /// The whole schema, including its definitions and tables that are created later.
+      record Schema() implements Target {}
+    }
+
+    /// Whether the grantee is PostgreSQL's name for all users. A role may have that name too.
+    public boolean isForPublic() {
+      return grantee.equalsIgnoreCase("public");
+    }
+  }
+
+  /// GRANT or REVOKE of privileges on a schema that are not needed, or never held.
+  record VacuousGrant() implements Control {}
+
+  /// SHOW GRANTS FOR.
+  record ShowGrants(String grantee) implements Control {}
+
+  /// CHECK TABLE.
+  record CheckTables(List<List<String>> tables) implements Control {}
+
+  /// ANALYZE, of all tables if it names none.
+  record Analyze(List<List<String>> tables) implements Control {}
+
+  /// REINDEX INDEX or REINDEX TABLE.
+  record Reindex(boolean isIndex, List<String> name) implements Control {}
+
+  /// ALTER CATALOG UPGRADE.
+  record UpgradeCatalog() implements Control {}
+
+  /// RESTART WITH, of a sequence or of a table's identity column.
+  ///
+  /// @param column empty if the name is that of the sequence
+  record Restart(List<String> name, Optional<String> column, BigInteger next) implements Control {}
+}
