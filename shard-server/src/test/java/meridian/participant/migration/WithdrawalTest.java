@@ -219,11 +219,15 @@ class WithdrawalTest {
   @Test
   void aTargetThatDeletesCopiesOneByOneKeepsItsOwnKeys() {
     fixture.useFeaturesExcept(Feature.VERSION_5);
-    theTargetOfAWithdrawnMergeDeletesItsCopiesAndCollectsAgain();
+    checkThatOnlyCopiesAreDeleted();
   }
 
   @Test
   void theTargetOfAWithdrawnMergeDeletesItsCopiesAndCollectsAgain() {
+    checkThatOnlyCopiesAreDeleted();
+  }
+
+  private void checkThatOnlyCopiesAreDeleted() {
     ShardMap withdrawn = awaitMerge(2_500).withdrawn();
     pass(100);
     assertEquals(List.of("copy", "own"), stored());
