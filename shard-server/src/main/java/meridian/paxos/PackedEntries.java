@@ -1,6 +1,6 @@
 package meridian.paxos;
 
-import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import meridian.entry.Ballot;
@@ -28,19 +28,21 @@ final class PackedEntries implements Log.Held {
     this.ends = new int[slots];
     this.sizes = new int[slots];
     this.origins = new Ballot[slots];
-    var out = new ByteArrayOutputStream();
+    List<byte[]> encodings = run.stream().map(decoded -> format.encode(decoded.entry())).toList();
+    var out = ByteBuffer.allocate(encodings.stream().mapToInt(encoding -> encoding.length).sum());
     Ballot shared = run.getFirst().entry().origin();
-    for (Log.Decoded decoded : run) {
+    for (int i = 0; i < run.size(); i++) {
+      Log.Decoded decoded = run.get(i);
       LogEntry entry = decoded.entry();
       int index = index(entry.slot());
-      starts[index] = out.size();
-      out.writeBytes(format.encode(entry));
-      ends[index] = out.size();
+      starts[index] = out.position();
+      out.put(encodings.get(i));
+      ends[index] = out.position();
       sizes[index] = Math.toIntExact(decoded.sizeBytes());
       shared = shared.equals(entry.origin()) ? shared : entry.origin();
       origins[index] = shared;
     }
-    this.bytes = out.toByteArray();
+    this.bytes = out.array();
   }
 
   @Override
