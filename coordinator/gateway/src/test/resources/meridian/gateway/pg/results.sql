@@ -153,3 +153,6 @@ create view spans as select interval '36 hours' x union all select t - time '00:
 select * from spans
 select make_date(-213990239, 1, 1)
 select make_date(5874898, 1, 1)
+select to_timestamp(0.0000005)::text, to_timestamp(1.2345675::float8)::text, to_timestamp(12345678901.234567)::text, to_timestamp(-0.0000015)::text
+select to_timestamp(1e13)
+select to_timestamp('NaN'::float8)

@@ -32,7 +32,6 @@ import org.h2.util.JSR310Utils;
 import org.h2.value.DataType;
 import org.h2.value.Value;
 import org.h2.value.ValueInterval;
-import org.h2.value.ValueNumeric;
 import org.h2.value.ValueTime;
 import org.h2.value.ValueTimestampTimeZone;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +39,13 @@ import org.jspecify.annotations.Nullable;
 /// SQL functions on dates and times. They use ISO weeks in every locale, and read a TIMESTAMPTZ in
 /// the session's time zone. H2 passes its connection to those that take one.
 public final class DateFunctions {
+  private static final Instant POSTGRES_EPOCH = Instant.parse("2000-01-01T00:00:00Z");
+
+  /// The range of PostgreSQL's timestamps, 4714 BC to 294276 AD, relative to that epoch.
+  private static final double POSTGRES_MICROS_MIN = -211_813_488_000e6;
+
+  private static final double POSTGRES_MICROS_END = 9_223_371_331_200e6;
+
   private DateFunctions() {}
 
   public static @Nullable Integer week(@Nullable LocalDate date) {
@@ -81,8 +87,13 @@ public final class DateFunctions {
       return null;
     }
     SessionLocal session = session(connection);
-    long micros = ValueNumeric.getAnyScale(seconds.getBigDecimal().movePointRight(6)).getLong();
-    Value instant = JSR310Utils.instantToValue(Instant.EPOCH.plus(micros, ChronoUnit.MICROS));
+    // PostgreSQL rounds in floating point, relative to its own epoch.
+    double micros = Math.rint((seconds.getDouble() - POSTGRES_EPOCH.getEpochSecond()) * 1e6);
+    if (!(micros >= POSTGRES_MICROS_MIN && micros < POSTGRES_MICROS_END)) {
+      throw DbException.fromUser("22008", "timestamp out of range: " + seconds.getString());
+    }
+    Value instant =
+        JSR310Utils.instantToValue(POSTGRES_EPOCH.plus((long) micros, ChronoUnit.MICROS));
     return JSR310Utils.valueToOffsetDateTime(local(session, instant), session);
   }
 
