@@ -22,16 +22,19 @@ final class Backfill {
 
   private final ChainArchive archive;
   private final IntervalTimer retry = new IntervalTimer(RETRY_MICROS);
+  private final DamagedBlockFinder damage;
   private int attempts;
 
   Backfill(ChainArchive archive) {
     this.archive = archive;
+    this.damage = new DamagedBlockFinder(archive);
   }
 
   void tick(Supplier<List<NodeId>> sources, Now now, Effects out) {
     if (!retry.take(now)) {
       return;
     }
+    damage.step();
     if (archive.missing().isEmpty()) {
       attempts = 0;
     } else {

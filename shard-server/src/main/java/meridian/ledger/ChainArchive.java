@@ -84,6 +84,18 @@ final class ChainArchive implements ChainReader {
     return block;
   }
 
+  long endHeight() {
+    return current.to();
+  }
+
+  /// Returns the exposed parts of the ranges in which the store has found damage.
+  List<Heights> damagedRanges() {
+    return stored.damaged(shard).stream()
+        .map(range -> new Heights(Math.max(range.from(), firstHeight()), range.to()))
+        .filter(range -> !range.isEmpty())
+        .toList();
+  }
+
   /// Returns the range of certified blocks. The result is empty if there is no head, or while
   /// fetched blocks are not yet durable.
   Optional<ChainExtent> extent() {
@@ -169,7 +181,11 @@ final class ChainArchive implements ChainReader {
       current = new Heights(joinsEarlier ? earlier.from() : height, current.to());
     }
     put(block);
-    damaged = damaged.filter(other -> other != height);
+    if (damaged.equals(Optional.of(height))) {
+      damaged = Optional.empty();
+      // Damage rarely ends at a block's boundary, and the reply has the parent too.
+      var _ = block(height - 1);
+    }
     hasFetched = true;
     return true;
   }

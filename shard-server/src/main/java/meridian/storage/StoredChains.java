@@ -1,5 +1,6 @@
 package meridian.storage;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -19,9 +20,17 @@ public interface StoredChains {
         public Optional<ArchivedBlock> block(ShardId shard, long height) {
           return Optional.empty();
         }
+
+        @Override
+        public List<ChainIndex.Heights> damaged(ShardId shard) {
+          return List.of();
+        }
       };
 
   SortedMap<ShardId, ChainIndex> indexes();
 
   Optional<ArchivedBlock> block(ShardId shard, long height);
+
+  /// Returns ranges that cover all blocks in which a scrub or a merge has found damage.
+  List<ChainIndex.Heights> damaged(ShardId shard);
 }

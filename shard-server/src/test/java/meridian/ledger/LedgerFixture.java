@@ -113,7 +113,8 @@ final class LedgerFixture {
 
   final class Server implements LedgerHost {
     final NodeId id;
-    final StateStore store = new MemoryDisk(new WireRecordFormat()).openState();
+    final MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    final StateStore store = disk.openState();
     ShardState state = new ShardState(SHARD, new VersionStore(SHARD, store), ShardMetadata.empty());
     ChainArchives archives = new ChainArchives(store.chains());
     private Ledger ledger;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.ledger.format.ArchivedBlock;
@@ -22,6 +23,7 @@ import meridian.model.Value;
 import meridian.storage.ChainFlush;
 import meridian.storage.ChainIndex;
 import meridian.storage.StateFlush;
+import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.Test;
 
 /// Tests how servers sign, store and exchange a shard's ledger (rules T5 and T7 to T12).
@@ -173,6 +175,21 @@ class LedgerTest {
     assertEquals(List.of(), second.blocks());
     fixture.run(2);
     assertVerifies(second, 2);
+  }
+
+  @Test
+  void blocksThatTheScrubFindsDamagedAreFetchedBeforeAnyRead() {
+    List.of("a", "b", "c", "d", "e", "f").forEach(fixture::seal);
+    fixture.run(1);
+    second.flush();
+    var random = new SplittableRandom(1);
+    while (second.disk.damage(MemoryDisk.Fault.MISSING_FILE, random)) {
+      var _ = second.store.damage(SHARD);
+    }
+    assertEquals(Optional.empty(), second.store.chains().block(SHARD, 0));
+    fixture.run(2);
+    fixture.down.addAll(ids(1, 3));
+    assertVerifies(second, 6);
   }
 
   @Test

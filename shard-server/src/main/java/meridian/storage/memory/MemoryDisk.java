@@ -17,6 +17,7 @@ import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
 import meridian.storage.StateReader;
+import meridian.storage.StoredChains;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.tables.BlockCache;
 import meridian.storage.tables.BlockCodec;
@@ -166,10 +167,24 @@ public final class MemoryDisk {
 
   /// Returns all that a scrub would find damaged, without changing the disk.
   public List<CorruptRecord> findDamage() {
+    TableStore store = scrubbedCopy();
+    return store.shards().stream().flatMap(shard -> store.damage(shard).stream()).toList();
+  }
+
+  /// Returns the shards in whose ledger archives a scrub would find damage, even if it is repaired.
+  public List<ShardId> findDamagedArchives() {
+    StoredChains chains = scrubbedCopy().chains();
+    return chains.indexes().keySet().stream()
+        .filter(shard -> !chains.damaged(shard).isEmpty())
+        .toList();
+  }
+
+  private TableStore scrubbedCopy() {
     MemoryDisk copy = copy();
     copy.setFull(false);
     TableStore store = copy.openState();
-    return store.shards().stream().flatMap(shard -> store.damage(shard).stream()).toList();
+    var _ = store.damage(ShardId.DIRECTORY); // Scrubs all shards.
+    return store;
   }
 
   /// Flips a bit of some version; false if there is none. Reads of it will throw CorruptRecord.

@@ -7,6 +7,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.ChainIndex.Heights;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import meridian.storage.StateExtent;
@@ -19,6 +20,17 @@ final class RowKeys {
 
   static Key ofHeight(long height) {
     return Key.wrap(ByteBuffer.allocate(Long.BYTES).putLong(height).array());
+  }
+
+  /// Returns heights that include all whose keys are in a span.
+  static Heights heightsAround(RowSpan span) {
+    return new Heights(heightAt(span.from().key()), heightAt(span.to().key()) + 1);
+  }
+
+  /// @param bound can have any length
+  private static long heightAt(Key bound) {
+    long height = ByteBuffer.wrap(Arrays.copyOf(bound.unsafeBytes(), Long.BYTES)).getLong();
+    return height < 0 || height == Long.MAX_VALUE ? Long.MAX_VALUE - 1 : height;
   }
 
   static Key ofPage(long slot, int page) {

@@ -342,6 +342,13 @@ public class TableReader implements StateReader {
           return Optional.empty();
         }
       }
+
+      @Override
+      public List<ChainIndex.Heights> damaged(ShardId shard) {
+        return catalog.view(shard).rows(Space.ARCHIVE).damaged().stream()
+            .map(slice -> RowKeys.heightsAround(slice.span()))
+            .toList();
+      }
     };
   }
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.runtime.CachedStateStore;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.SeededRandom;
@@ -80,16 +81,18 @@ public final class SimStores implements SimDisk.Stores {
   /// @return the fault, if one was injected
   public Optional<MemoryDisk.Fault> rot(SeededRandom chance, SequencedSet<SimStores> damaged) {
     damaged.add(this);
+    List<MemoryDisk> others =
+        damaged.stream().filter(other -> !other.equals(this)).map(SimStores::disk).toList();
     List<CorruptRecord> elsewhere =
-        damaged.stream()
-            .filter(other -> !other.equals(this))
-            .flatMap(other -> other.disk.findDamage().stream())
-            .toList();
+        others.stream().flatMap(other -> other.findDamage().stream()).toList();
+    List<ShardId> archivesElsewhere =
+        others.stream().flatMap(other -> other.findDamagedArchives().stream()).toList();
     for (int attempt = 0; attempt < DAMAGE_ATTEMPTS; attempt++) {
       MemoryDisk.Fault fault = chance.pick(List.of(MemoryDisk.Fault.values()));
       long seed = chance.nextLong();
       MemoryDisk trial = disk.copy();
       if (trial.damage(fault, new SeededRandom(seed))
+          && trial.findDamagedArchives().stream().noneMatch(archivesElsewhere::contains)
           && trial.findDamage().stream()
               .noneMatch(own -> elsewhere.stream().anyMatch(other -> overlap(own, other)))) {
         disk.damage(fault, new SeededRandom(seed));
