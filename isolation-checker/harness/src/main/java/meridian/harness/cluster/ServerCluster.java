@@ -163,6 +163,31 @@ public final class ServerCluster implements AutoCloseable {
     }
   }
 
+  // Released programs call the next four methods.
+
+  public static ServerCluster start(Path folder, int nodes)
+      throws IOException, InterruptedException {
+    return start(folder, nodes, new Extra[0]);
+  }
+
+  /// @param splits the first key of each shard but the first; empty for the default
+  public static ServerCluster start(
+      Path folder, int nodes, boolean withLinks, Optional<List<Key>> splits)
+      throws IOException, InterruptedException {
+    Set<Extra> extras = withLinks ? Set.of(Extra.LINKS) : Set.of();
+    return start(folder, nodes, Topology.DISTANT_REGIONS, splits.orElse(DEFAULT_SPLITS), extras);
+  }
+
+  public static ServerCluster startWithLinks(Path folder, int nodes)
+      throws IOException, InterruptedException {
+    return start(folder, nodes, Extra.LINKS);
+  }
+
+  public static ServerCluster startWithCoordinator(Path folder, int nodes)
+      throws IOException, InterruptedException {
+    return start(folder, nodes, Extra.COORDINATOR);
+  }
+
   private void startAll(boolean withCoordinator) throws IOException, InterruptedException {
     for (int slot = 1; links.isPresent() && slot <= ports.size(); slot++) {
       Files.writeString(folder.resolve(hosts(slot)), PartitionProxy.hosts(slot));
