@@ -85,7 +85,11 @@ class AuthDiscoveryBarrierTest {
   private static boolean greet(Gatekeeper gatekeeper) {
     var server = new NodeId(1);
     gatekeeper.onGreeting(
-        server, Greeting.of(EnumSet.of(Feature.USERS), false, NodeIdentity.member(server, 1, 1)));
+        server,
+        Greeting.of(
+            EnumSet.of(Feature.OLDEST_VERSION, Feature.USERS),
+            false,
+            NodeIdentity.member(server, 1, 1)));
     return true;
   }
 }
