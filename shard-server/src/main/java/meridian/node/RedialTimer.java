@@ -8,7 +8,12 @@ package meridian.node;
 public final class RedialTimer {
   public static final long CHECK_MICROS = 250_000;
 
-  private static final int SILENT_CHECKS = 5;
+  /// The handshake begins early, since it competes with those of all clients, and since a node
+  /// counts as cut off after [Reachability#SILENCE_MICROS].
+  private static final int SILENT_CHECKS = 3;
+
+  /// The silence after which the new connection replaces the old one.
+  private static final long CONFIRMED_MICROS = 1_250_000;
 
   private int silentChecks;
 
@@ -21,8 +26,8 @@ public final class RedialTimer {
     return silentChecks >= SILENT_CHECKS;
   }
 
-  /// Whether nothing has arrived since [#isDue] returned true.
-  public boolean isConfirmed(long silenceMicros) {
-    return silenceMicros >= SILENT_CHECKS * CHECK_MICROS;
+  /// Returns how much longer the old connection must stay silent before it is given up.
+  public static long microsUntilConfirmed(long silenceMicros) {
+    return Math.max(0, CONFIRMED_MICROS - silenceMicros);
   }
 }

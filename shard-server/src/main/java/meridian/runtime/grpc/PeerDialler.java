@@ -178,7 +178,17 @@ final class PeerDialler {
       if (link.isPresent() && redial.isDue(silenceMicros()) && standby.isEmpty()) {
         Dial dial = newDial();
         standby = Optional.of(dial);
-        connect(dial).onComplete(result -> onStandby(dial, result));
+        connect(dial).onComplete(result -> awaitConfirmation(dial, result));
+      }
+    }
+
+    private void awaitConfirmation(
+        Dial dial, AsyncResult<GrpcClientRequest<Buffer, Buffer>> result) {
+      if (closed || result.failed()) {
+        onStandby(dial, result);
+      } else {
+        long millis = RedialTimer.microsUntilConfirmed(silenceMicros()) / 1_000 + 1;
+        loop.owner().setTimer(millis, _ -> onStandby(dial, result));
       }
     }
 
@@ -191,7 +201,9 @@ final class PeerDialler {
     private void onStandby(Dial dial, AsyncResult<GrpcClientRequest<Buffer, Buffer>> result) {
       standby = Optional.empty();
       boolean isStillSilent =
-          !closed && attempt.equals(Optional.of(this)) && redial.isConfirmed(silenceMicros());
+          !closed
+              && attempt.equals(Optional.of(this))
+              && RedialTimer.microsUntilConfirmed(silenceMicros()) == 0;
       if (isStillSilent && result.succeeded()) {
         peers.closedDialled(link.orElseThrow(), "its connection has fallen silent");
         link.orElseThrow().cancel();

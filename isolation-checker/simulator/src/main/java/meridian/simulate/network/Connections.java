@@ -106,7 +106,7 @@ final class Connections {
       world.after(SYN_MICROS, () -> dial(from, to, synsLeft - 1, done));
     } else {
       world.after(
-          2 * HANDSHAKE_ROUND_TRIPS * cluster.oneWayMicros(from, to),
+          handshakeMicros(from, to),
           () -> {
             if (!isBlocked(from, to)) {
               stalled.remove(Pair.of(from, to));
@@ -114,6 +114,10 @@ final class Connections {
             done.accept(!isBlocked(from, to));
           });
     }
+  }
+
+  private long handshakeMicros(NodeId from, NodeId to) {
+    return 2 * HANDSHAKE_ROUND_TRIPS * cluster.oneWayMicros(from, to);
   }
 
   /// Both ends begin a connection with a large packet (rule C25).
@@ -132,8 +136,12 @@ final class Connections {
 
   /// Acts for the transport of two nodes. A client's session replaces its own connections.
   private void check(Pair pair, RedialTimer timer) {
-    if (timer.isDue(world.nowMicros() - stalled.getOrDefault(pair, world.nowMicros()))) {
-      redial(pair);
+    long silenceMicros = world.nowMicros() - stalled.getOrDefault(pair, world.nowMicros());
+    if (timer.isDue(silenceMicros)) {
+      // The handshake overlaps the wait for the confirmation.
+      long waitMicros =
+          RedialTimer.microsUntilConfirmed(silenceMicros) - handshakeMicros(pair.low, pair.high);
+      world.after(Math.max(0, waitMicros), () -> redial(pair));
     } else {
       world.after(RedialTimer.CHECK_MICROS, () -> check(pair, timer));
     }
