@@ -196,16 +196,32 @@ final class LeaderMover {
   /// Hands over to the source of a long repair, which can serve the damaged keys meanwhile (rule
   /// M33).
   void yieldToIntact(NodeId source, Now now, Effects out) {
-    boolean isPossible =
-        replica
-            .leader()
-            .filter(
-                leader ->
-                    isSettled(leader, now) && leader.isReady(source, now) && leader.hasRoom(source))
-            .isPresent();
-    if (isPossible && now.monotonicMicros() >= damageRetryMicros) {
+    replica
+        .leader()
+        .filter(leader -> isSettled(leader, now))
+        .ifPresent(leader -> escapeDamage(leader, source, now, out));
+  }
+
+  /// Lets another follower try a transfer that this leader's damage has stopped, unless one has
+  /// just done so (rule M32).
+  ///
+  /// @return whether a handover is under way
+  boolean yieldTransfer(NodeId receiver, Now now, Effects out) {
+    Leader leader = replica.leader().orElseThrow();
+    for (NodeId node : replica.membership().others()) {
+      if (!node.equals(receiver) && !leader.isHandingOver()) {
+        escapeDamage(leader, node, now, out);
+      }
+    }
+    return leader.isHandingOver();
+  }
+
+  private void escapeDamage(Leader leader, NodeId successor, Now now, Effects out) {
+    if (leader.isReady(successor, now)
+        && leader.hasRoom(successor)
+        && now.monotonicMicros() >= damageRetryMicros) {
       damageRetryMicros = now.monotonicMicros() + RETRY_MICROS;
-      handOver(source, now, out);
+      handOver(successor, now, out);
     }
   }
 

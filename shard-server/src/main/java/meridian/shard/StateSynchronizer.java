@@ -132,11 +132,21 @@ final class StateSynchronizer {
         sender.onFetch(m, from, replica().slotFirstToSend(), now, out);
       } catch (CorruptRecord damaged) {
         repairer.found(damaged);
-        if (m.acceptsGaps() && mayDeclareGap(damaged.extent(), from) && flusher.mayFlush()) {
-          pendingGap = Optional.of(damaged.extent());
-          flusher.flush(now, out);
+        if (m.acceptsGaps() && mayDeclareGap(damaged.extent(), from)) {
+          passOver(damaged.extent(), from, now, out);
         }
       }
+    }
+  }
+
+  /// Declares a gap as a last resort. The receiver may have the last copy that fills an earlier
+  /// gap, here or at a follower, and would lose it by inheriting a later one (rule M32).
+  private void passOver(StateExtent damaged, NodeId receiving, Now now, Effects out) {
+    if (!owner.mover().yieldTransfer(receiving, now, out)
+        && !sender.hasGapIn(damaged, shardState().slot())
+        && flusher.mayFlush()) {
+      pendingGap = Optional.of(damaged);
+      flusher.flush(now, out);
     }
   }
 

@@ -12,6 +12,9 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.state.ShardState;
+import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
+import meridian.storage.StateExtent;
 import meridian.validation.ScanBudget;
 
 /// The keys of a shard that expire next, in a leader's memory. It is only a hint: the [KeyExpirer]
@@ -24,6 +27,7 @@ final class ExpiryQueue {
   static final long BYTES_MAX = 4L * 1024 * 1024;
 
   private static final int KEY_OVERHEAD_BYTES = 128;
+  private static final long RETRY_MILLIS = 1_000;
 
   private record Due(Timestamp at, Key key) {}
 
@@ -39,6 +43,13 @@ final class ExpiryQueue {
   private Timestamp missingFrom;
 
   private KeyRange unscanned = KeyRange.NONE;
+
+  /// The range from the first to the last damage that a scan has passed over, and when to scan that
+  /// range again.
+  private KeyRange skipped = KeyRange.NONE;
+
+  private Timestamp retryAt = Timestamp.MAX;
+  private boolean isRetrying;
   private Timestamp scanStart = Timestamp.ZERO;
   private long scanMillis;
 
@@ -83,21 +94,45 @@ final class ExpiryQueue {
 
   /// Whether a scan is under way or due.
   boolean needsScan(Timestamp clock) {
-    return !unscanned.isEmpty() || !missingFrom.minusMillis(scanMillis).isAfter(clock);
+    return !unscanned.isEmpty() || isFullScanDue(clock) || !retryAt.isAfter(clock);
+  }
+
+  private boolean isFullScanDue(Timestamp clock) {
+    return !missingFrom.minusMillis(scanMillis).isAfter(clock);
   }
 
   /// Continues the scan, or begins one if it is due.
   ///
-  /// @throws meridian.storage.CorruptRecord if a scanned version is damaged
+  /// @throws CorruptRecord if a scanned version is damaged. The next step continues after it, since
+  ///   a repair may never come (rule M33)
   void scan(KeyRange owned, ScanBudget budget, Timestamp clock) {
     if (unscanned.isEmpty()) {
       if (!needsScan(clock)) {
         return;
       }
-      unscanned = owned;
-      missingFrom = Timestamp.MAX;
-      scanStart = clock;
+      begin(owned, clock);
     }
+    try {
+      step(budget);
+    } catch (CorruptRecord damaged) {
+      if (damaged.extent() instanceof StateExtent.Versions(RowSpan span)) {
+        skipThrough(span.keys().end(), clock);
+      }
+      throw damaged;
+    }
+    scanMillis = isRetrying ? scanMillis : Math.max(0, clock.millis() - scanStart.millis());
+  }
+
+  private void begin(KeyRange owned, Timestamp clock) {
+    isRetrying = !isFullScanDue(clock);
+    unscanned = isRetrying ? skipped.intersect(owned) : owned;
+    missingFrom = isRetrying ? missingFrom : Timestamp.MAX;
+    scanStart = clock;
+    skipped = KeyRange.NONE;
+    retryAt = Timestamp.MAX;
+  }
+
+  private void step(ScanBudget budget) {
     List<Key> next = new ArrayList<>(1);
     shardState.scan(
         unscanned,
@@ -113,6 +148,11 @@ final class ExpiryQueue {
               return true;
             }));
     unscanned = next.isEmpty() ? KeyRange.NONE : new KeyRange(next.getFirst(), unscanned.end());
-    scanMillis = Math.max(0, clock.millis() - scanStart.millis());
+  }
+
+  private void skipThrough(Optional<Key> end, Timestamp clock) {
+    skipped = new KeyRange(skipped.isEmpty() ? unscanned.start() : skipped.start(), end);
+    unscanned = end.map(KeyRange::from).map(unscanned::intersect).orElse(KeyRange.NONE);
+    retryAt = clock.plusMillis(RETRY_MILLIS);
   }
 }

@@ -111,7 +111,7 @@ record ChunkReader(ShardId shard, StateReader state, long chunkBytes) {
     return Cursor.after(extent).filter(end -> end.isBefore(cursor)).isPresent();
   }
 
-  private static boolean overlap(StateExtent a, StateExtent b) {
+  static boolean overlap(StateExtent a, StateExtent b) {
     Cursor start =
         Cursor.before(a).isBefore(Cursor.before(b)) ? Cursor.before(b) : Cursor.before(a);
     return start.isWithin(a) && start.isWithin(b);

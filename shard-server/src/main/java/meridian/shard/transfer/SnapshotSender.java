@@ -15,6 +15,7 @@ import meridian.node.Now;
 import meridian.participant.group.Settings;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
+import meridian.storage.StateExtent;
 import meridian.storage.StateGap;
 import meridian.storage.StateReader;
 
@@ -105,6 +106,13 @@ public final class SnapshotSender {
     Optional<Configuration> told = Optional.of(newest).filter(any -> any.number() > 0);
     List<StateGap.Bound> gaps = state.gaps(shard).stream().map(StateGap::bound).distinct().toList();
     out.send(follower, new StateMessage.SnapshotOffer(shard, ballot, flushed, told, gaps));
+  }
+
+  /// Whether an extent overlaps a gap that was declared before a slot.
+  public boolean hasGapIn(StateExtent extent, long beforeSlot) {
+    return state.gaps(shard).stream()
+        .anyMatch(
+            gap -> gap.bound().slot() < beforeSlot && ChunkReader.overlap(gap.extent(), extent));
   }
 
   /// Sends the requested chunk, provided that the log still has the entries after the snapshot.

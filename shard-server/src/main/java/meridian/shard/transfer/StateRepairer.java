@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.entry.Ballot;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -44,7 +45,11 @@ public final class StateRepairer {
   /// Damage that is being repaired.
   ///
   /// @param from the start of the part that remains
-  private record Repair(StateExtent extent, Cursor from) {}
+  private record Repair(StateExtent extent, Cursor from) {
+    static Repair of(StateExtent extent) {
+      return new Repair(extent, Cursor.before(extent));
+    }
+  }
 
   /// A request for the rest of the repair, from a state that is no older than `slot`.
   ///
@@ -65,6 +70,9 @@ public final class StateRepairer {
   private Optional<Request> request = Optional.empty();
   private Optional<Fetch> fetch = Optional.empty();
   private final Map<StateExtent, Failures> failures = new LinkedHashMap<>();
+
+  /// Unrepairable damage that a read has met again, and that the store may not know of.
+  private Optional<StateExtent> recurring = Optional.empty();
 
   /// The number of chunks that the unfinished repair has received.
   private int chunks;
@@ -113,7 +121,7 @@ public final class StateRepairer {
   public void fetch(KeyRange keys, long slot) {
     if (fetch.isEmpty()) {
       var extent = new StateExtent.Versions(RowSpan.of(keys));
-      fetch = Optional.of(new Fetch(slot, Optional.of(new Repair(extent, Cursor.before(extent)))));
+      fetch = Optional.of(new Fetch(slot, Optional.of(Repair.of(extent))));
       abandon();
     }
   }
@@ -124,10 +132,14 @@ public final class StateRepairer {
   }
 
   /// Schedules a repair, unless one is under way. Other damage is found again afterwards.
+  /// Unrepairable damage waits for its turn, or its readers would prevent all other repairs.
   public void found(CorruptRecord damaged) {
     damageCount++;
-    repair =
-        repair.or(() -> Optional.of(new Repair(damaged.extent(), Cursor.before(damaged.extent()))));
+    if (isUnrepairable(damaged.extent())) {
+      recurring = Optional.of(damaged.extent());
+    } else if (repair.isEmpty()) {
+      repair = Optional.of(Repair.of(damaged.extent()));
+    }
   }
 
   /// Whether no reachable peer seems to have an intact and current copy of a damaged extent.
@@ -167,10 +179,7 @@ public final class StateRepairer {
     repair = repair.or(() -> fetch.flatMap(Fetch::rest));
     if (repair.isEmpty() && now.monotonicMicros() >= pollAtMicros) {
       pollAtMicros = now.monotonicMicros() + RETRY_MICROS;
-      List<CorruptRecord> known = state.damage(shard);
-      if (!known.isEmpty()) {
-        found(known.get(Math.floorMod(polls++, known.size())));
-      }
+      repair = nextInTurn().map(Repair::of);
     }
     if (repair.isPresent() && !peers.get().isEmpty()) {
       request =
@@ -183,6 +192,19 @@ public final class StateRepairer {
     } else {
       abandon();
     }
+  }
+
+  private Optional<StateExtent> nextInTurn() {
+    List<StateExtent> known =
+        Stream.concat(state.damage(shard).stream().map(CorruptRecord::extent), recurring.stream())
+            .distinct()
+            .toList();
+    recurring = Optional.empty();
+    if (known.isEmpty()) {
+      return Optional.empty();
+    }
+    damageCount++;
+    return Optional.of(known.get(Math.floorMod(polls++, known.size())));
   }
 
   /// Counts the request that has timed out, if there is one.
@@ -227,6 +249,7 @@ public final class StateRepairer {
     fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
     pollAtMicros = 0;
     failures.remove(damaged);
+    recurring = recurring.filter(other -> !other.equals(damaged));
     chunks = repair.isEmpty() || isOfFetch ? 0 : chunks + 1;
     // The chunk reflects the peer's slot and horizon, so the state is partial until that slot.
     return Optional.of(m.flushWith(flushed.withHorizon(m.horizon()).withWholeFrom(m.sentAtSlot())));

@@ -21,6 +21,7 @@ import meridian.entry.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Lifetime;
 import meridian.model.Message;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
@@ -42,6 +43,8 @@ import meridian.txn.Reading;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests damage that no reachable replica can repair (rules M32, M33). A leads and is damaged, C
 /// lags behind the log, and B has the only intact copy but is down.
@@ -146,6 +149,73 @@ class GapTest {
     assertEquals(before, c.outcomesAfter(SHARD, Optional.empty(), before.size(), Long.MAX_VALUE));
   }
 
+  /// Only C has the later rows, so B must get them from C, however long that takes.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void furtherDamageWithinAGapDoesNotSpoilTheLastCopy(boolean returnsWithoutC) {
+    loseAllFiles();
+    continueWithoutB();
+    fixture.write(A, name(5), 5, A, C);
+    fixture.run(1_000_000, A, C);
+    loseAllFiles();
+    fixture.run(20_000_000, A, returnsWithoutC ? B : C);
+    fixture.run(30_000_000, A, B, C);
+    heal();
+    assertEquals(List.of(Optional.of(2), Optional.of(5)), List.of(size(A, 4), size(A, 5)));
+  }
+
+  /// A has been repaired and is damaged again, while C still has the gap that B can fill.
+  @Test
+  void aFollowerServesATransferBeforeItsLeaderDeclaresAGap() {
+    damage(7);
+    continueWithoutB();
+    fixture.lost = letter -> letter.from().equals(C) && TransferFixture.isRepairRequest(letter);
+    fixture.run(30_000_000, A, B, C);
+    fixture.run(30_000_000, A, C);
+    damage(7);
+    fixture.lost = _ -> false;
+    heal();
+    assertEquals(Optional.of(2), size(A, 7));
+  }
+
+  @Test
+  void aMemberCatchesUpAlthoughAllOthersHaveTheSameDamage() {
+    damage(7);
+    assertTrue(fixture.machines.get(B).disk.corruptVersion(SHARD, key(7), new Random(1)));
+    fixture.run(30_000_000, A, B, C);
+    assertEquals(Optional.of(2), size(C, 8));
+    assertThrows(CorruptRecord.class, () -> size(C, 7));
+  }
+
+  @Test
+  void readsOfAGapDoNotPreventOtherRepairs() {
+    damage(7);
+    continueWithoutB();
+    damage(12);
+    fixture.machines.get(A).isSlow = true;
+    for (int step = 0; step < 600; step++) {
+      readStrictly(7);
+      fixture.run(50_000, A, C);
+    }
+    assertEquals(Optional.of(2), size(A, 12));
+  }
+
+  @Test
+  void keysExpireBeyondAGapAndWithinItOnceItIsFilled() {
+    for (int key : List.of(7, 12)) {
+      var put = new Write.Put(key(key), Value.number(1), new Lifetime.Ttl(60_000));
+      fixture.write(A, put, A, B);
+    }
+    fixture.run(3_000_000, A, B);
+    damage(7);
+    continueWithoutB();
+    fixture.restart(A);
+    fixture.run(30_000_000, A, C);
+    assertEquals(Optional.empty(), size(A, 12));
+    heal();
+    assertEquals(Optional.empty(), size(A, 7));
+  }
+
   @Test
   void theReplicaWithTheCopyIsNotRemoved() {
     damage(7);
@@ -175,9 +245,7 @@ class GapTest {
   void theKeysDoNotMigrate() {
     damage(7);
     continueWithoutB();
-    var plan =
-        new Migrations.Plan(
-            SHARD, new ShardId(2), KeyRange.from(Key.utf8(name(3))), List.of(A, B, C));
+    var plan = new Migrations.Plan(SHARD, new ShardId(2), KeyRange.from(key(3)), List.of(A, B, C));
     ShardMap map = fixture.machines.get(A).replica().group().map().planning(plan);
     var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
     List.of(A, C).forEach(node -> fixture.step(node, mapped));
@@ -213,13 +281,7 @@ class GapTest {
   void aStrictReadAndACommitLearnThatNoRepairIsComing() {
     damage(7);
     continueWithoutB();
-    var ranges = List.of(Reading.Range.point(Key.utf8(name(7))));
-    tell(
-        COORDINATOR,
-        A,
-        new ParticipantMessage.ReadRequest(
-            SHARD, 0, 1, ranges, Reading.Mode.STRICT, Timestamp.ZERO, false, Optional.empty()));
-    fixture.deliver(TransferFixture.among(A, C));
+    readStrictly(7);
     fixture.run(200_000, A, C);
     assertTrue(
         fixture.delivered.stream()
@@ -227,17 +289,17 @@ class GapTest {
                 letter ->
                     letter.message() instanceof CoordinatorMessage.ReadRefused m
                         && m.isUnrepairable()));
-    TxnId txn = fixture.write(A, new Write.Add(Key.utf8(name(7)), 1), A, C);
+    TxnId txn = fixture.write(A, new Write.Add(key(7), 1), A, C);
     var outcome = fixture.machines.get(A).replica().shardState().versions().outcome(txn);
     AbortReason reason = ((Decision.Abort) outcome.orElseThrow().decision()).reason();
-    assertEquals(Optional.of(Key.utf8(name(7))), reason.key());
+    assertEquals(Optional.of(key(7)), reason.key());
     assertTrue(reason.detail().matches(".* are damaged on .* restore a backup"), reason.detail());
   }
 
   @Test
   void aCommitWaitsForARepairThatMayStillCome() {
     damage(7);
-    TxnId txn = fixture.write(A, new Write.Add(Key.utf8(name(7)), 1), A, B);
+    TxnId txn = fixture.write(A, new Write.Add(key(7), 1), A, B);
     assertEquals(
         Optional.empty(), fixture.machines.get(A).replica().shardState().versions().outcome(txn));
   }
@@ -255,6 +317,20 @@ class GapTest {
     return "k" + (char) ('a' + key);
   }
 
+  private static Key key(int key) {
+    return Key.utf8(name(key));
+  }
+
+  private void readStrictly(int key) {
+    var ranges = List.of(Reading.Range.point(key(key)));
+    tell(
+        COORDINATOR,
+        A,
+        new ParticipantMessage.ReadRequest(
+            SHARD, 0, 1, ranges, Reading.Mode.STRICT, Timestamp.ZERO, false, Optional.empty()));
+    fixture.deliver(TransferFixture.among(A, C));
+  }
+
   private void writeAll(int bytes, NodeId... alive) {
     for (int key = 0; key < KEYS; key++) {
       fixture.write(A, name(key), bytes, alive);
@@ -267,14 +343,13 @@ class GapTest {
         .get(node)
         .replica()
         .shardState()
-        .latest(Key.utf8(name(key)))
+        .latest(key(key))
         .flatMap(Version::value)
         .map(Value::size);
   }
 
   private void damage(int key) {
-    assertTrue(
-        fixture.machines.get(A).disk.corruptVersion(SHARD, Key.utf8(name(key)), new Random(1)));
+    assertTrue(fixture.machines.get(A).disk.corruptVersion(SHARD, key(key), new Random(1)));
   }
 
   private void loseAllFiles() {
