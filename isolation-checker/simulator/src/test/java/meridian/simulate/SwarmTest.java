@@ -40,6 +40,7 @@ class SwarmTest {
                 "fault: failover to a stale map",
                 "fault: early decision for a restarted target",
                 "fault: lost proposer",
+                CoveragePoint.GAP_SENT.label(),
                 "fault: restart with a partial state"));
     for (long seed = 1;
         seed <= 40

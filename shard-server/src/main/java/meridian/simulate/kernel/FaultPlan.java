@@ -98,6 +98,11 @@ public final class FaultPlan {
     losesDisks = false;
   }
 
+  /// Disables the loss of disks and of logs, for a run in which one log has the last copy of rows.
+  public void keepLogs() {
+    diskLost = true;
+  }
+
   /// Returns faults that begin between two times.
   public List<ScheduledFault> between(long fromMicros, long toMicros) {
     List<ScheduledFault> plan = new ArrayList<>();

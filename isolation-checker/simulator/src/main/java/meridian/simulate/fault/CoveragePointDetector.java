@@ -154,6 +154,8 @@ public final class CoveragePointDetector implements Observer {
       case LeaderlessMessage.VoteReport m when !m.votes().isEmpty() ->
           Optional.of(CoveragePoint.VOTES_REPORTED);
       case StateMessage.SnapshotOffer _ -> Optional.of(CoveragePoint.SNAPSHOT_OFFERED);
+      case StateMessage.SnapshotChunk m when m.gap().isPresent() ->
+          Optional.of(CoveragePoint.GAP_SENT);
       case StateMessage.SnapshotChunk _ -> Optional.of(CoveragePoint.SNAPSHOT_PIECE_SENT);
       case StateMessage.SnapshotFetch m when m.isRepair() ->
           Optional.of(

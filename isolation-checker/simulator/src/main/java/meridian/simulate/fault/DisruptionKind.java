@@ -18,6 +18,8 @@ public enum DisruptionKind {
   LOST_SERVER(40),
   /// Stored versions and logs are damaged. In runs that never change the map, a disk may be wiped.
   DISK_DAMAGE(50),
+  /// A lagging replica returns to a damaged one, while the only intact copy is down (rule M32).
+  GAPS(30),
   FULL_DISKS(15),
   /// A state flush stalls right after a chunk of a transfer, and the server then crashes.
   STALLED_FLUSHES(40),
@@ -87,6 +89,9 @@ public enum DisruptionKind {
     }
     if (mix.contains(LOST_SERVER)) {
       mix.remove(DISK_DAMAGE);
+    }
+    if (!mix.contains(DISK_DAMAGE)) {
+      mix.remove(GAPS);
     }
     if (!mix.containsAll(List.of(SPLITS, STALE_MAPS))) {
       mix.remove(FAILOVERS);

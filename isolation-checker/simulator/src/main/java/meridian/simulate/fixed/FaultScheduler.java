@@ -1,5 +1,7 @@
 package meridian.simulate.fixed;
 
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -7,6 +9,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.node.DiskSpaceLevel;
 import meridian.participant.group.Settings;
+import meridian.simulate.cluster.ClusterProfile;
 import meridian.simulate.fault.CoveragePointDetector;
 import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.fault.MessageFaults;
@@ -23,6 +26,9 @@ import meridian.simulate.kernel.World;
 final class FaultScheduler {
   private static final long SECONDS = 1_000_000;
   private static final long SMALL_ARCHIVE_BYTES = 512;
+
+  /// Enough for an election, and for the failed repairs that precede a gap.
+  private static final long GAP_MICROS = 10 * SECONDS;
 
   private final World world;
   private final SimulationPlan plan;
@@ -47,6 +53,9 @@ final class FaultScheduler {
             cluster.clockFaultMicrosMax());
     if (plan.changesMap()) {
       faults.keepDisks();
+    }
+    if (hasGaps()) {
+      faults.keepLogs();
     }
     this.backgroundNetworkFaults = faults.backgroundNetworkFaults(plan.everyone());
     this.nemesis = new Nemesis(world, cluster::rot);
@@ -89,6 +98,40 @@ final class FaultScheduler {
     limitArchives(SMALL_ARCHIVE_BYTES);
     world.after(micros, () -> limitArchives(Long.MAX_VALUE));
     return micros;
+  }
+
+  boolean hasGaps() {
+    return plan.isSwarm()
+        && plan.has(DisruptionKind.GAPS)
+        && cluster.profile() == ClusterProfile.CURRENT;
+  }
+
+  /// Lets a minority of a group fall behind. It returns just as another minority stops and the
+  /// remaining server is damaged, so its transfers must pass over the damage (rule M32).
+  ///
+  /// @return the time that the transfers need. Other faults would keep restarting them
+  long beginGaps() {
+    SeededRandom own = world.chance("gaps");
+    List<NodeId> members = new ArrayList<>(own.pick(cluster.map().shardMap().shards()).replicas());
+    Collections.rotate(members, (int) own.between(0, members.size() - 1));
+    int minority = (members.size() - 1) / 2;
+    long lagMicros = own.between(2 * SECONDS, 4 * SECONDS);
+    long absenceMicros = own.between(GAP_MICROS, 2 * GAP_MICROS);
+    long swapMicros = world.nowMicros() + lagMicros;
+    List<Nemesis.ScheduledFault> later = new ArrayList<>();
+    for (int i = 1; i <= minority; i++) {
+      nemesis.begin(new Fault.Crash(members.get(i), CrashPoint.NOW, lagMicros));
+      var stop = new Fault.Crash(members.get(minority + i), CrashPoint.NOW, absenceMicros);
+      later.add(new Nemesis.ScheduledFault(swapMicros, stop));
+    }
+    for (long left = minority == 0 ? 0 : own.between(2, 8); left > 0; left--) {
+      later.add(
+          new Nemesis.ScheduledFault(swapMicros + left, new Fault.Rot(members.getFirst(), 0)));
+    }
+    nemesis.schedule(later);
+    limitArchives(SMALL_ARCHIVE_BYTES);
+    world.after(lagMicros + GAP_MICROS, () -> limitArchives(Long.MAX_VALUE));
+    return lagMicros + GAP_MICROS;
   }
 
   /// Stalls the shards' logs for a second at a time, until the faults end. Leaderless commits go on

@@ -496,6 +496,9 @@ public final class Simulation {
       // Other faults would delay most transfers until the horizon hides any wrong version.
       runFor(2 * SECONDS);
     }
+    if (faults.hasGaps()) {
+      runFor(faults.beginGaps());
+    }
     workAmidFaults();
     mixed.ifPresent(this::awaitProgressUnderLoad);
     if (plan.isSwarm() && SwarmPlans.hasLargeChunks(plan)) {

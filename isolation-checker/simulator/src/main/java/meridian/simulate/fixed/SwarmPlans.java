@@ -88,8 +88,8 @@ public final class SwarmPlans {
   private static SimulationPlan of(SimulationPlan full, SeededRandom chance, boolean isMixed) {
     Tuning tuning =
         tuning(full.tuning(), full.roundTripMicrosMax(), fewWaiters(full), isMixed, chance);
-    if (full.has(DisruptionKind.PARTIAL_RESTARTS)) {
-      // New members must need a transfer, and its source must flush meanwhile.
+    if (full.has(DisruptionKind.PARTIAL_RESTARTS) || full.has(DisruptionKind.GAPS)) {
+      // New and absent members must need a transfer, and its source must flush meanwhile.
       tuning = tuning.toBuilder().retainedEntries(0).flushMicros(100 * MILLIS).build();
     }
     return new SimulationPlan(
