@@ -171,7 +171,8 @@ final class MemberChange {
     if (isReady) {
       machine.requestLoggedVoting(now);
     }
-    if (isReady && !machine.mayChangeMembers()) {
+    boolean removes = !next.containsAll(newest.members());
+    if (isReady && (!machine.mayChangeMembers() || (removes && !machine.mayRemoveMembers()))) {
       return;
     }
     if (isReady && replica.mayPropose() && !configuredIn.equals(leader.ballot())) {

@@ -68,6 +68,12 @@ public interface StateMachine {
     return true;
   }
 
+  /// Returns whether a new configuration may omit a member. It may not while one could hold the
+  /// last copy of some rows (rule M32).
+  default boolean mayRemoveMembers() {
+    return true;
+  }
+
   /// Returns the last of some unapplied entries that a candidate must apply before it can lead, or
   /// 0. Those entries must prove that it is chosen (rule H18).
   default long slotNeededToLead(List<LogEntry> suffix) {

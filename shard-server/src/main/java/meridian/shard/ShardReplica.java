@@ -578,9 +578,12 @@ public final class ShardReplica implements StateMachine {
 
   @Override
   public boolean mayChangeMembers() {
-    return participant.leaderless().leadsWithoutPeriod()
-        && !participant.isAttaching()
-        && !hasGaps();
+    return participant.leaderless().leadsWithoutPeriod() && !participant.isAttaching();
+  }
+
+  @Override
+  public boolean mayRemoveMembers() {
+    return !hasGaps();
   }
 
   /// Whether an absent member may hold the last copy of some rows (rule M32).

@@ -229,6 +229,22 @@ class GapTest {
         List.of(A, B, C), fixture.machines.get(A).replica().group().configuration().members());
   }
 
+  /// Otherwise the sole survivor of a rebuild would never get a second replica.
+  @Test
+  void aShardWithAGapGainsMembers() {
+    damage(7);
+    continueWithoutB();
+    fixture.machines.put(D, fixture.new Machine(D, fixture.now()));
+    for (int second = 0; second < 10; second++) {
+      tell(A, A, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, B, C, D)));
+      fixture.run(1_000_000, A, C, D);
+    }
+    assertTrue(fixture.machines.get(A).replica().group().configuration().isMember(D));
+    assertThrows(CorruptRecord.class, () -> size(D, 7));
+    fixture.run(30_000_000, A, B, C, D);
+    assertEquals(Optional.of(2), size(D, 7));
+  }
+
   @Test
   void gapsSurviveTheWire() throws BadMessage {
     damage(7);
