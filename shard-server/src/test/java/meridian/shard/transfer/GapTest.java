@@ -43,8 +43,6 @@ import meridian.txn.Reading;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests damage that no reachable replica can repair (rules M32, M33). A leads and is damaged, C
 /// lags behind the log, and B has the only intact copy but is down.
@@ -149,16 +147,24 @@ class GapTest {
     assertEquals(before, c.outcomesAfter(SHARD, Optional.empty(), before.size(), Long.MAX_VALUE));
   }
 
+  @Test
+  void furtherDamageWithinAGapDoesNotSpoilTheLastCopy() {
+    assertThatFurtherDamageHealsAfterRunningWith(C);
+  }
+
+  @Test
+  void theLastCopyWaitsForAnIntactSender() {
+    assertThatFurtherDamageHealsAfterRunningWith(B);
+  }
+
   /// Only C has the later rows, so B must get them from C, however long that takes.
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void furtherDamageWithinAGapDoesNotSpoilTheLastCopy(boolean returnsWithoutC) {
+  private void assertThatFurtherDamageHealsAfterRunningWith(NodeId peer) {
     loseAllFiles();
     continueWithoutB();
     fixture.write(A, name(5), 5, A, C);
     fixture.run(1_000_000, A, C);
     loseAllFiles();
-    fixture.run(20_000_000, A, returnsWithoutC ? B : C);
+    fixture.run(20_000_000, A, peer);
     fixture.run(30_000_000, A, B, C);
     heal();
     assertEquals(List.of(Optional.of(2), Optional.of(5)), List.of(size(A, 4), size(A, 5)));
