@@ -71,8 +71,9 @@ public final class StateRepairer {
   private Optional<Fetch> fetch = Optional.empty();
   private final Map<StateExtent, Failures> failures = new LinkedHashMap<>();
 
-  /// Unrepairable damage that a read has met again, and that the store may not know of.
-  private Optional<StateExtent> recurring = Optional.empty();
+  /// Damage that a read or a transfer has met, and whose repair could not start at once. The store
+  /// may not know of it.
+  private Optional<StateExtent> wanted = Optional.empty();
 
   /// The number of chunks that the unfinished repair has received.
   private int chunks;
@@ -131,15 +132,19 @@ public final class StateRepairer {
     abandon();
   }
 
-  /// Schedules a repair, unless one is under way. Other damage is found again afterwards.
-  /// Unrepairable damage waits for its turn, or its readers would prevent all other repairs.
+  /// Schedules a repair ahead of those that nobody waits for. Unrepairable damage waits for its
+  /// turn instead, or its readers would prevent all other repairs (rule M33).
   public void found(CorruptRecord damaged) {
     damageCount++;
-    if (isUnrepairable(damaged.extent())) {
-      recurring = Optional.of(damaged.extent());
-    } else if (repair.isEmpty()) {
+    if (repair.isEmpty() && !isUnrepairable(damaged.extent())) {
       repair = Optional.of(Repair.of(damaged.extent()));
+    } else if (urgent().isEmpty()) {
+      wanted = Optional.of(damaged.extent());
     }
+  }
+
+  private Optional<StateExtent> urgent() {
+    return wanted.filter(extent -> !isUnrepairable(extent));
   }
 
   /// Whether no reachable peer seems to have an intact and current copy of a damaged extent.
@@ -179,16 +184,17 @@ public final class StateRepairer {
     repair = repair.or(() -> fetch.flatMap(Fetch::rest));
     if (repair.isEmpty() && now.monotonicMicros() >= pollAtMicros) {
       pollAtMicros = now.monotonicMicros() + RETRY_MICROS;
-      repair = nextInTurn().map(Repair::of);
+      repair = urgent().or(this::nextInTurn).map(Repair::of);
+      wanted = Optional.empty();
     }
     if (repair.isPresent() && !peers.get().isEmpty()) {
       request =
           Optional.of(
               new Request(slotShown(flushed), now.monotonicMicros() + RETRY_MICROS, tries + 1));
-      var wanted =
+      var asking =
           StateMessage.SnapshotFetch.ofRepair(
               shard, ballot, slotShown(flushed), repair.get().from());
-      peers.get().forEach(peer -> out.send(peer, wanted));
+      peers.get().forEach(peer -> out.send(peer, asking));
     } else {
       abandon();
     }
@@ -196,10 +202,9 @@ public final class StateRepairer {
 
   private Optional<StateExtent> nextInTurn() {
     List<StateExtent> known =
-        Stream.concat(state.damage(shard).stream().map(CorruptRecord::extent), recurring.stream())
+        Stream.concat(state.damage(shard).stream().map(CorruptRecord::extent), wanted.stream())
             .distinct()
             .toList();
-    recurring = Optional.empty();
     if (known.isEmpty()) {
       return Optional.empty();
     }
@@ -249,7 +254,7 @@ public final class StateRepairer {
     fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
     pollAtMicros = 0;
     failures.remove(damaged);
-    recurring = recurring.filter(other -> !other.equals(damaged));
+    wanted = wanted.filter(other -> !other.equals(damaged));
     chunks = repair.isEmpty() || isOfFetch ? 0 : chunks + 1;
     // The chunk reflects the peer's slot and horizon, so the state is partial until that slot.
     return Optional.of(m.flushWith(flushed.withHorizon(m.horizon()).withWholeFrom(m.sentAtSlot())));

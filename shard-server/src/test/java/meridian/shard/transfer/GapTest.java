@@ -164,7 +164,7 @@ class GapTest {
     fixture.write(A, name(5), 5, A, C);
     fixture.run(1_000_000, A, C);
     loseAllFiles();
-    fixture.run(20_000_000, A, peer);
+    fixture.run(60_000_000, A, peer);
     fixture.run(30_000_000, A, B, C);
     heal();
     assertEquals(List.of(Optional.of(2), Optional.of(5)), List.of(size(A, 4), size(A, 5)));
@@ -191,6 +191,16 @@ class GapTest {
     fixture.run(30_000_000, A, B, C);
     assertEquals(Optional.of(2), size(C, 8));
     assertThrows(CorruptRecord.class, () -> size(C, 7));
+  }
+
+  /// A round of attempts to repair them all takes longer than the failures are remembered.
+  @Test
+  void aTransferPassesOverManyDamagedRanges() {
+    for (int key = 0; key < KEYS; key++) {
+      damage(key);
+    }
+    fixture.run(KEYS * 15_000_000L, A, C);
+    assertTrue(fixture.slot(C) > fixture.slot(B));
   }
 
   @Test
