@@ -12,7 +12,7 @@ final class MutantSets {
   /// Mutants of different kinds of rules that a few seeds detect, cheap enough for every build.
   private static final Map<String, Integer> SAMPLE =
       Map.ofEntries(
-          entry("writers of a key do not exclude each other", 1),
+          entry("writers of a key do not exclude each other", 6),
           entry("unknown is taken for aborted by the client", 1),
           entry("a reader does not see who is about to write", 1),
           entry("locks are released when somebody says how it ended", 1));
