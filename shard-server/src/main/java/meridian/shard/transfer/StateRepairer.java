@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.entry.Ballot;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -44,7 +45,11 @@ public final class StateRepairer {
   /// Damage that is being repaired.
   ///
   /// @param from the start of the part that remains
-  private record Repair(StateExtent extent, Cursor from) {}
+  private record Repair(StateExtent extent, Cursor from) {
+    static Repair of(StateExtent extent) {
+      return new Repair(extent, Cursor.before(extent));
+    }
+  }
 
   /// A request for the rest of the repair, from a state that is no older than `slot`.
   ///
@@ -65,6 +70,10 @@ public final class StateRepairer {
   private Optional<Request> request = Optional.empty();
   private Optional<Fetch> fetch = Optional.empty();
   private final Map<StateExtent, Failures> failures = new LinkedHashMap<>();
+
+  /// Damage that a read or a transfer has met, and whose repair could not start at once. The store
+  /// may not know of it.
+  private Optional<StateExtent> wanted = Optional.empty();
 
   /// The number of chunks that the unfinished repair has received.
   private int chunks;
@@ -113,7 +122,7 @@ public final class StateRepairer {
   public void fetch(KeyRange keys, long slot) {
     if (fetch.isEmpty()) {
       var extent = new StateExtent.Versions(RowSpan.of(keys));
-      fetch = Optional.of(new Fetch(slot, Optional.of(new Repair(extent, Cursor.before(extent)))));
+      fetch = Optional.of(new Fetch(slot, Optional.of(Repair.of(extent))));
       abandon();
     }
   }
@@ -123,11 +132,19 @@ public final class StateRepairer {
     abandon();
   }
 
-  /// Schedules a repair, unless one is under way. Other damage is found again afterwards.
+  /// Schedules a repair ahead of those that nobody waits for. Unrepairable damage waits for its
+  /// turn instead, or its readers would prevent all other repairs (rule M33).
   public void found(CorruptRecord damaged) {
     damageCount++;
-    repair =
-        repair.or(() -> Optional.of(new Repair(damaged.extent(), Cursor.before(damaged.extent()))));
+    if (repair.isEmpty() && !isUnrepairable(damaged.extent())) {
+      repair = Optional.of(Repair.of(damaged.extent()));
+    } else if (urgent().isEmpty()) {
+      wanted = Optional.of(damaged.extent());
+    }
+  }
+
+  private Optional<StateExtent> urgent() {
+    return wanted.filter(extent -> !isUnrepairable(extent));
   }
 
   /// Whether no reachable peer seems to have an intact and current copy of a damaged extent.
@@ -167,22 +184,32 @@ public final class StateRepairer {
     repair = repair.or(() -> fetch.flatMap(Fetch::rest));
     if (repair.isEmpty() && now.monotonicMicros() >= pollAtMicros) {
       pollAtMicros = now.monotonicMicros() + RETRY_MICROS;
-      List<CorruptRecord> known = state.damage(shard);
-      if (!known.isEmpty()) {
-        found(known.get(Math.floorMod(polls++, known.size())));
-      }
+      repair = urgent().or(this::nextInTurn).map(Repair::of);
+      wanted = Optional.empty();
     }
     if (repair.isPresent() && !peers.get().isEmpty()) {
       request =
           Optional.of(
               new Request(slotShown(flushed), now.monotonicMicros() + RETRY_MICROS, tries + 1));
-      var wanted =
+      var asking =
           StateMessage.SnapshotFetch.ofRepair(
               shard, ballot, slotShown(flushed), repair.get().from());
-      peers.get().forEach(peer -> out.send(peer, wanted));
+      peers.get().forEach(peer -> out.send(peer, asking));
     } else {
       abandon();
     }
+  }
+
+  private Optional<StateExtent> nextInTurn() {
+    List<StateExtent> known =
+        Stream.concat(state.damage(shard).stream().map(CorruptRecord::extent), wanted.stream())
+            .distinct()
+            .toList();
+    if (known.isEmpty()) {
+      return Optional.empty();
+    }
+    damageCount++;
+    return Optional.of(known.get(Math.floorMod(polls++, known.size())));
   }
 
   /// Counts the request that has timed out, if there is one.
@@ -227,6 +254,7 @@ public final class StateRepairer {
     fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
     pollAtMicros = 0;
     failures.remove(damaged);
+    wanted = wanted.filter(other -> !other.equals(damaged));
     chunks = repair.isEmpty() || isOfFetch ? 0 : chunks + 1;
     // The chunk reflects the peer's slot and horizon, so the state is partial until that slot.
     return Optional.of(m.flushWith(flushed.withHorizon(m.horizon()).withWholeFrom(m.sentAtSlot())));
