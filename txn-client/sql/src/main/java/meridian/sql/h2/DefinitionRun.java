@@ -1,7 +1,10 @@
 package meridian.sql.h2;
 
 import java.sql.SQLException;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.BoundDefinition;
@@ -13,16 +16,19 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.define.CatalogNames;
 import meridian.sql.define.DefinitionChange;
 import meridian.sql.lower.BoundKeys;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
 import meridian.sql.types.Type;
 import org.h2.api.ErrorCode;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.Table;
+import org.h2.util.HasSQL;
 import org.h2.value.DataType;
 import org.h2.value.Value;
 
@@ -46,9 +52,37 @@ final class DefinitionRun {
       engine.execute(sql);
     }
     change.bound().index().ifPresent(this::create);
+    refuseCircularView();
     if (change.bound().statement().actions().contains(new SchemaAction.Materialize(true))
         && !change.bound().statement().createsSubject()) {
       checkRefreshedTypes(engine.table(change.bound().subject()).orElseThrow());
+    }
+  }
+
+  /// H2 lets a replaced view read itself, and then overflows the stack whenever it loads the view.
+  private void refuseCircularView() {
+    BoundDefinition bound = change.bound();
+    if (bound.query().isEmpty()
+        || bound.statement().parts().stream()
+            .noneMatch(
+                part ->
+                    part instanceof Statement.Words(String text)
+                        && text.toUpperCase(Locale.ROOT).contains("REPLACE"))
+        || !(engine.catalog().named(bound.subject()).orElse(null) instanceof ViewDefinition old)) {
+      return;
+    }
+    String query = engine.session().prepare(bound.query()).getPlanSQL(HasSQL.DEFAULT_SQL_FLAGS);
+    var pending =
+        new ArrayDeque<>(
+            List.of(new ViewDefinition(0, "", List.of(), query, List.of(), "", List.of())));
+    var reached = new HashSet<ViewDefinition>();
+    while (!pending.isEmpty()) {
+      engine.catalog().viewsReadBy(pending.remove()).stream()
+          .filter(reached::add)
+          .forEach(pending::add);
+    }
+    if (reached.contains(old)) {
+      throw new SqlError("42P17", "view " + old.name() + " would read itself");
     }
   }
 
