@@ -145,7 +145,7 @@ final class ConnectionHandler implements InvocationHandler, ScriptPreparer {
               .locking()
               .requestStrongerLevel((int) given[0] > Connection.TRANSACTION_READ_COMMITTED);
       case "getMetaData" -> {
-        session.refresh();
+        session.refreshKnown();
         return JdbcMetadata.ofDatabase(session, self, url);
       }
       default -> {

@@ -12,12 +12,14 @@ import meridian.client.Transaction;
 import meridian.model.TxnId;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
 
-/// Maintains a connection's cached copy of the catalog.
+/// Maintains a connection's cached copy of the catalog, or of the part that it has used.
 ///
 /// A stale catalog is safe, because each statement checks the stamps (definition versions) of its
 /// tables. But stamps do not reveal a catalog that the store never had: one from a transaction that
@@ -88,13 +90,48 @@ final class CatalogCache {
     }
   }
 
-  /// Reads all definitions.
+  /// Reads the definitions again, to the same extent.
   void load(ReadTransaction tx) throws SQLException {
+    install(tx, CatalogIndex.read(tx, catalog().extent()));
+  }
+
+  /// Loads more definitions, from a snapshot. An open transaction would conflict with every schema
+  /// change if it read them itself, so it does that only after a change of its own.
+  void extend(Extent more, Optional<Transaction> open) throws SQLException {
+    if (catalog().extent().covers(more)) {
+      return;
+    }
+    try {
+      if (open.isPresent() && hasChanged()) {
+        install(open.get(), CatalogIndex.extend(open.get(), catalog(), more));
+        return;
+      }
+      confirm(
+          kv.<TxnId, SQLException>read(
+              ReadOptions.SESSION,
+              tx -> {
+                install(
+                    tx,
+                    unconfirmedBy.isPresent()
+                        ? CatalogIndex.read(tx, catalog().extent().plus(more))
+                        : CatalogIndex.extend(tx, catalog(), more));
+                return tx.id();
+              }));
+    } catch (MeridianException failed) {
+      throw translated(failed);
+    }
+  }
+
+  /// Installs a catalog that an attempt has read.
+  void install(ReadTransaction tx, Catalog read) throws SQLException {
     Catalog before = catalog();
-    Catalog read = Catalog.read(tx);
     try {
       if (!read.equals(before)) {
-        engine.install(read);
+        if (unconfirmedBy.stream().allMatch(tx.id()::equals)) {
+          engine.installRead(read);
+        } else {
+          engine.install(read); // `before` may lack definitions that its own are connected to
+        }
       }
     } catch (SQLException | RuntimeException unfit) {
       engine.install(before);

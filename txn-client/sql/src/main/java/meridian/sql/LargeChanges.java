@@ -32,8 +32,11 @@ public final class LargeChanges {
   private final Engine engine;
   private final UserTransaction transaction;
   private final LockSettings settings;
+  private final StatementPlanner planner;
 
-  LargeChanges(Engine engine, UserTransaction transaction, LockSettings settings) {
+  LargeChanges(
+      Engine engine, UserTransaction transaction, LockSettings settings, StatementPlanner planner) {
+    this.planner = planner;
     this.engine = engine;
     this.transaction = transaction;
     this.settings = settings;
@@ -93,6 +96,7 @@ public final class LargeChanges {
 
   private Optional<TableDefinition> alteredTable(StatementText sql) throws SQLException {
     transaction.refreshCatalog();
+    planner.loadFor(sql);
     return engine
         .plan(sql, number -> ValueNull.INSTANCE)
         .translation()

@@ -19,6 +19,11 @@ final class NameSuggestions {
 
   private NameSuggestions() {}
 
+  static boolean appliesTo(SQLException error) {
+    String message = SqlErrorTranslator.explained(error).getMessage();
+    return NOT_FOUND.matcher(String.valueOf(message).strip()).matches();
+  }
+
   /// Returns the error with a suggested name, or unchanged if no existing name is similar.
   static SQLException with(SQLException error, Catalog catalog) {
     Matcher missing = NOT_FOUND.matcher(String.valueOf(error.getMessage()).strip());

@@ -14,6 +14,7 @@ import meridian.client.Transaction;
 import meridian.client.Work;
 import meridian.model.Limits;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Truncation;
@@ -140,6 +141,7 @@ final class SchemaChanges {
 
   private <T> T inSteps(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
+    known.extend(Extent.WHOLE, Optional.empty()); // each step compares whole catalogs
     var result = new AtomicReference<T>();
     if (new OnlineSchemaChange(kv, engine)
         .run((tx, stored) -> withoutRows(tx, plan, work, cost, result))) {

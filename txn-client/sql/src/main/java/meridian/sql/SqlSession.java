@@ -18,7 +18,9 @@ import meridian.model.Isolation;
 import meridian.model.Timestamp;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.SharedSequences;
@@ -79,13 +81,13 @@ public final class SqlSession implements AutoCloseable {
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     this.known = new CatalogCache(kv, engine);
     this.transaction = new UserTransaction(kv, engine, known, locking);
-    this.planner = new StatementPlanner(engine, transaction);
     this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
     this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);
     this.openQuery = new StreamingQuery(kv, engine, known);
+    this.planner = new StatementPlanner(engine, transaction, openQuery);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
-      engine.install(kv.read(ReadOptions.SESSION, Catalog::read));
+      engine.install(kv.read(ReadOptions.SESSION, tx -> CatalogIndex.read(tx, Extent.COMMON)));
       engine.setStatistics(new Statistics(database));
     } catch (MeridianException unreachable) {
       engine.close();
@@ -104,7 +106,7 @@ public final class SqlSession implements AutoCloseable {
   }
 
   public LargeChanges largeChanges() {
-    return new LargeChanges(engine, transaction, locking);
+    return new LargeChanges(engine, transaction, locking, planner);
   }
 
   public AdvisoryLocks advisoryLocks() {
@@ -138,16 +140,29 @@ public final class SqlSession implements AutoCloseable {
     dispatcher.reportCatalogTo(listener);
   }
 
-  /// The definitions that the last statement has used, without a request to the store.
+  /// The definitions that the last statement has used, without a request to the store. Of a large
+  /// schema, it may lack all others.
   public Catalog knownCatalog() {
     return engine.catalog();
   }
 
-  /// Loads the schema changes of other sessions.
+  /// Loads all definitions, with the schema changes of other sessions.
   ///
   /// @return whether the catalog may have changed
   public boolean refresh() throws SQLException {
-    return transaction.refreshCatalog();
+    boolean wasPartial = planner.load(Extent.WHOLE);
+    return transaction.refreshCatalog() || wasPartial;
+  }
+
+  /// Loads the changes of other sessions to the [#knownCatalog].
+  public void refreshKnown() throws SQLException {
+    transaction.refreshCatalog();
+  }
+
+  /// Adds the relation with a name to the [#knownCatalog], and returns it.
+  public Optional<Definition.Named> relation(List<String> name) throws SQLException {
+    planner.load(StatementNeeds.ofName(name, searchPath()));
+    return knownCatalog().named(searchPath().relation(name));
   }
 
   /// If the open transaction is READ ONLY and has a snapshot, lets its later queries stream from

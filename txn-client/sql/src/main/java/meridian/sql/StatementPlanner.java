@@ -2,12 +2,13 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.util.function.IntFunction;
+import meridian.sql.catalog.Extent;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.syntax.StatementText;
 
-/// Plans a session's statements, with a newer catalog if the cached one does not suffice.
-record StatementPlanner(Engine engine, UserTransaction transaction) {
+/// Plans a session's statements, with a newer or wider catalog if the cached one does not suffice.
+record StatementPlanner(Engine engine, UserTransaction transaction, StreamingQuery openQuery) {
   ClassifiedStatement plan(StatementText sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
 
@@ -29,19 +30,37 @@ record StatementPlanner(Engine engine, UserTransaction transaction) {
 
   private ClassifiedStatement planWithNewest(
       StatementText sql, IntFunction<org.h2.value.Value> parameters) throws SQLException {
-    try {
-      return engine.plan(sql, parameters);
-    } catch (SQLException wrong) {
-      // The statement may refer to an object that another connection has created.
-      if (isAboutSyntax(wrong) || !transaction.refreshCatalog()) {
-        throw NameSuggestions.with(SqlErrorTranslator.explained(wrong), engine.catalog());
-      }
+    for (boolean isRefreshed = false; ; isRefreshed = true) {
+      loadFor(sql);
       try {
         return engine.plan(sql, parameters);
-      } catch (SQLException stillWrong) {
-        throw NameSuggestions.with(SqlErrorTranslator.explained(stillWrong), engine.catalog());
+      } catch (SQLException wrong) {
+        // The statement may refer to an object that another connection has created.
+        boolean mayBeStale = !isAboutSyntax(wrong) && !isRefreshed && transaction.refreshCatalog();
+        // A suggestion may be any name.
+        if (!mayBeStale && !(NameSuggestions.appliesTo(wrong) && load(Extent.WHOLE))) {
+          throw NameSuggestions.with(SqlErrorTranslator.explained(wrong), engine.catalog());
+        }
       }
     }
+  }
+
+  /// Loads the definitions that a statement may use. Some can show that it needs others.
+  void loadFor(StatementText sql) throws SQLException {
+    boolean mayNeedMore = true;
+    while (mayNeedMore && !engine.catalog().extent().isWhole()) {
+      mayNeedMore = load(StatementNeeds.of(sql, engine.searchPath()));
+    }
+  }
+
+  /// Extends the catalog, and returns whether that was necessary.
+  boolean load(Extent needed) throws SQLException {
+    if (engine.catalog().extent().covers(needed)) {
+      return false;
+    }
+    openQuery.displace();
+    transaction.extendCatalog(needed);
+    return true;
   }
 
   private static boolean isAboutSyntax(SQLException error) {

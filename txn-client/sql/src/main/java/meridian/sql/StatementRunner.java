@@ -10,7 +10,9 @@ import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.ClassifiedStatement;
@@ -31,6 +33,9 @@ import org.h2.api.ErrorCode;
 final class StatementRunner {
   /// The maximum number of catalog reloads per attempt after concurrent schema changes.
   private static final int RELOADS_MAX = 1;
+
+  /// How often a schema change loads the owners of the names that it chose, before it loads all.
+  private static final int EXTENSIONS_MAX = 8;
 
   private final Database kv;
   private final Engine engine;
@@ -93,6 +98,7 @@ final class StatementRunner {
     Optional<Transaction.Mark> mark = writer.map(Transaction::mark);
     Catalog atFirst = engine.catalog();
     int reloads = 0;
+    int extensions = 0;
     Sequences.StatementAllocation numbers = engine.sequences().draw();
     try {
       for (int number = 1; ; numbers.rewind()) {
@@ -129,10 +135,19 @@ final class StatementRunner {
             continue;
           }
           if (!isOutdated && outcome.error().isEmpty()) {
-            locks.ifPresent(RowLocks::succeed);
             if (outcome.changed().isPresent()) {
-              accept(plan, outcome.changed().get(), before, writer.orElseThrow());
+              Catalog after = outcome.changed().get();
+              Catalog required = required(tx, before, after, extensions);
+              if (!required.definitions().equals(before.definitions())) {
+                undo(writer, mark, before, defines);
+                known.install(tx, required);
+                extensions++;
+                number = 1;
+                continue;
+              }
+              accept(plan, after.covering(required.extent()), before, writer.orElseThrow());
             }
+            locks.ifPresent(RowLocks::succeed);
             return outcome.result().orElseThrow();
           }
           undo(writer, mark, before, defines);
@@ -168,6 +183,17 @@ final class StatementRunner {
       numbers.end();
       engine.end();
     }
+  }
+
+  /// Returns the catalog that a schema change should have started from. If that has more
+  /// definitions than `before`, the change may have taken one of their names, and must run again.
+  private static Catalog required(
+      ReadTransaction tx, Catalog before, Catalog after, int extensions) {
+    Extent extent =
+        before.extent().isWhole() || extensions == EXTENSIONS_MAX
+            ? Extent.WHOLE
+            : CatalogIndex.requiredBy(before, after);
+    return before.extent().covers(extent) ? before : CatalogIndex.extend(tx, before, extent);
   }
 
   /// Locks the rows of a run, and returns whether its result stands. Otherwise undoes its writes.

@@ -21,6 +21,7 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.ClassifiedStatement;
@@ -229,6 +230,14 @@ final class UserTransaction implements AutoCloseable {
   /// Loads the schema changes of other sessions, and returns whether there may have been any.
   boolean refreshCatalog() throws SQLException {
     return held.isEmpty() && waits.during(() -> known.refresh(open));
+  }
+
+  void extendCatalog(Extent more) throws SQLException {
+    waits.during(
+        () -> {
+          known.extend(more, open);
+          return true;
+        });
   }
 
   Optional<Snapshot> heldSnapshot() {

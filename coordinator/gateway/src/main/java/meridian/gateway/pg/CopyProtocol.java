@@ -29,6 +29,7 @@ import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import org.h2.value.Value;
@@ -44,8 +45,9 @@ record CopyProtocol(
   Result table(Command.CopyTable copy, ZoneId zone, boolean isLast) throws SQLException {
     // A refresh within a transaction makes it conflict with every schema change, such as those of
     // pg_restore's other jobs.
-    if (!(copy.isIn() && sql.isInTransaction() && isCurrent(copy.table()))) {
-      sql.refresh();
+    Optional<Definition.Named> known = sql.relation(copy.table());
+    if (!(copy.isIn() && sql.isInTransaction() && isCurrent(known))) {
+      sql.refreshKnown();
     }
     String stored = sql.searchPath().relation(copy.table());
     String table = "public." + Ddl.quoted(stored);
@@ -82,8 +84,9 @@ record CopyProtocol(
   }
 
   /// Whether the session has the stored definition of a table.
-  private boolean isCurrent(List<String> name) throws SQLException {
-    Optional<TableDefinition> known = sql.knownCatalog().table(sql.searchPath().relation(name));
+  private boolean isCurrent(Optional<Definition.Named> relation) throws SQLException {
+    Optional<TableDefinition> known =
+        relation.flatMap(one -> sql.knownCatalog().table(one.number()));
     try {
       return known.isPresent()
           && sql.database()

@@ -33,7 +33,7 @@ final class DeferredForeignKeys {
   }
 
   /// Takes note of a statement that has succeeded.
-  void observe(List<Node> statement) {
+  void observe(List<Node> statement) throws SQLException {
     int action = statement.size() - 3;
     if (!SqlTree.has(statement, 0, "alter", "table")
         || !SqlTree.has(statement, action + 1, "trigger", "all")) {
@@ -44,8 +44,8 @@ final class DeferredForeignKeys {
         SqlTree.has(statement, action - 2, ".")
             ? List.of(statement.get(action - 3).text(), table)
             : List.of(table);
-    sql.knownCatalog()
-        .table(sql.searchPath().relation(name))
+    sql.relation(name)
+        .filter(TableDefinition.class::isInstance)
         .ifPresent(
             found -> {
               disabled = new HashSet<>(disabled);

@@ -385,7 +385,7 @@ final class PgSession implements AutoCloseable {
     var types = new ArrayList<Integer>();
     var domains = new ArrayList<DomainParameter>();
     if (!prepare.types().isEmpty()) {
-      sql.refresh(); // another session may have created a domain
+      sql.refreshKnown(); // another session may have created a domain
     }
     for (List<Node> type : prepare.types()) {
       Optional<DomainParameter> domain = DomainParameter.of(types.size(), type, sql);

@@ -57,7 +57,7 @@ final class StatementDescriber {
     if (isIncomplete) {
       if (!isCheckedLater
           && SqlTree.any(query.orElseThrow().nodes(), (level, i) -> level.get(i).is("from"))) {
-        sql.refresh();
+        sql.refreshKnown();
       }
       planner
           .parameterTypes(query.orElseThrow(), types)
@@ -78,7 +78,7 @@ final class StatementDescriber {
 
   /// Reads the current schema, and updates the types that were inferred from another one.
   private void refresh(PgPreparedStatement statement) throws SQLException {
-    sql.refresh();
+    sql.refreshKnown();
     Optional<PgPreparedStatement.Inference> origin = statement.inference();
     if (origin.isPresent() && origin.get().schemaVersion() != sql.knownCatalog().version()) {
       inferTypes(statement, origin.get().given());

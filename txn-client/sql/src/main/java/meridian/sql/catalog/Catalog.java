@@ -28,12 +28,23 @@ import meridian.sql.codec.TupleWriter;
 /// that uses a table reads only that table's stamp, the version of its definition.
 ///
 /// @param numberLast the highest number assigned to a definition
-public record Catalog(long version, long numberLast, NavigableMap<Long, Definition> definitions) {
+/// @param extent which of the stored definitions it holds
+public record Catalog(
+    long version, long numberLast, NavigableMap<Long, Definition> definitions, Extent extent) {
   /// The catalog of a store in which SQL has never been used.
   public static final Catalog EMPTY = new Catalog(0, 0, new TreeMap<>());
 
   public Catalog {
     definitions = Collections.unmodifiableNavigableMap(new TreeMap<>(definitions));
+  }
+
+  /// Creates a catalog that holds all definitions.
+  public Catalog(long version, long numberLast, NavigableMap<Long, Definition> definitions) {
+    this(version, numberLast, definitions, Extent.WHOLE);
+  }
+
+  public Catalog covering(Extent other) {
+    return new Catalog(version, numberLast, definitions, other);
   }
 
   /// Whether a recovery lies between this version and another; see [CatalogFence].
@@ -137,14 +148,14 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   public Catalog with(Definition definition) {
     var changed = new TreeMap<>(definitions);
     changed.put(definition.number(), definition);
-    return new Catalog(version, Math.max(numberLast, definition.number()), changed);
+    return new Catalog(version, Math.max(numberLast, definition.number()), changed, extent);
   }
 
   public Catalog mapTables(UnaryOperator<TableDefinition> change) {
     var changed = new TreeMap<>(definitions);
     changed.replaceAll(
         (number, one) -> one instanceof TableDefinition table ? change.apply(table) : one);
-    return new Catalog(version, numberLast, changed);
+    return new Catalog(version, numberLast, changed, extent);
   }
 
   /// Returns a copy with other tables, views and sequences, and the same version.
@@ -159,7 +170,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
       Definition old = definitions.getOrDefault(definition.number(), definition);
       changed.put(definition.number(), old.equals(definition) ? old : definition);
     }
-    return new Catalog(version, highestNumber, changed);
+    return new Catalog(version, highestNumber, changed, extent);
   }
 
   /// Returns the next catalog version, with one table's definition replaced.
@@ -169,13 +180,27 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
 
   /// Reads the catalog from the store.
   public static Catalog read(ReadTransaction tx) {
+    return decode(rows(tx));
+  }
+
+  private static Map<Key, Value> rows(ReadTransaction tx) {
     var rows = new TreeMap<Key, Value>();
     tx.scan(SqlKeyLayout.definitions()).list().forEach(row -> rows.put(row.key(), row.value()));
-    return decode(rows);
+    return rows;
+  }
+
+  /// Whether the stored definitions can be used without the renaming of [DistinctNames].
+  static boolean hasDistinctNames(ReadTransaction tx) {
+    Catalog stored = asStored(rows(tx));
+    return DistinctNames.of(stored).equals(stored);
   }
 
   /// Decodes the rows of [SqlKeyLayout#definitions].
   public static Catalog decode(Map<Key, Value> rows) {
+    return DistinctNames.of(asStored(rows));
+  }
+
+  private static Catalog asStored(Map<Key, Value> rows) {
     var definitions = new TreeMap<Long, Definition>();
     var counts = new long[2];
     for (var row : rows.entrySet()) {
@@ -186,7 +211,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
       }
     }
-    return DistinctNames.of(new Catalog(counts[0], counts[1], definitions));
+    return new Catalog(counts[0], counts[1], definitions);
   }
 
   /// The version of the definitions in the store.
@@ -256,7 +281,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
             definition instanceof TableDefinition table && concerned.contains(number)
                 ? table.stamped(next)
                 : definition);
-    return new Catalog(next, last, after);
+    return new Catalog(next, last, after, extent);
   }
 
   /// Returns the tables that changed, or that a changed definition references through a foreign key
@@ -334,7 +359,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
   public Catalog without(Collection<Long> numbers) {
     var left = new TreeMap<>(definitions);
     numbers.forEach(left::remove);
-    return new Catalog(version, numberLast, left);
+    return new Catalog(version, numberLast, left, extent);
   }
 
   /// Deletes the record of a dropped table or index whose keys are all deleted. The version is
@@ -347,6 +372,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
       tx.delete(SqlKeyLayout.fillPosition(dropped.table(), dropped.index()));
     }
     tx.delete(SqlKeyLayout.definition(dropped.number()));
+    tx.delete(SqlKeyLayout.listing(Extent.COMMON_TERM, dropped.number()));
   }
 
   /// Whether the store still has the record of a dropped table or index.
@@ -383,6 +409,7 @@ public record Catalog(long version, long numberLast, NavigableMap<Long, Definiti
         tx.delete(SqlKeyLayout.definition(number));
       }
     }
+    CatalogIndex.write(tx, before, this);
   }
 
   /// Returns the part of this catalog that a change may have made impossible to load: the changed

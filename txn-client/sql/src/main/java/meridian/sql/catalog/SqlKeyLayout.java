@@ -18,6 +18,10 @@ public final class SqlKeyLayout {
   /// The key of the catalog version and of the highest assigned definition number.
   static final Key VERSION = Key.wrap(of(0).nullValue().toBytes());
 
+  /// The key of the catalog version for which the [CatalogIndex] is complete. The index lies beyond
+  /// [#definitions], where earlier releases do not look, but within the prefix of their grants.
+  static final Key INDEXED_VERSION = Key.wrap(of(0).beyond().nullValue().toBytes());
+
   /// The keys that are [reserved][#isReserved].
   public static final KeyRange NUMBERED =
       new KeyRange(
@@ -141,6 +145,24 @@ public final class SqlKeyLayout {
     byte[] bytes = definition.unsafeBytes();
     int from = of(0).toBytes().length;
     return new TupleReader(Arrays.copyOfRange(bytes, from, bytes.length)).integer();
+  }
+
+  /// Returns the key that lists a definition under a term of the [CatalogIndex].
+  static Key listing(String term, long number) {
+    return Key.wrap(of(0).beyond().text(term).integer(number).toBytes());
+  }
+
+  static KeyRange listings(String term) {
+    return under(of(0).beyond().text(term).toBytes());
+  }
+
+  /// The number of the definition that a key of the [CatalogIndex] lists.
+  static long listed(Key listing) {
+    byte[] bytes = listing.unsafeBytes();
+    int from = of(0).beyond().toBytes().length;
+    var in = new TupleReader(Arrays.copyOfRange(bytes, from, bytes.length));
+    in.text();
+    return in.integer();
   }
 
   /// Returns the prefix of a table's rows, or of the entries of one of its indexes.

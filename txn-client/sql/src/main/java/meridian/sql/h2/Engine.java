@@ -282,19 +282,43 @@ public final class Engine implements AutoCloseable {
     if (definitions.isOfOtherEpoch(catalog)) {
       sequences.discardReserved();
     }
-    KvSchema fresh = emptySchema();
+    invalid = load(emptySchema(), definitions, definitions);
+    lastValues.restore();
+  }
+
+  /// Installs a catalog that was read from the store. If it only adds definitions to the same
+  /// version, H2 keeps the others, to which those cannot be connected.
+  public void installRead(Catalog read) throws SQLException {
+    if (read.version() != catalog.version()
+        || catalog.extent().isWhole()
+        || !read.definitions().entrySet().containsAll(catalog.definitions().entrySet())) {
+      install(read);
+      return;
+    }
+    if (read.definitions().size() > catalog.definitions().size()) {
+      setRun(Optional.empty());
+      invalidatePlans(); // even if H2 does not know the kind of a new definition
+    }
+    List<Long> held = catalog.all(Definition.Named.class).stream().map(Definition::number).toList();
+    invalid.putAll(load(schema.orElseThrow(), read.without(held), read));
+  }
+
+  /// Adds a part of a catalog to H2's schema, and returns the errors of its invalid expressions.
+  private SortedMap<String, String> load(KvSchema target, Catalog part, Catalog definitions)
+      throws SQLException {
+    SortedMap<String, String> errors;
     var order = (CancellableCollation) h2.database().getCompareMode();
     order.setEnabled(false); // ignore cancellation: a cancelled statement must restore its catalog
     installing = Optional.of(definitions);
     try {
-      invalid = new CatalogInstaller(this, fresh, definitions, sequences).install();
-      lastValues.restore();
+      errors = new CatalogInstaller(this, target, part, sequences).install();
     } finally {
       order.setEnabled(true);
       installing = Optional.empty();
     }
     catalog = definitions;
     numberLast = definitions.numberLast();
+    return errors;
   }
 
   private KvSchema emptySchema() {

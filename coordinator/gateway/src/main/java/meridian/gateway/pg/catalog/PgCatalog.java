@@ -77,13 +77,11 @@ public final class PgCatalog {
     }
     int from = SqlTree.find(statement, 0, "from");
     if (SqlTree.any(statement, (level, i) -> level.get(i).isAny(SEQUENCE_COLUMNS))) {
-      session.refresh();
+      session.refreshKnown();
     }
     List<String> name =
         SqlTree.tail(statement, from + 1).stream().filter(Node::isName).map(Node::text).toList();
-    return !name.isEmpty()
-        && session.knownCatalog().named(session.searchPath().relation(name)).orElse(null)
-            instanceof Definition.Sequence;
+    return !name.isEmpty() && session.relation(name).orElse(null) instanceof Definition.Sequence;
   }
 
   private boolean hasSystemName(List<Node> statement) throws SQLException {
