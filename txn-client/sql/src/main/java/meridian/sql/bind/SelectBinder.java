@@ -20,6 +20,7 @@ import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import meridian.sql.types.Type;
 
 /// Binds one SELECT with its ORDER BY.
@@ -79,7 +80,7 @@ final class SelectBinder {
     scope.sets = Optional.empty();
     select
         .where()
-        .map(ImpliedEqualities::with)
+        .map(this::withImplied)
         .orElse(List.of())
         .forEach(condition -> block.where.add(binder.expressions.filter(condition, scope)));
     scope.sets = Optional.of(sets);
@@ -135,6 +136,20 @@ final class SelectBinder {
   }
 
   /// Lowerings take equal trees for one value, so a repeated volatile call gets a tree of its own.
+  /// Returns a WHERE clause, followed by the conditions that it implies and that help a join.
+  private List<Expr> withImplied(Expr where) {
+    var all = new ArrayList<>(ImpliedConditions.with(where));
+    if (binder.isIn(Place.STATEMENT)) {
+      // Through JDBC, a text compared with a number fails on rows that other terms may exclude.
+      all.addAll(
+          ImpliedConditions.filters(
+              where,
+              literal ->
+                  binder.isGateway() || literal.token().category() == Token.Category.STRING));
+    }
+    return all;
+  }
+
   private void addOutput(Field field) {
     Typed value = field.value();
     while (value.has(Sql.Trait.VOLATILE) && Field.values(block.fields).contains(value)) {

@@ -12,7 +12,17 @@ public final class TupleReader {
   private int at;
 
   public TupleReader(byte[] in) {
+    this(in, 0);
+  }
+
+  /// Begins with the element at an earlier reader's [#position].
+  public TupleReader(byte[] in, int start) {
     this.in = in;
+    this.at = start;
+  }
+
+  public int position() {
+    return at;
   }
 
   /// The bytes that have not been read.

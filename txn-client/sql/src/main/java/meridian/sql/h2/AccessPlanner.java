@@ -46,6 +46,8 @@ final class AccessPlanner {
   /// H2 examines thousands of orders of a large join, in which the same situations recur.
   private final Map<TableFilter, Map<Situation, Choice>> choices = new WeakHashMap<>();
 
+  private final Map<TableFilter, Double> filterShares = new WeakHashMap<>();
+
   /// @param cost in H2's unit
   private record Prefix(double rows, double cost) {}
 
@@ -172,6 +174,10 @@ final class AccessPlanner {
       double share = wanted < 1 && IndexOrder.isSortedBy(filter, computed.get()) ? wanted : 1;
       double cost = searchCost(false, before.rows(), Math.max(1, share * rows));
       paths.add(new Path(computed.get(), cost, share));
+    }
+    // A computed index's estimate already has the conditions that it serves.
+    if (order.length > 1 && computed.isEmpty()) {
+      rowsLeft *= filterShares.computeIfAbsent(filter, FilterShares::of);
     }
     return new Choice(Collections.min(paths, Comparator.comparingDouble(Path::cost)), rowsLeft);
   }

@@ -372,8 +372,8 @@ final class KvIndex extends Index {
     /// Whether reads wait for the store instead of speculating.
     private final boolean waits;
 
-    /// Whether this is a full scan, whose row count updates the table's estimate.
-    private final boolean isOfAll;
+    /// Whether this is a full scan. If it waits, its row count updates the table's estimate.
+    private final boolean isUnbounded;
 
     private KeyRange left;
     private List<Row> page = List.of();
@@ -386,7 +386,7 @@ final class KvIndex extends Index {
       this.left = range;
       this.reverse = reverse;
       this.waits = waits;
-      this.isOfAll = isRows() && waits && range.equals(SqlKeyLayout.under(prefix));
+      this.isUnbounded = isRows() && range.equals(SqlKeyLayout.under(prefix));
     }
 
     @Override
@@ -410,7 +410,11 @@ final class KvIndex extends Index {
               : Math.clamp(seen * PAGE_GROWTH, firstPageRows, Limits.PAGE_ROWS_MAX);
       int limit = left.isPoint() ? 0 : pageRows;
       var wanted = new Wanted(left, limit, reverse);
-      Known known = kv.isNew() ? kv.run().own(wanted) : kv.run().rows(wanted, waits);
+      // A guess that a full scan ends here would cost a run of the statement for each page.
+      Known known =
+          kv.isNew()
+              ? kv.run().own(wanted)
+              : kv.run().rows(wanted, waits || (isUnbounded && seen > 0));
       List<Entry> entries = known.rows();
       seen += entries.size();
       kv.indexes().existingRows().charge(entries);
@@ -430,10 +434,15 @@ final class KvIndex extends Index {
                 ? new KeyRange(left.start(), Optional.of(last))
                 : new KeyRange(last.next(), left.end());
       }
-      kv.observe(seen, isOfAll && left.isEmpty());
-      return rows(kv.beforeImages().ofRange(covered, entries, reverse)).stream()
-          .map(row -> kv.format().decode(row.value()))
-          .toList();
+      kv.observe(seen, isUnbounded && waits && left.isEmpty());
+      RowFormat format = kv.format();
+      // The only row of a search is usually read whole.
+      return Loops.map(
+          rows(kv.beforeImages().ofRange(covered, entries, reverse)),
+          row ->
+              left.isEmpty() && seen == 1
+                  ? format.decode(row.value())
+                  : format.decodeLazily(row.value()));
     }
 
     private List<Entry> rows(List<Entry> entries) {

@@ -22,7 +22,7 @@ import org.h2.table.TableFilter;
 final class RowConditions {
   private static final Field PAIR = H2Internals.field(ConditionAndOr.class, "andOrType");
   private static final Field CHAIN = H2Internals.field(ConditionAndOrN.class, "andOrType");
-  private static final Field OPERATOR = H2Internals.field(Comparison.class, "compareType");
+  static final Field OPERATOR = H2Internals.field(Comparison.class, "compareType");
 
   enum Relation {
     EQUAL,

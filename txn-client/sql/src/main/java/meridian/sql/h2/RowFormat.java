@@ -11,12 +11,19 @@ import meridian.sql.codec.TupleWriter;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
 import org.h2.table.Column;
+import org.h2.value.DataType;
 
 /// Encodes a table's rows as key-value pairs.
 ///
 /// A row's key ends with its primary key, or with a generated row number if there is none. Its
 /// value holds all columns, ordered by stored position.
 final class RowFormat {
+  private static final int ROW_BYTES = 80;
+  private static final int SMALL_VALUE_BYTES = 32;
+
+  /// The overhead of a text, of bytes or of a decimal number.
+  private static final int LARGE_VALUE_BYTES = 100;
+
   private final KvTable table;
   private final TableStorageLayout layout;
 
@@ -25,6 +32,11 @@ final class RowFormat {
 
   /// The column at each position of a stored row; -1 for a dropped column.
   private final int[] columnAt;
+
+  private final boolean hasArrays;
+
+  /// The memory of a decoded row, apart from the contents of its values.
+  private final int fixedBytes;
 
   RowFormat(KvTable table, TableStorageLayout layout) {
     this.table = table;
@@ -35,6 +47,18 @@ final class RowFormat {
     for (int i = 0; i < layout.places().length; i++) {
       columnAt[layout.places()[i]] = i;
     }
+    int[] types =
+        Arrays.stream(table.getColumns()).mapToInt(one -> one.getType().getValueType()).toArray();
+    this.hasArrays = Arrays.stream(types).anyMatch(type -> type == org.h2.value.Value.ARRAY);
+    this.fixedBytes =
+        ROW_BYTES
+            + Arrays.stream(types)
+                .map(
+                    type ->
+                        DataType.getDataType(type).supportsPrecision
+                            ? LARGE_VALUE_BYTES
+                            : SMALL_VALUE_BYTES)
+                .sum();
   }
 
   byte[] prefix() {
@@ -90,15 +114,48 @@ final class RowFormat {
         }
       } else {
         // A row that ends before this column was written before the column was added.
-        values[column] =
-            in.isAtEnd()
-                ? layout.added()[column]
-                : RowCodec.readRow(in, table.getColumn(column).getType());
+        values[column] = in.isAtEnd() ? added(column) : read(column, in);
       }
     }
     Row row = table.createRow(values, SearchRow.MEMORY_CALCULATE);
     row.setKey(isNumbered ? number : identity(row));
     return row;
+  }
+
+  /// Like [#decode], but only finds the columns. Reading one fails if it has the wrong type.
+  Row decodeLazily(Value value) {
+    if (hasArrays) {
+      return decode(value); // their size in memory cannot be told from their bytes
+    }
+    var in = new TupleReader(value.unsafeBytes());
+    var starts = new int[layout.places().length];
+    var row = new LazyRow(this, value.unsafeBytes(), starts);
+    if (table.primary().isEmpty()) {
+      row.setKey(in.integer());
+    }
+    for (int column : columnAt) {
+      if (column >= 0) {
+        starts[column] = in.isAtEnd() ? LazyRow.ABSENT : in.position();
+      }
+      if (!in.isAtEnd()) {
+        in.skip();
+      }
+    }
+    return row;
+  }
+
+  org.h2.value.Value read(int column, TupleReader in) {
+    return RowCodec.readRow(in, table.getColumn(column).getType());
+  }
+
+  /// The value of a column in the rows that were written before it was added.
+  org.h2.value.Value added(int column) {
+    return layout.added()[column];
+  }
+
+  /// Estimates the memory of a decoded row as H2 does, with two bytes for each stored one.
+  int decodedBytes(int storedBytes) {
+    return fixedBytes + 2 * storedBytes;
   }
 
   /// Returns the numeric row ID that H2 requires: the integer primary key, or else a hash of the
