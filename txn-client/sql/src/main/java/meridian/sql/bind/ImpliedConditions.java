@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -53,7 +54,9 @@ final class ImpliedConditions {
           filters.add(
               joined(
                   "OR",
-                  alternatives.stream().map(terms -> joined("AND", terms.get(table))).toList()));
+                  alternatives.stream()
+                      .map(terms -> joined("AND", Objects.requireNonNull(terms.get(table))))
+                      .toList()));
         }
       }
     }
