@@ -13,6 +13,7 @@ import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import meridian.model.Limits;
 import meridian.model.Loops;
+import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.stats.TableStatistics;
 import org.h2.index.Index;
 import org.h2.index.IndexCondition;

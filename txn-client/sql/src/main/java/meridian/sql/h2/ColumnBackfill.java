@@ -8,6 +8,7 @@ import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.h2.correct.TextCoercion;
 import meridian.txn.Entry;
 import org.h2.message.DbException;
 import org.h2.result.Row;

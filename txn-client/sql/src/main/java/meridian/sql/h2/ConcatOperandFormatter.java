@@ -2,7 +2,10 @@ package meridian.sql.h2;
 
 import java.lang.reflect.Field;
 import java.util.Arrays;
+import meridian.sql.h2.correct.PostgresImplicitConversions;
 import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import org.h2.expression.ConcatenationOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.Operation1_2;

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.NetworkLibrary;
 import meridian.sql.types.Kind;

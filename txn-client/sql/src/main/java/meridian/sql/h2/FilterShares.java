@@ -1,6 +1,7 @@
 package meridian.sql.h2;
 
 import java.lang.reflect.Field;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
 import org.h2.expression.condition.CompareLike;

@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.model.Key;
 import meridian.model.Loops;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.lower.Source;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Loops;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionVisitor;

@@ -13,6 +13,7 @@ import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.define.IndexTexts;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.lower.BoundKeys;
 import org.h2.command.Parser;
 import org.h2.expression.Expression;

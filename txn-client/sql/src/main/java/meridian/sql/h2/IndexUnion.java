@@ -11,6 +11,7 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Loops;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.command.dml.Delete;
 import org.h2.command.dml.Update;
 import org.h2.command.query.Select;

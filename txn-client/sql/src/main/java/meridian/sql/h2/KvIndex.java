@@ -15,6 +15,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.correct.CharComparisonBounds;
 import meridian.txn.Entry;
 import org.h2.api.ErrorCode;
 import org.h2.command.query.AllColumnsForPlan;

@@ -9,6 +9,8 @@ import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.h2.correct.CancellableRangeOffset;
+import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;

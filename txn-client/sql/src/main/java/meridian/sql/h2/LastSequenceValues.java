@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import meridian.sql.catalog.Definition;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.Sequence;
 import org.h2.value.Value;

@@ -5,6 +5,8 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import meridian.sql.bind.Translation;
+import meridian.sql.h2.correct.FilteredAggregates;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.command.CommandContainer;
 import org.h2.command.Prepared;
 import org.h2.engine.SessionLocal;

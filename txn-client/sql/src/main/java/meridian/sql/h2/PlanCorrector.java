@@ -11,8 +11,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.function.UnaryOperator;
+import meridian.sql.h2.correct.ArrayElementTypeCorrector;
+import meridian.sql.h2.correct.ComputedColumnScaleGuard;
+import meridian.sql.h2.correct.CorrelatedColumnsCondition;
+import meridian.sql.h2.correct.DateArithmeticChecks;
+import meridian.sql.h2.correct.FilteredAggregates;
+import meridian.sql.h2.correct.PostgresImplicitConversions;
+import meridian.sql.h2.correct.TextCoercion;
+import meridian.sql.h2.correct.ValuesAndFunctionTables;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.JsonOrder;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
+import meridian.sql.h2.internals.PlanTree;
 import org.h2.api.DatabaseEventListener;
 import org.h2.command.CommandContainer;
 import org.h2.command.CommandInterface;
@@ -56,11 +67,9 @@ import org.jspecify.annotations.Nullable;
 final class PlanCorrector implements DatabaseEventListener {
   static final Field PREPARED = H2Internals.field(CommandContainer.class, "prepared");
   private static final Field AS_QUERY = H2Internals.field(CreateTable.class, "asQuery");
-  private static final Field CHANGE = H2Internals.field(DataChangeDeltaTable.class, "statement");
   private static final Field QUERY = H2Internals.field(QueryExpressionIndex.class, "query");
   private static final Field PARAMETERS = H2Internals.field(CTE.class, "originalParameters");
   private static final Field DISTINCT = H2Internals.field(Query.class, "distinct");
-  static final Field SORT = H2Internals.field(Query.class, "sort");
   private static final Field OUTPUTS = H2Internals.field(Query.class, "expressionArray");
   private static final Field ROWS = H2Internals.field(TableValueConstructor.class, "rows");
   private static final Field KEYS = H2Internals.field(Select.class, "groupIndex");
@@ -227,7 +236,7 @@ final class PlanCorrector implements DatabaseEventListener {
   private List<?> source(TableFilter table, Set<String> recursive) {
     IndexConditions.postponeVolatile(table);
     if (table.getTable() instanceof DataChangeDeltaTable changed) {
-      return List.of(prepared(change(changed)));
+      return List.of(prepared(PlanTree.change(changed)));
     }
     if (table.getTable() instanceof RangeTable series) {
       SeriesIndex.install(table, series);
@@ -269,11 +278,6 @@ final class PlanCorrector implements DatabaseEventListener {
         : table.getIndex();
   }
 
-  /// The statement whose RETURNING supplies the rows.
-  static Prepared change(DataChangeDeltaTable table) {
-    return H2Internals.<Prepared>read(CHANGE, table).orElseThrow();
-  }
-
   private static Prepared prepared(Prepared statement) {
     statement.prepare();
     return statement;
@@ -286,7 +290,7 @@ final class PlanCorrector implements DatabaseEventListener {
         && query.isStandardDistinct()
         && query.getOffset() == null
         && query.getFetch() == null) {
-      H2Internals.write(SORT, query, null);
+      H2Internals.write(PlanTree.SORT, query, null);
     }
     boolean isDistinct = query.isStandardDistinct();
     if (query instanceof SelectUnion union) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
+import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RecursiveIndex;

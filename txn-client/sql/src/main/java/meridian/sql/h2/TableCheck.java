@@ -16,6 +16,7 @@ import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.internals.PlanTree;
 import meridian.txn.Entry;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintCheck;

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.syntax.Statement;
 import org.h2.command.Prepared;
 import org.h2.command.dml.DataChangeStatement;

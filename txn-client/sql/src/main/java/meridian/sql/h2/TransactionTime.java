@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.lang.reflect.Field;
 import java.time.Instant;
 import java.util.Optional;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.engine.SessionLocal;
 import org.h2.util.DateTimeUtils;
 

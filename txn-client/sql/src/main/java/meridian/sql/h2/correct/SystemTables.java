@@ -1,9 +1,10 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.MetaSchema;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An `information_schema` that does not list the tables which PostgreSQL lacks. They can still be
 /// queried, but a search for an application's table `users` or `settings` does not find them.
-final class SystemTables extends MetaSchema {
+public final class SystemTables extends MetaSchema {
   private static final Field SCHEMAS = H2Internals.field(Database.class, "schemas");
 
   private static final Set<String> UNLISTED =
@@ -43,7 +44,7 @@ final class SystemTables extends MetaSchema {
     this.tables = database.newStringMap();
   }
 
-  static void install(Database database) {
+  public static void install(Database database) {
     var schema = new SystemTables(database, database.getSchema("INFORMATION_SCHEMA"));
     H2Internals.<Map<String, Schema>>read(SCHEMAS, database)
         .orElseThrow()

@@ -1,8 +1,10 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Select;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.ExpressionColumn;
@@ -21,7 +23,7 @@ import org.h2.value.ValueBoolean;
 /// H2 evaluates such subqueries after the enclosing query's scan, so it saves the column values
 /// that they need during the scan. But it overlooks references in aggregates, windows and outer
 /// joins. Without this condition, those references would get the values of the last row scanned.
-final class CorrelatedColumnsCondition extends Operation0 {
+public final class CorrelatedColumnsCondition extends Operation0 {
   private static final Field RESOLVER = H2Internals.field(ExpressionColumn.class, "columnResolver");
 
   private final List<ExpressionColumn> columns;
@@ -30,7 +32,7 @@ final class CorrelatedColumnsCondition extends Operation0 {
     this.columns = columns;
   }
 
-  static void install(Select subquery) {
+  public static void install(Select subquery) {
     var owners = new ArrayList<Select>();
     for (Select outer = subquery.getParentSelect();
         outer != null;

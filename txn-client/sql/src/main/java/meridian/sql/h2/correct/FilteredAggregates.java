@@ -1,7 +1,10 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.List;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
+import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.Prepared;
 import org.h2.command.query.Select;
 import org.h2.command.query.SelectGroups;
@@ -12,14 +15,14 @@ import org.h2.index.QueryExpressionIndex;
 
 /// Gives an aggregate with FILTER its place in each group's state from the first row on. H2 assigns
 /// the place when a row first passes the filter, and does not enlarge the earlier groups.
-final class FilteredAggregates {
+public final class FilteredAggregates {
   private static final Field FILTER = H2Internals.field(AbstractAggregate.class, "filterCondition");
   private static final Field SELECT = H2Internals.field(DataAnalysisOperation.class, "select");
 
   private FilteredAggregates() {}
 
-  /// Corrects a query that does not pass through [PlanCorrector].
-  static void correctAll(Prepared query) {
+  /// Corrects a query that does not pass through `PlanCorrector`.
+  public static void correctAll(Prepared query) {
     for (Object part :
         PlanTree.parts(
             query,
@@ -33,7 +36,7 @@ final class FilteredAggregates {
     }
   }
 
-  static void correct(DataAnalysisOperation function) {
+  public static void correct(DataAnalysisOperation function) {
     if (function instanceof AbstractAggregate && function.getOverCondition() == null) {
       H2Internals.<Expression>read(FILTER, function)
           .filter(filter -> !(filter instanceof MappedExpression))

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.util.List;
 import java.util.NavigableMap;
@@ -10,20 +10,20 @@ import org.h2.value.ValueVarchar;
 /// Computes the index bounds for comparing a VARCHAR column with a CHAR, which ignores trailing
 /// spaces and so matches a range of values. The range can hold other strings too; H2 rechecks each
 /// row.
-final class CharComparisonBounds {
+public final class CharComparisonBounds {
   private CharComparisonBounds() {}
 
-  static boolean areIgnored(Column column, int soughtType) {
+  public static boolean areIgnored(Column column, int soughtType) {
     return soughtType == Value.CHAR && column.getType().getValueType() == Value.VARCHAR;
   }
 
   /// Returns a string that sorts after all strings equal to a CHAR value.
-  static Value upperBound(Value sought) {
+  public static Value upperBound(Value sought) {
     return ValueVarchar.get(sought.getString() + " !");
   }
 
   /// The rows whose VARCHAR may lie between two bounds, of which at least one is a CHAR.
-  static List<Row> between(NavigableMap<Value, List<Row>> rows, Value from, Value to) {
+  public static List<Row> between(NavigableMap<Value, List<Row>> rows, Value from, Value to) {
     Value first = ValueVarchar.get(from.getString());
     Value last = upperBound(to);
     return first.getString().compareTo(last.getString()) > 0

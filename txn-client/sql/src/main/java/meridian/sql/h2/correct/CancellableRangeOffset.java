@@ -1,7 +1,8 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.Optional;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionVisitor;
@@ -15,8 +16,8 @@ import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
 
 /// A RANGE frame offset that checks for cancellation. H2 does arithmetic on this offset, so it
-/// cannot be a [FrameOffset]; it is inserted into the prepared query instead.
-final class CancellableRangeOffset extends Operation0 {
+/// cannot be a `FrameOffset`; it is inserted into the prepared query instead.
+public final class CancellableRangeOffset extends Operation0 {
   private static final Field VALUE = H2Internals.field(WindowFrameBound.class, "value");
 
   private final Expression offset;
@@ -26,7 +27,7 @@ final class CancellableRangeOffset extends Operation0 {
   }
 
   /// Replaces the constant offsets within an expression.
-  static void install(Expression expression) {
+  public static void install(Expression expression) {
     Expression value = expression.getNonAliasExpression();
     if (value instanceof DataAnalysisOperation function && function.getOverCondition() != null) {
       WindowFrame frame = function.getOverCondition().getWindowFrame();

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -12,15 +12,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.h2.command.Prepared;
+import org.h2.command.query.Query;
 import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
 import org.h2.mode.ModeFunction;
+import org.h2.table.DataChangeDeltaTable;
 import org.h2.table.TableFilter;
 
 /// Traverses the queries, table references and expressions within a prepared statement. H2's own
 /// visitors skip some nodes, such as join conditions and windows, so this class uses reflection.
-final class PlanTree {
+public final class PlanTree {
+  public static final Field SORT = H2Internals.field(Query.class, "sort");
+  private static final Field CHANGE = H2Internals.field(DataChangeDeltaTable.class, "statement");
+
   /// Fields that lead to an enclosing query, to data, or to expressions that are never prepared.
   private static final Set<String> SKIPPED =
       Set.of(
@@ -62,8 +68,13 @@ final class PlanTree {
             || name.startsWith("org.h2.command."));
   }
 
+  /// The statement whose RETURNING supplies the rows.
+  public static Prepared change(DataChangeDeltaTable table) {
+    return H2Internals.<Prepared>read(CHANGE, table).orElseThrow();
+  }
+
   /// Returns an expression's direct operands, including constants and parameters.
-  static List<Expression> operands(Expression expression) {
+  public static List<Expression> operands(Expression expression) {
     return FIELDS.get(expression.getClass()).stream()
         .flatMap(field -> H2Internals.read(field, expression).stream())
         .<Object>flatMap(
@@ -81,7 +92,7 @@ final class PlanTree {
   /// Returns each plan node once, parents before children.
   ///
   /// @param source returns the statements that supply the rows of a table reference
-  static List<Object> parts(Object root, Function<TableFilter, List<?>> source) {
+  public static List<Object> parts(Object root, Function<TableFilter, List<?>> source) {
     Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
     var parts = new ArrayList<Object>();
     var pending = new ArrayDeque<Object>(List.of(root));

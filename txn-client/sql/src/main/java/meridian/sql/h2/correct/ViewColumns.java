@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +16,7 @@ import org.h2.value.Value;
 
 /// Finds the integer columns of views that are NUMERIC in PostgreSQL, such as a result of
 /// `extract`.
-final class ViewColumns {
+public final class ViewColumns {
   /// The functions whose result type is not an integer in PostgreSQL.
   private static final Set<String> FRACTIONAL =
       Set.of("EXTRACT MERIDIAN_EXTRACT ROUND TRUNC CEIL FLOOR SIGN".split(" "));
@@ -26,7 +26,7 @@ final class ViewColumns {
 
   private ViewColumns() {}
 
-  static boolean hasFraction(Column column) {
+  public static boolean hasFraction(Column column) {
     return column.getTable() instanceof QueryExpressionTable view
         && column.getType().getValueType() >= Value.TINYINT
         && column.getType().getValueType() <= Value.BIGINT

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks H2's version and accesses its internals by reflection. An application's build may
 /// substitute another release of H2.
-final class H2Internals {
+public final class H2Internals {
   private static final String REQUIRED = "2.5.252";
 
-  /// The H2 releases that share the internal classes that this package extends.
+  /// The H2 releases that share the internal classes that the driver extends.
   private static final Set<String> COMPATIBLE = Set.of("2.4", "2.5");
 
   private H2Internals() {}
 
-  static void check() throws SQLException {
+  public static void check() throws SQLException {
     String found = Constants.VERSION;
     if (!COMPATIBLE.contains(found.substring(0, found.lastIndexOf('.')))) {
       throw new SQLException(
@@ -33,7 +33,7 @@ final class H2Internals {
   }
 
   /// A private field of one of H2's classes.
-  static Field field(Class<?> owner, String name) {
+  public static Field field(Class<?> owner, String name) {
     try {
       Field field = owner.getDeclaredField(name);
       field.setAccessible(true);
@@ -45,7 +45,7 @@ final class H2Internals {
 
   /// Returns the value of a private H2 field, or empty if it is null.
   @SuppressWarnings("unchecked") // the caller knows the declared type
-  static <T> Optional<T> read(Field field, Object owner) {
+  public static <T> Optional<T> read(Field field, Object owner) {
     try {
       return Optional.ofNullable((T) field.get(owner));
     } catch (IllegalAccessException impossible) {
@@ -53,7 +53,7 @@ final class H2Internals {
     }
   }
 
-  static void write(Field field, Object owner, @Nullable Object value) {
+  public static void write(Field field, Object owner, @Nullable Object value) {
     try {
       field.set(owner, value);
     } catch (IllegalAccessException impossible) {
@@ -63,7 +63,7 @@ final class H2Internals {
 
   /// Returns H2's PostgreSQL mode with additional type names. The mode is copied, because the
   /// application may use H2 too; H2 has no public way to copy one, so this uses reflection.
-  static Mode mode() {
+  public static Mode mode() {
     Mode postgres = Mode.getInstance("PostgreSQL");
     Mode mode;
     try {

@@ -1,8 +1,10 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.Prepared;
 import org.h2.command.query.Select;
 import org.h2.expression.ExpressionColumn;
@@ -16,14 +18,14 @@ import org.h2.value.Value;
 
 /// Inspects and checks tables whose rows come from expressions: `VALUES` after FROM, and functions
 /// such as `unnest`.
-final class ValuesAndFunctionTables {
+public final class ValuesAndFunctionTables {
   private static final Field FUNCTION = H2Internals.field(FunctionTable.class, "function");
   private static final Field ROWS = H2Internals.field(TableValueConstructorTable.class, "rows");
 
   private ValuesAndFunctionTables() {}
 
   /// The parts of the plan that supply a table's rows; none for other kinds of tables.
-  static List<?> parts(TableFilter filter) {
+  public static List<?> parts(TableFilter filter) {
     return switch (filter.getTable()) {
       case FunctionTable table -> List.of(H2Internals.read(FUNCTION, table).orElseThrow());
       case TableValueConstructorTable table -> List.of(H2Internals.read(ROWS, table).orElseThrow());
@@ -34,7 +36,7 @@ final class ValuesAndFunctionTables {
   /// Rejects an `unnest` whose array type H2 cannot infer, anywhere in a statement. H2 parses a
   /// subquery a second time, from regenerated SQL, to plan it. This method inspects the first
   /// parse, which determines the types of the subquery's columns.
-  static void refuseUntyped(Prepared statement) {
+  public static void refuseUntyped(Prepared statement) {
     for (Object part : PlanTree.parts(statement, ValuesAndFunctionTables::parsedParts)) {
       if (part instanceof TableFilter filter) {
         refuseUntyped(filter, statement);
@@ -45,7 +47,7 @@ final class ValuesAndFunctionTables {
   static List<?> parsedParts(TableFilter filter) {
     return switch (filter.getTable()) {
       case QueryExpressionTable table when table.getQuery() != null -> List.of(table.getQuery());
-      case DataChangeDeltaTable table -> List.of(PlanCorrector.change(table));
+      case DataChangeDeltaTable table -> List.of(PlanTree.change(table));
       default -> parts(filter);
     };
   }
@@ -53,7 +55,7 @@ final class ValuesAndFunctionTables {
   /// Rejects an `unnest` whose array type H2 cannot infer, unless the statement only lists its
   /// values. H2 gives such a column the type NULL, so aggregates, comparisons and sorts treat its
   /// values as NULL.
-  static void refuseUntyped(TableFilter filter, Prepared statement) {
+  public static void refuseUntyped(TableFilter filter, Prepared statement) {
     if (filter.getTable() instanceof FunctionTable table
         && Stream.of(table.getColumns()).anyMatch(c -> c.getType().getValueType() == Value.NULL)
         && !onlyLists(statement, filter)) {

@@ -1,7 +1,9 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.ArrayConstructorByQuery;
 import org.h2.expression.ConcatenationOperation;
@@ -20,7 +22,7 @@ import org.h2.value.ValueTime;
 /// Keeps H2 from truncating the elements of a new array to the length that it has inferred. That
 /// length can be too small: it ignores parameters, so `array['a', ?]` would keep one character of
 /// the value. It also ignores the fraction of a second that an interval adds to a timestamp.
-final class ArrayElementTypeCorrector {
+public final class ArrayElementTypeCorrector {
   private static final Field LIST = H2Internals.field(ExpressionList.class, "type");
   private static final Field OPERAND = H2Internals.field(Operation1_2.class, "left");
   private static final Field OPERATION = H2Internals.field(OperationN.class, "type");
@@ -33,7 +35,7 @@ final class ArrayElementTypeCorrector {
   /// Removes the limits on string length and fractional seconds, if the expression builds an array.
   ///
   /// @param hasParameters whether the statement has parameters; if not, a CHAR keeps its padding
-  static void widen(Expression expression, boolean hasParameters) {
+  public static void widen(Expression expression, boolean hasParameters) {
     switch (expression) {
       case ExpressionList list when list.isArray() -> widen(LIST, list, hasParameters);
       case ArrayConstructorByQuery unused -> widen(ELEMENT, expression, hasParameters);
@@ -47,7 +49,7 @@ final class ArrayElementTypeCorrector {
   }
 
   /// Makes a cast to an array parse string operands as PostgreSQL does.
-  static void readTexts(CastSpecification cast, SessionLocal session) {
+  public static void readTexts(CastSpecification cast, SessionLocal session) {
     Expression operand = cast.getSubexpression(0);
     if (isArray(cast) && cast.getType().getExtTypeInfo() instanceof TypeInfo element) {
       H2Internals.write(

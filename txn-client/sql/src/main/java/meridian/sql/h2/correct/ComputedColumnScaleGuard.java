@@ -1,10 +1,11 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
 import java.util.stream.IntStream;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.command.ddl.CreateTable;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.command.query.Query;
@@ -33,7 +34,7 @@ import org.h2.value.Value;
 ///
 /// A computed time or timestamp gets microsecond precision, and a computed text any length, as in
 /// PostgreSQL.
-final class ComputedColumnScaleGuard {
+public final class ComputedColumnScaleGuard {
   private static final Field DATA = H2Internals.field(CreateTable.class, "data");
 
   /// A column with at least this scale is not marked, and may round: PostgreSQL rounds a quotient
@@ -51,7 +52,7 @@ final class ComputedColumnScaleGuard {
   ///
   /// @param query the statement's query, which must not be prepared yet: preparing replaces a cast
   ///   of a constant by its value
-  static void define(CreateTable table, Query query, SessionLocal session) {
+  public static void define(CreateTable table, Query query, SessionLocal session) {
     List<Column> columns = H2Internals.<CreateTableData>read(DATA, table).orElseThrow().columns;
     List<Boolean> isDeclared =
         IntStream.range(0, query.getColumnCount()).mapToObj(i -> isDeclared(query, i)).toList();

@@ -1,21 +1,21 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import org.h2.engine.SessionLocal;
 import org.h2.value.CompareMode;
 
 /// H2's string collation, with a cancellation check in each comparison. H2 itself checks only
 /// between rows, so neither a sort nor a backtracking LIKE could be cancelled.
-final class CancellableCollation extends CompareMode {
+public final class CancellableCollation extends CompareMode {
   private final SessionLocal session;
 
   private boolean isEnabled = true;
 
-  CancellableCollation(SessionLocal session) {
+  public CancellableCollation(SessionLocal session) {
     super("C", 0); // with the collation name OFF, LIKE would bypass this class
     this.session = session;
   }
 
-  void setEnabled(boolean on) {
+  public void setEnabled(boolean on) {
     isEnabled = on;
   }
 

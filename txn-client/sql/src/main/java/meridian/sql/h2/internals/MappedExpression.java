@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.util.function.UnaryOperator;
 import org.h2.engine.SessionLocal;
@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Takes the place of an expression in a prepared statement, and passes its values through a
 /// function. It has the text and the name of that expression.
-final class MappedExpression extends Operation1 {
+public final class MappedExpression extends Operation1 {
   private final UnaryOperator<Value> function;
 
-  MappedExpression(Expression original, TypeInfo type, UnaryOperator<Value> function) {
+  public MappedExpression(Expression original, TypeInfo type, UnaryOperator<Value> function) {
     super(original);
     this.type = type;
     this.function = function;

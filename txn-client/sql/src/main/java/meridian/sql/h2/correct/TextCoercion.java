@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +11,8 @@ import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.syntax.Literals;
 import meridian.sql.types.PostgresTimeZones;
 import org.h2.engine.CastDataProvider;
@@ -34,13 +36,13 @@ import org.h2.value.ValueVarchar;
 /// Parses strings that are assigned to binary, JSON or date columns. H2 would store the characters
 /// of `\x00ff`, turn `{"a": 1}` into a JSON string, and place `04-03-21` in the year 4. It also
 /// formats values for text columns, where H2 would write `TRUE` and `5.0`.
-final class TextCoercion {
+public final class TextCoercion {
   private static final Field OPERAND = H2Internals.field(Operation1_2.class, "left");
   private static final Pattern SLASHES = Pattern.compile("^(\\d{4})/(\\d\\d?)/");
 
   private TextCoercion() {}
 
-  static void convert(
+  public static void convert(
       Column[] columns, Row row, SessionLocal session, boolean hasPostgresDefaults) {
     for (int i = 0; i < columns.length; i++) {
       Value value = row.getValue(i);
@@ -100,7 +102,7 @@ final class TextCoercion {
   /// The value that an assignment to a column stores.
   ///
   /// @param name the name of the column in errors
-  static Value stored(Value value, Column column, String name, CastDataProvider session) {
+  public static Value stored(Value value, Column column, String name, CastDataProvider session) {
     return read(assigned(value, column), column.getType(), name, session)
         .convertForAssignTo(column.getType(), session, name);
   }
@@ -131,7 +133,7 @@ final class TextCoercion {
   /// UTF-8.
   ///
   /// @param replacesColumn whether the statement discards the original values
-  static void checkOperand(CastSpecification cast, boolean replacesColumn) {
+  public static void checkOperand(CastSpecification cast, boolean replacesColumn) {
     Expression operand = cast.getSubexpression(0);
     int type = cast.getType().getValueType();
     if (DataType.isDateTimeType(type)) {
@@ -161,7 +163,7 @@ final class TextCoercion {
 
   /// Recomputes a row's values for the temporary columns of an online type change, using Meridian's
   /// assignment conversions instead of H2's.
-  static void convertGuards(Column[] columns, Row row, SessionLocal session) {
+  public static void convertGuards(Column[] columns, Row row, SessionLocal session) {
     for (Column guard : columns) {
       if (guard.isGenerated()
           && SchemaChangeGuards.isGuard(guard.getName())

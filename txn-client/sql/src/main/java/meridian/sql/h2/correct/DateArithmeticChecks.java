@@ -1,8 +1,10 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.math.BigInteger;
 import java.util.function.UnaryOperator;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
 import org.h2.expression.Operation2;
@@ -20,13 +22,13 @@ import org.h2.value.ValueInterval;
 /// Likewise, a difference of dates stays an interval if the types cannot be inferred, and H2
 /// truncates its products and quotients to whole days. Non-integer factors and divisors are
 /// rejected.
-final class DateArithmeticChecks {
+public final class DateArithmeticChecks {
   private static final Field RIGHT = H2Internals.field(Operation2.class, "right");
   private static final BigInteger DAY = BigInteger.valueOf(DateTimeUtils.NANOS_PER_DAY);
 
   private DateArithmeticChecks() {}
 
-  static boolean dropsFraction(IntervalOperation operation) {
+  public static boolean dropsFraction(IntervalOperation operation) {
     return dropsTime(operation) || scalesDays(operation);
   }
 
@@ -49,7 +51,7 @@ final class DateArithmeticChecks {
         && !DataType.isYearMonthIntervalType(interval);
   }
 
-  static void refuseFraction(IntervalOperation operation) {
+  public static void refuseFraction(IntervalOperation operation) {
     Expression right = operation.getSubexpression(1);
     UnaryOperator<Value> check =
         dropsTime(operation) ? DateArithmeticChecks::wholeDays : DateArithmeticChecks::integer;

@@ -1,10 +1,12 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FloatConversions;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
@@ -25,8 +27,8 @@ import org.h2.value.ValueJson;
 import org.h2.value.ValueReal;
 import org.h2.value.ValueVarchar;
 
-/// The implicit conversions of an engine with [Engine#usePostgresDefaults].
-final class PostgresImplicitConversions {
+/// The implicit conversions of an engine with PostgreSQL's defaults.
+public final class PostgresImplicitConversions {
   private static final Pattern TIME_WITH_OFFSET =
       Pattern.compile("^\\s*+(\\d++:[\\d:.]++)\\s*+(?:Z|UTC|[+-][\\d:]++)\\s*+$");
 
@@ -54,7 +56,7 @@ final class PostgresImplicitConversions {
   }
 
   /// The result of an explicit cast to TEXT.
-  static Value text(Value value, SessionLocal session) {
+  public static Value text(Value value, SessionLocal session) {
     if (value.getValueType() == Value.NULL
         || DataType.isCharacterStringType(value.getValueType())) {
       return value;
@@ -68,7 +70,7 @@ final class PostgresImplicitConversions {
   /// Rejects changing a column's type to text without USING, if H2 formats the old type differently
   /// from PostgreSQL. During an online change every writer converts the rows that it writes, and
   /// JDBC connections use H2's format, so the column could end up with both formats.
-  static void checkTypeChanges(Table table, List<Column> columns) {
+  public static void checkTypeChanges(Table table, List<Column> columns) {
     for (Column column : columns) {
       String name = column.getName();
       if (table.doesColumnExist(name)
@@ -85,7 +87,7 @@ final class PostgresImplicitConversions {
   }
 
   /// Refuses a part of a plan that would order JSON by its text, or read bytes as UTF-8.
-  static void check(Object part) {
+  public static void check(Object part) {
     if (ordersJson(part)) {
       throw DbException.fromUser(
           "0A000",
@@ -102,7 +104,7 @@ final class PostgresImplicitConversions {
   private static boolean ordersJson(Object part) {
     return switch (part) {
       case Query query when !query.isInPredicateResult() ->
-          H2Internals.<SortOrder>read(PlanCorrector.SORT, query).stream()
+          H2Internals.<SortOrder>read(PlanTree.SORT, query).stream()
               .flatMapToInt(order -> Arrays.stream(order.getQueryColumnIndexes()))
               .mapToObj(query.getExpressions()::get)
               .anyMatch(PostgresImplicitConversions::isJson);

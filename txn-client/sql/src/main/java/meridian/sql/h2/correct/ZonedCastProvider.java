@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import org.h2.api.JavaObjectSerializer;
 import org.h2.engine.CastDataProvider;
