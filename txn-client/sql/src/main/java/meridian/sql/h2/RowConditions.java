@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionVisitor;
 import org.h2.expression.condition.Comparison;
@@ -22,7 +23,7 @@ import org.h2.table.TableFilter;
 final class RowConditions {
   private static final Field PAIR = H2Internals.field(ConditionAndOr.class, "andOrType");
   private static final Field CHAIN = H2Internals.field(ConditionAndOrN.class, "andOrType");
-  private static final Field OPERATOR = H2Internals.field(Comparison.class, "compareType");
+  static final Field OPERATOR = H2Internals.field(Comparison.class, "compareType");
 
   enum Relation {
     EQUAL,
