@@ -129,7 +129,7 @@ record CopyProtocol(
     var reader = new CopyReader(copy.options().format(), columns.size(), this::receive);
     try {
       if (copy.options().hasHeader()) {
-        reader.next();
+        reader.skipHeader();
       }
       for (var fields = reader.next(); fields.isPresent(); fields = reader.next()) {
         var row = new ArrayList<Value>(columns.size());

@@ -405,18 +405,11 @@ final class PgSession implements AutoCloseable {
     if (!(statement.command() instanceof Command.Sql)) {
       throw SqlStates.unsupported("EXECUTE of a utility statement", "run it directly");
     }
-    if (SqlTree.any(execute.arguments(), (level, i) -> level.get(i).is("select"))) {
-      throw SqlStates.unsupported(
-          "a subquery in a parameter of EXECUTE", "move it into the statement");
-    }
+    List<Node> arguments = ExecuteArguments.converted(execute, statement.types());
     List<Value> given =
-        execute.arguments().isEmpty()
+        arguments.isEmpty()
             ? List.of()
-            : evaluate(SqlTree.sql("select $1", execute.arguments()), List.of(), isLast);
-    if (given.size() != statement.types().size()) {
-      throw new SQLException(
-          "wrong number of parameters for prepared statement \"" + execute.name() + '"', "42601");
-    }
+            : evaluate(SqlTree.sql("select $1", arguments), List.of(), isLast);
     var values = new ArrayList<Value>();
     for (int type : statement.types()) {
       values.add(

@@ -18,6 +18,7 @@ import meridian.gateway.pg.catalog.Types;
 import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SessionValues;
+import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.TruncateOrder;
 import meridian.gateway.pg.dialect.UnsupportedFeatures;
@@ -126,6 +127,21 @@ final class Planner implements AutoCloseable {
         }
       }
       throw failure;
+    }
+  }
+
+  /// Reports a syntax error without running the statement. Other errors, such as an unsupported
+  /// feature, wait for their turn.
+  static void checkSyntax(EngineStatement statement) throws SQLException {
+    try {
+      UnsupportedFeatures.checkCommand(statement.nodes());
+      if (!statement.startsWith("TRUNCATE")) { // the gateway translates it
+        located(statement, statement.text()::parsed);
+      }
+    } catch (SQLException failure) {
+      if (SqlStates.isSyntaxError(failure)) {
+        throw failure;
+      }
     }
   }
 

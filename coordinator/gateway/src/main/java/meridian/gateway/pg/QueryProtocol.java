@@ -9,6 +9,7 @@ import java.util.Optional;
 import meridian.gateway.activity.Fingerprint;
 import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.command.Command;
+import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
@@ -164,6 +165,9 @@ final class QueryProtocol {
       commands.add(new Command.Empty());
     }
     boolean isSingle = texts.size() == 1;
+    if (!isSingle) {
+      checkSyntax(commands);
+    }
     while (!commands.isEmpty()) {
       // The whole text is known to be valid only with its last statement.
       activity.identify(
@@ -171,6 +175,20 @@ final class QueryProtocol {
               ? Fingerprint.of(texts.removeFirst())
               : Fingerprint.of(sql));
       session.cancellable(() -> runSimple(commands.removeFirst(), commands.isEmpty()));
+    }
+  }
+
+  /// As in PostgreSQL, a message with a syntax error has no effect, even if a COMMIT precedes it.
+  private static void checkSyntax(Iterable<Command> commands) throws SQLException {
+    for (Command command : commands) {
+      switch (command) {
+        case Command.Sql sql -> Planner.checkSyntax(sql.statement());
+        case Command.Prepare prepare ->
+            Planner.checkSyntax(EngineStatement.of(prepare.statement()));
+        case Command.Declare declare -> Planner.checkSyntax(EngineStatement.of(declare.query()));
+        case Command.CopyQuery copy -> Planner.checkSyntax(EngineStatement.of(copy.query()));
+        default -> {} // the gateway has parsed the whole command
+      }
     }
   }
 

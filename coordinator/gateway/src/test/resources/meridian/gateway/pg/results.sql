@@ -82,6 +82,9 @@ set meridian.conventions = postgres
 create sequence ORDER_SEQ; create sequence "Mixed"; create schema App; create sequence App.Ids
 select nextval('ORDER_SEQ'), currval('Order_Seq'), nextval('PUBLIC.ORDER_SEQ'::regclass), nextval('"Mixed"'), nextval('APP.IDS')
 select nextval('Mixed')
+create sequence Éa; create table Ärger(ID serial)
+select nextval('ÉA')
+select 'ÄRGER'::regclass::text, pg_get_serial_sequence('ÄRGER', 'id')
 select setval('ORDER_SEQ', 10)
 select nextval('ORDER_SEQ'::text), nextval(cast('ORDER_SEQ' as regclass))
 create table ORDERS(ID bigint default nextval('ORDER_SEQ'), N serial, M bigint default nextval('APP.IDS') + 1)

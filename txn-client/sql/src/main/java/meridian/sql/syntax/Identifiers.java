@@ -2,7 +2,6 @@ package meridian.sql.syntax;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,8 +40,7 @@ public final class Identifiers {
       parts.add(
           part.group(1) != null
               ? part.group(1).replace("\"\"", "\"")
-              : (profile == Profile.JDBC ? part.group(2) : part.group(2).toLowerCase(Locale.ROOT))
-                  .strip());
+              : (profile == Profile.JDBC ? part.group(2) : Lexer.folded(part.group(2))).strip());
     }
     if (parts.isEmpty() || end < text.length()) {
       throw new SqlError("42602", "invalid name " + text);

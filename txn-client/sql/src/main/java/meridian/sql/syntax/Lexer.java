@@ -24,7 +24,7 @@ public final class Lexer {
   private static final Pattern DOLLAR_TAG = Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\d_]*+)?\\$");
   private static final Pattern SIGN =
       Pattern.compile(
-          "->>?|#>>?|#-|@[>@?]|\\^@|::|:=|=>|<>|<<=?|>>=?|[<>!]=|\\|\\|?/(?!\\*)|\\|\\||&&|!?~~?\\*?|\\?[|&]|//|<->|<@");
+          "->>?|#>>?|#-(?!-)|@[>@?]|\\^@|::|:=|=>|<>|<<=?|>>=?|[<>!]=|\\|\\|?/(?!\\*)|\\|\\||&&|!?~~?\\*?|\\?[|&]|//|<->|<@");
   private static final Pattern UESCAPE = Pattern.compile("(?i)\\s*+UESCAPE\\s*+'([^'])'");
 
   private final String text;
@@ -154,7 +154,9 @@ public final class Lexer {
       at++;
     }
     String word = text.substring(start, at);
-    String key = word.toUpperCase(Locale.ROOT);
+    // The upper case of some other letters is ASCII, and would make a keyword of the name `ıs`.
+    boolean mayBeKeyword = isJdbc || word.chars().allMatch(c -> c < 128);
+    String key = mayBeKeyword ? word.toUpperCase(Locale.ROOT) : word;
     if (key.equals("U") && peek(0) == '&' && (peek(1) == '\'' || peek(1) == '"')) {
       at++;
       return unicode();
@@ -172,7 +174,7 @@ public final class Lexer {
   }
 
   /// PostgreSQL folds only ASCII letters.
-  private static String folded(String word) {
+  static String folded(String word) {
     char[] letters = word.toCharArray();
     for (int i = 0; i < letters.length; i++) {
       letters[i] = letters[i] < 128 ? Character.toLowerCase(letters[i]) : letters[i];

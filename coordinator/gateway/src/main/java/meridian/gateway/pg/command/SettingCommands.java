@@ -11,6 +11,7 @@ import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.SelectList;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.syntax.Identifiers;
 
 /// Parses SET, RESET, SHOW, `set_config` and transaction modes.
 final class SettingCommands {
@@ -75,11 +76,21 @@ final class SettingCommands {
           + (offset.startsWith("-") ? "+" : "-")
           + offset.replaceFirst("^[+-]", "");
     }
-    var value = new StringBuilder(in.value());
-    while (in.accept(",")) {
-      value.append(", ").append(in.value());
-    }
+    var value = new StringJoiner(", ");
+    do {
+      value.add(name.equalsIgnoreCase("search_path") ? schema(in) : in.value());
+    } while (in.accept(","));
     return value.toString();
+  }
+
+  /// Reads a schema of the search path, and keeps the quotes that it needs in the setting's text.
+  /// Unlike in PostgreSQL, a string may also hold a whole path.
+  private static String schema(CommandTokenReader in) throws SQLException {
+    Node.Kind kind = in.peek().kind();
+    String text = in.value();
+    boolean isName =
+        kind == Node.Kind.QUOTED || (kind == Node.Kind.STRING && text.matches("[^,\"]+"));
+    return isName ? Identifiers.quotedIfNeeded(text) : text;
   }
 
   static Command reset(CommandTokenReader in) throws SQLException {

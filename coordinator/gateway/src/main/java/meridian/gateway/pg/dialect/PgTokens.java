@@ -25,6 +25,9 @@ final class PgTokens {
     if (token.category() == Category.BYTES || (token.is("B") && after == '\'')) {
       throw SqlStates.unsupported("a bit string", "write bytes as '\\x00ff'");
     }
+    if (hasLoneSurrogate(value)) {
+      throw SqlStates.syntax("invalid Unicode surrogate pair");
+    }
     return switch (token.category()) {
       // Quote non-ASCII names: they cannot be keywords, and H2 would read some of their characters
       // as white space.
@@ -61,6 +64,16 @@ final class PgTokens {
       }
       case END -> Node.END;
     };
+  }
+
+  /// An escape can name half of a character, which UTF-8 cannot encode.
+  private static boolean hasLoneSurrogate(String text) {
+    for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+      if (Character.getType(text.codePointAt(i)) == Character.SURROGATE) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Turns each ordinary string with a backslash into an escape string.

@@ -31,6 +31,11 @@ public final class SqlStates {
     return new SQLException(message, "42601");
   }
 
+  /// Whether an error of the gateway or the engine reaches the client as a syntax error.
+  public static boolean isSyntaxError(SQLException error) {
+    return state(String.valueOf(error.getSQLState())).equals("42601");
+  }
+
   static SQLException syntaxAt(String token) {
     return syntax(
         "syntax error at or near \""

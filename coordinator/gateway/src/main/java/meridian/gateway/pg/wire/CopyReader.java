@@ -48,17 +48,28 @@ public final class CopyReader {
     rowBytes = 0;
     List<Optional<byte[]>> row = format.kind() == CopyFormat.Kind.BINARY ? binaryRow() : line();
     if (row.isEmpty()) {
-      // PostgreSQL ignores whatever follows the marker of a text, such as pg_restore's empty lines.
-      while (peek() != END) {
-        if (format.kind() == CopyFormat.Kind.BINARY) {
-          throw malformed("data after the end-of-copy marker");
-        }
-        chunk.position(chunk.limit());
-      }
+      skipRest();
       return Optional.empty();
     }
     checkCount(row.size());
     return Optional.of(row);
+  }
+
+  /// Skips the first line of text or CSV, which may have any number of fields.
+  public void skipHeader() throws SQLException {
+    if (line().isEmpty()) {
+      skipRest();
+    }
+  }
+
+  /// PostgreSQL ignores whatever follows the marker of a text, such as pg_restore's empty lines.
+  private void skipRest() throws SQLException {
+    while (peek() != END) {
+      if (format.kind() == CopyFormat.Kind.BINARY) {
+        throw malformed("data after the end-of-copy marker");
+      }
+      chunk.position(chunk.limit());
+    }
   }
 
   private void checkCount(int fields) throws SQLException {
@@ -73,15 +84,17 @@ public final class CopyReader {
     if (peek() == END) {
       return fields;
     }
-    while (fields.size() <= columns) {
-      fields.add(field());
+    while (true) {
+      Optional<byte[]> field = field();
+      if (fields.size() <= columns) { // one too many is enough to refuse the row
+        fields.add(field);
+      }
       boolean isMarker = fields.size() == 1 && raw.size() == 2 && raw.toString(UTF_8).equals("\\.");
       if (!accept(format.delimiter())) {
         endLine();
         return isMarker ? List.of() : fields;
       }
     }
-    return fields;
   }
 
   /// Consumes a line ending. Rejects a change of line ending style, which most likely indicates

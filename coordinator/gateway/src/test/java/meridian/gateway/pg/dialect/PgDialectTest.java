@@ -36,6 +36,11 @@ class PgDialectTest {
   }
 
   @Test
+  void aCommentMayFollowAnOperatorDirectly() throws SQLException {
+    assertEquals("select 5 # 3", SqlTree.text(SqlTree.parse("select 5#--c\n3").getFirst()));
+  }
+
+  @Test
   void malformedAndOversizedTextsAreRefused() {
     for (String open : List.of("'", "\"", "/*", "$a$", "e'\\")) {
       assertRefused("select " + open, "42601", "unterminated");
