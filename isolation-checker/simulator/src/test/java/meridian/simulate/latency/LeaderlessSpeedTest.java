@@ -133,7 +133,7 @@ class LeaderlessSpeedTest {
   void aCommitTakesOneRoundTripToTheNearestMajorityWhereverTheLeaderIs(int replicas) {
     var writers = new Writers(replicas, true);
     IntStream.range(0, replicas).forEach(writers::start);
-    writers.run(PRINTS ? 5 : 2);
+    writers.run(5); // With fewer commits, the network's jitter decides the worst mean.
     double worst =
         writers.ratios.values().stream()
             .mapToDouble(DoubleSummaryStatistics::getAverage)
