@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
+import meridian.admin.HealthReport;
 import meridian.admin.HistoryRequest;
 import meridian.admin.NodeReport;
 import meridian.admin.RecoveryReport;
@@ -80,12 +83,37 @@ final class LostServerCheck {
                     reports.stream()
                         .anyMatch(one -> one.isFrom(view.cluster(), node) && one.hasData()))
             .toList());
+    if (!ignoresUnidentified) {
+      refuseStrangers(view, reports);
+    }
     for (String node : lost) {
       if (doubts.containsKey(node) && !ignoresUnidentified) {
         throw new AdminException(
             ErrorReason.INVALID_ARGUMENT,
             "nothing was changed: %s may be running, since its address accepts connections (%s). Stop it. If its disk is lost, add --ignore-unidentified"
                 .formatted(node, doubts.get(node)));
+      }
+    }
+  }
+
+  /// A server that the survivors do not know has joined without them. It may have replaced a server
+  /// that they miss, and a recovery would fence it too.
+  private static void refuseStrangers(ClusterStatus view, List<NodeReport> reports)
+      throws AdminException {
+    Set<String> known = new TreeSet<>();
+    for (ClusterStatus.Server server : view.servers()) {
+      known.add(server.node());
+      server.report().flatMap(report -> report.health().peers()).orElse(List.of()).stream()
+          .filter(HealthReport.Peer::connected)
+          .forEach(peer -> known.add(peer.node()));
+    }
+    for (NodeReport report : reports) {
+      String node = report.stats().node();
+      if (!known.contains(node) && report.isFrom(view.cluster(), node) && report.hasData()) {
+        throw new AdminException(
+            ErrorReason.INVALID_ARGUMENT,
+            "nothing was changed: %s answers with data of this cluster, but the survivors do not know it, so the cluster may be serving without them. Run `meridian admin status` at %s. To give up its data too, stop it, or add --ignore-unidentified"
+                .formatted(node, node));
       }
     }
   }

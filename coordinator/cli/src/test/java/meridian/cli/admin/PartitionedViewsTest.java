@@ -109,11 +109,32 @@ class PartitionedViewsTest {
   @Test
   void anEmptyDiskOrAnotherServerAtTheAddressIsNoObstacle() {
     for (String other :
-        List.of(report("shop", "n2", 0), report("shop", "n4", 7), report("other", "n2", 7))) {
+        List.of(
+            report("shop", "n2", 0),
+            report("shop", "n4", 0),
+            report("shop", "n1", 7),
+            report("other", "n2", 7))) {
       answers.put("n2/report", other);
       run(ExitCode.NO_PERMISSION, APPLY);
     }
-    assertEquals(3, recoveries.get());
+    assertEquals(4, recoveries.get());
+  }
+
+  @Test
+  void aReplacementThatTheSurvivorsHaveMissedNeedsConsent() {
+    answers.put("n2/report", report("shop", "n4", 7));
+    assertTrue(run(ExitCode.USAGE, APPLY).contains("n4 answers with data"));
+    assertEquals(0, recoveries.get());
+    run(ExitCode.NO_PERMISSION, APPLY + " --ignore-unidentified");
+
+    // A survivor may be connected to a server that its map does not list yet.
+    answers.computeIfPresent(
+        "n1/status",
+        (_, view) ->
+            view.replace(
+                "'health': {", "'health': {'peers': [{'node': 'n4', 'connected': true}], "));
+    run(ExitCode.NO_PERMISSION, APPLY);
+    assertEquals(2, recoveries.get());
   }
 
   @Test
