@@ -86,13 +86,19 @@ final class LostServerCheck {
     if (!ignoresUnidentified) {
       refuseStrangers(view, reports);
     }
-    for (String node : lost) {
-      if (doubts.containsKey(node) && !ignoresUnidentified) {
-        throw new AdminException(
-            ErrorReason.INVALID_ARGUMENT,
-            "nothing was changed: %s may be running, since its address accepts connections (%s). Stop it. If its disk is lost, add --ignore-unidentified"
-                .formatted(node, doubts.get(node)));
-      }
+    // An address of `--at` may forward to a lost server. If none sends a report, the survivor's
+    // does not either, and the silence of the others means nothing.
+    if (probes.entrySet().stream()
+        .filter(probe -> !lost.contains(probe.getKey()))
+        .noneMatch(probe -> probe.getValue().await() instanceof ServerProbe.Reported)) {
+      doubts.keySet().retainAll(lost);
+    }
+    if (!doubts.isEmpty() && !ignoresUnidentified) {
+      var doubt = doubts.entrySet().iterator().next();
+      throw new AdminException(
+          ErrorReason.INVALID_ARGUMENT,
+          "nothing was changed: %s may be running, since its address accepts connections (%s). Stop it. If its disk is lost, add --ignore-unidentified"
+              .formatted(doubt.getKey(), doubt.getValue()));
     }
   }
 

@@ -58,9 +58,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
           ErrorReason.INVALID_ARGUMENT, loss + ". To proceed, add --force-data-loss");
     }
     spec.commandLine().getErr().println(loss);
-    RebuildPlan done =
-        new PatientRequest(spec, TIMEOUT)
-            .send(() -> send(Routes.REBUILD, new ClusterRequest.Rebuild(name, isDry, false)));
+    RebuildPlan done = new PatientRequest(spec, TIMEOUT).send(() -> attempt(name, plan));
     if (!names(plan.lost()).containsAll(names(done.lost()))) {
       warn("the servers have changed meanwhile: " + loss(name, done));
     }
@@ -79,6 +77,20 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
     printResult(
         "%s %s on %s alone, and regains its replicas as servers join"
             .formatted(name, isDone ? "now runs" : "will run", done.left()));
+  }
+
+  /// The server plans again for each request, and would fence a server that has fallen silent since
+  /// the operator's check.
+  private RebuildPlan attempt(String name, RebuildPlan agreed)
+      throws AdminException, InterruptedException {
+    RebuildPlan current = send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, false));
+    if (!names(agreed.lost()).containsAll(names(current.lost()))) {
+      throw new AdminException(
+          ErrorReason.INVALID_ARGUMENT,
+          "the absent servers are now %s: start them, or run this command again for a new plan"
+              .formatted(current.lost()));
+    }
+    return isDry ? current : send(Routes.REBUILD, new ClusterRequest.Rebuild(name, false, false));
   }
 
   private static List<String> names(String servers) {

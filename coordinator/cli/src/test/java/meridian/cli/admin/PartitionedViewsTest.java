@@ -29,6 +29,7 @@ class PartitionedViewsTest {
   private final Map<String, String> answers = new ConcurrentHashMap<>();
 
   private final AtomicInteger recoveries = new AtomicInteger();
+  private String otherAddresses = "";
   private HttpServer n1;
   private HttpServer n2;
 
@@ -146,6 +147,33 @@ class PartitionedViewsTest {
     assertEquals(1, recoveries.get());
   }
 
+  @Test
+  void anUnidentifiedAnswerAtAGivenAddressNeedsConsent() throws IOException {
+    n2.stop(0);
+    answers.put("n1/report", report("shop", "n1", 7));
+    HttpServer forwarder = serve("forwarder");
+    try {
+      otherAddresses = "," + address(forwarder);
+      assertTrue(run(ExitCode.USAGE, APPLY).contains(address(forwarder) + " may be running"));
+      assertEquals(0, recoveries.get());
+    } finally {
+      forwarder.stop(0);
+    }
+  }
+
+  @Test
+  void aRebuildFencesNoServerThatFallsSilentAfterItsCheck() {
+    answers.put("n1/map/rebuild", "{'left': 'n1', 'lost': 'n2', 'keys': 'all'}");
+    n2.createContext(
+        "/report",
+        exchange -> {
+          answers.put("n1/map/rebuild", "{'left': 'n1', 'lost': 'n2, n3', 'keys': 'all'}");
+          exchange.close();
+        });
+    String refusal = run(ExitCode.USAGE, "rebuild s1 --force-data-loss --ignore-unidentified");
+    assertTrue(refusal.contains("the absent servers are now n2, n3"), refusal);
+  }
+
   private static String report(String cluster, String node, int applied) {
     return "{'stats': {'node': '%s'}, 'health': {'cluster': '%s', 'shards': [{'applied': %d}]}}"
         .formatted(node, cluster, applied);
@@ -190,7 +218,7 @@ class PartitionedViewsTest {
   private String run(int exitCode, String command) {
     var text = new StringWriter();
     var out = new PrintWriter(text);
-    String[] words = (command + " --at " + address(n1)).split(" ", -1);
+    String[] words = (command + " --at " + address(n1) + otherAddresses).split(" ", -1);
     assertEquals(
         exitCode,
         new CommandLine(new AdminCommand()).setOut(out).setErr(out).execute(words),

@@ -2,13 +2,17 @@ package meridian.admin.client;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.http.HttpConnectTimeoutException;
+import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.HistoryRequest;
 import meridian.admin.NodeReport;
@@ -87,6 +91,17 @@ public final class ServerProbe {
     };
   }
 
+  /// Only a refusal shows that the host runs without the server. The HTTP client also reports a
+  /// missing route and a failed name lookup as a [ConnectException], but with another cause.
+  static boolean isSilence(Throwable notConnected) {
+    return Stream.iterate(notConnected, Objects::nonNull, Throwable::getCause)
+        .anyMatch(
+            cause ->
+                cause instanceof HttpConnectTimeoutException
+                    || cause instanceof UnresolvedAddressException
+                    || (cause instanceof SocketException && !(cause instanceof ConnectException)));
+  }
+
   private static Result ask(String at, String tls, Optional<String> node) {
     try (AdminClient client = AdminClient.of(at, tls, TIMEOUT)) {
       var headers = new TreeMap<>(client.loginHeaders());
@@ -95,7 +110,7 @@ public final class ServerProbe {
     } catch (AdminException failure) {
       return failure.getCause() instanceof ConnectException
               || failure.getCause() instanceof HttpConnectTimeoutException
-          ? new Unreachable(failure.getCause() instanceof HttpConnectTimeoutException)
+          ? new Unreachable(isSilence(failure.getCause()))
           : new Unidentified(failure);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();

@@ -1,11 +1,18 @@
 package meridian.admin.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.SocketException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +62,18 @@ class AdminClientProbeTest {
             .await()
             .actualPort();
     AdminClient.of("127.0.0.1:" + port, folder.resolve("node").toString()).close();
+  }
+
+  @Test
+  void onlyARefusedConnectionShowsThatAServerHasStopped() {
+    assertFalse(isSilence(new ClosedChannelException()));
+    assertTrue(isSilence(new NoRouteToHostException()));
+    assertTrue(isSilence(new SocketException("Network is unreachable")));
+    assertTrue(isSilence(new UnresolvedAddressException()));
+  }
+
+  private static boolean isSilence(Exception cause) {
+    return ServerProbe.isSilence(new ConnectException().initCause(cause));
   }
 
   @Test
