@@ -29,8 +29,7 @@ final class LostServerCheck {
 
   @Option(
       names = "--ignore-unidentified",
-      description =
-          "Proceed although something at a lost server's address accepts connections without identifying itself.")
+      description = "Proceed although a lost server may be running, or an unknown member answers.")
   private boolean ignoresUnidentified;
 
   /// Asks each server at its client address, and at the addresses of `--at`.
@@ -63,7 +62,10 @@ final class LostServerCheck {
           switch (probe.await()) {
             case ServerProbe.Reported(NodeReport report) -> reports.add(report);
             case ServerProbe.Unidentified(AdminException why) ->
-                doubts.put(target, why.getMessage());
+                doubts.put(
+                    target,
+                    "%s may be running, since its address accepts connections (%s)"
+                        .formatted(target, why.getMessage()));
             case ServerProbe.Unreachable(boolean isSilent) -> {
               if (isSilent && lost.contains(target)) {
                 command
@@ -83,9 +85,6 @@ final class LostServerCheck {
                     reports.stream()
                         .anyMatch(one -> one.isFrom(view.cluster(), node) && one.hasData()))
             .toList());
-    if (!ignoresUnidentified) {
-      refuseStrangers(view, reports);
-    }
     // An address of `--at` may forward to a lost server. If none sends a report, the survivor's
     // does not either, and the silence of the others means nothing.
     if (probes.entrySet().stream()
@@ -93,19 +92,39 @@ final class LostServerCheck {
         .noneMatch(probe -> probe.getValue().await() instanceof ServerProbe.Reported)) {
       doubts.keySet().retainAll(lost);
     }
+    doubts.putAll(stillConnected(lost, reports));
+    doubts.putAll(strangers(view, reports));
+    // One option overrides all doubts, so a harmless one must not hide the others.
     if (!doubts.isEmpty() && !ignoresUnidentified) {
-      var doubt = doubts.entrySet().iterator().next();
       throw new AdminException(
           ErrorReason.INVALID_ARGUMENT,
-          "nothing was changed: %s may be running, since its address accepts connections (%s). Stop it. If its disk is lost, add --ignore-unidentified"
-              .formatted(doubt.getKey(), doubt.getValue()));
+          "nothing was changed: %s. Stop each. If its disk is lost, or to give up its data, add --ignore-unidentified"
+              .formatted(String.join("; ", doubts.values())));
     }
+    doubts.values().forEach(doubt -> command.commandLine().getErr().println("warning: " + doubt));
+  }
+
+  /// In a partial partition, another survivor may reach a server that this machine does not.
+  private static Map<String, String> stillConnected(List<String> lost, List<NodeReport> reports) {
+    Map<String, String> doubts = new TreeMap<>();
+    for (NodeReport report : reports) {
+      for (HealthReport.Peer peer : report.health().peers().orElse(List.of())) {
+        if (peer.connected() && lost.contains(peer.node())) {
+          doubts.put(
+              peer.node(),
+              "%s may be running, since %s is connected to it"
+                  .formatted(peer.node(), report.stats().node()));
+        }
+      }
+    }
+    // A server's own report tells whether it has data.
+    reports.forEach(report -> doubts.remove(report.stats().node()));
+    return doubts;
   }
 
   /// A server that the survivors do not know has joined without them. It may have replaced a server
   /// that they miss, and a recovery would fence it too.
-  private static void refuseStrangers(ClusterStatus view, List<NodeReport> reports)
-      throws AdminException {
+  private static Map<String, String> strangers(ClusterStatus view, List<NodeReport> reports) {
     Set<String> known = new TreeSet<>();
     for (ClusterStatus.Server server : view.servers()) {
       known.add(server.node());
@@ -113,15 +132,17 @@ final class LostServerCheck {
           .filter(HealthReport.Peer::connected)
           .forEach(peer -> known.add(peer.node()));
     }
+    Map<String, String> doubts = new TreeMap<>();
     for (NodeReport report : reports) {
       String node = report.stats().node();
       if (!known.contains(node) && report.isFrom(view.cluster(), node) && report.hasData()) {
-        throw new AdminException(
-            ErrorReason.INVALID_ARGUMENT,
-            "nothing was changed: %s answers with data of this cluster, but the survivors do not know it, so the cluster may be serving without them. Run `meridian admin status` at %s. To give up its data too, stop it, or add --ignore-unidentified"
+        doubts.put(
+            node,
+            "%s answers with data of this cluster, but the survivors do not know it, so the cluster may be serving without them (run `meridian admin status` at %s)"
                 .formatted(node, node));
       }
     }
+    return doubts;
   }
 
   private static void refuseRunning(List<String> running) throws AdminException {

@@ -162,6 +162,45 @@ class PartitionedViewsTest {
   }
 
   @Test
+  void aServerThatASurvivorStillReachesNeedsConsent() {
+    String witness =
+        "{'node': 'n3', 'up': true, 'report': {'stats': {'node': 'n3'}, 'health': {'peers': [{'node': 'n2', 'connected': true}]}}}, ";
+    answers.computeIfPresent(
+        "n1/status", (_, view) -> view.replace("'servers': [", "'servers': [" + witness));
+    // The connection may lead to an empty disk, which only the server itself can tell.
+    answers.put("n2/report", report("shop", "n2", 0));
+    run(ExitCode.NO_PERMISSION, APPLY);
+
+    n2.stop(0);
+    assertTrue(run(ExitCode.USAGE, APPLY).contains("n3 is connected to it"));
+    assertEquals(1, recoveries.get());
+    run(ExitCode.NO_PERMISSION, APPLY + " --ignore-unidentified");
+  }
+
+  @Test
+  void theOperatorSeesAllDoubtsThatTheConsentCovers() throws IOException {
+    answers.put("n1/report", report("shop", "n1", 7));
+    answers.remove("n2/report");
+    answers.put("n4/report", report("shop", "n4", 7));
+    HttpServer n4 = serve("n4");
+    HttpServer forwarder = serve("forwarder");
+    try {
+      otherAddresses = "," + address(n4) + "," + address(forwarder);
+      for (String text :
+          List.of(
+              run(ExitCode.USAGE, APPLY),
+              run(ExitCode.NO_PERMISSION, APPLY + " --ignore-unidentified"))) {
+        assertTrue(text.contains("n2 may be running"), text);
+        assertTrue(text.contains("n4 answers with data"), text);
+        assertTrue(text.contains(address(forwarder) + " may be running"), text);
+      }
+    } finally {
+      n4.stop(0);
+      forwarder.stop(0);
+    }
+  }
+
+  @Test
   void aRebuildFencesNoServerThatFallsSilentAfterItsCheck() {
     answers.put("n1/map/rebuild", "{'left': 'n1', 'lost': 'n2', 'keys': 'all'}");
     n2.createContext(
