@@ -403,11 +403,14 @@ class ElectionTest {
     HandGroup group = new HandGroup(A, B, C);
     group.elect(A, B, C);
     group.beat(A, B, C);
-    group.get(A).crash();
     group.lose(letter -> true);
     group.pass(2 * Timing.WIDE_AREA.suspectMicros());
     group.get(B).tick();
-    assertFalse(group.lose(HandGroup.of(PaxosMessage.PreVote.class)).isEmpty());
+    // The leader refuses. Without any answer, B would repeat its pre-vote and not give up.
+    group.deliverOne(HandGroup.to(A));
+    group.deliverOne(HandGroup.of(PaxosMessage.PreVoteReply.class));
+    group.get(A).crash();
+    assertFalse(group.lose(letter -> true).isEmpty());
     group.pass(Timing.WIDE_AREA.suspectMicros() + 1);
     group.get(B).tick();
     group.get(C).tick();

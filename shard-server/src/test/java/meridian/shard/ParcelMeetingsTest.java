@@ -347,7 +347,7 @@ class ParcelMeetingsTest {
   @Test
   void aLeaderDoesNotHandOverToAReplicaThatWaitsForItsParcel() {
     start();
-    fixture.lost = ofShard(SHARD, C);
+    fixture.lost = ofShard(SHARD, C).or(is(StateMessage.SnapshotFetch.class));
     announce(SPLIT);
     long millis = millisWithoutWritesAfterPinningC();
     assertTrue(millis <= 200, "writes failed for " + millis + " ms");
