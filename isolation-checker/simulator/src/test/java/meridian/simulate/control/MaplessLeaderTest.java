@@ -86,6 +86,10 @@ class MaplessLeaderTest {
     assertFalse(cluster.process(N6).orElseThrow().local().listsSelf());
     assertTrue(strict.join().isEmpty(), "the first write is ordered after the second");
     assertEquals(List.of(false, false), byClock.join());
+    assertTrue(
+        StalledChangeTest.replicas(cluster, S2)
+            .allMatch(replica -> replica.shardState().barrier().leader().equals(N6)),
+        "the new server has not led throughout");
   }
 
   /// This refusal keeps a server from participating after it has forgotten a clock bound that it
@@ -118,7 +122,7 @@ class MaplessLeaderTest {
     assertEquals(N6, operator.joinThrough(List.of(N4), new RegionId("r9")));
     StalledChangeTest.move(operator, S2, List.of(N4, N5, N6));
     handOver(N6);
-    operator.pause(SECONDS / 2);
+    operator.pause(SECONDS / 10); // It soon hands over, since it reaches few servers (rule C22).
   }
 
   private void handOver(NodeId to) {
