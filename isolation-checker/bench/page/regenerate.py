@@ -30,7 +30,15 @@ JVM_VARIABLES = ["MERIDIAN_JAVA_HEAP", "MERIDIAN_JAVA_OPTS", "JAVA_TOOL_OPTIONS"
 # The files that can affect a measurement. The commands in this directory are compared separately.
 CODE = ["--", ".", ":!docs", ":!*.md", ":!isolation-checker/bench/page"]
 
-TRIAL_SIZES = {"--warm-up": 1, "--seconds": 1, "--keys": 1000, "--megabytes": 10, "--scale": 1, "--duration": "1s"}
+TRIAL_SIZES = {
+    "--warm-up": 1,
+    "--seconds": 1,
+    "--steady-seconds": 1,
+    "--keys": 1000,
+    "--megabytes": 10,
+    "--scale": 1,
+    "--duration": "1s",
+}
 
 SAMPLE_SECONDS = 0.5
 IDLE_CORES_MAX = 0.25

@@ -107,11 +107,12 @@ def headline(runs):
     for rate in runs.distinct("rate"):
         paced = runs.where(rate=rate)
         rows = [
-            [store_name(store), *map(paced.where(store=store).cell, ["p50", "p99", "p99.9"])]
+            [f"{store_name(store)}, {phase}", *map(paced.where(store=store, phase=phase).cell, ["p50", "p99", "p99.9"])]
+            for phase in paced.distinct("phase")
             for store in stores_of(runs)
         ]
         latencies = table([f"{rate:,} puts per second, ms", "Median", "p99", "p99.9"], rows)
-        paragraphs += [latencies, costs(paced, "at that rate"), conditions(paced)]
+        paragraphs += [latencies, costs(paced.where(phase="steady"), "at that steady rate"), conditions(paced)]
     return paragraphs
 
 
@@ -275,8 +276,10 @@ def repeated(arguments, output=Output.JSON):
 
 SECTIONS = {
     "headline": Section(
-        14,
-        workloads("put,transfer,get --warm-up 162,90,18 --retention 10 --then-rate-percent 50 --peer etcd"),
+        22,
+        workloads(
+            "put,transfer,get --warm-up 162,90,18 --retention 10 --then-rate-percent 50 --steady-seconds 60 --peer etcd"
+        ),
         headline,
     ),
     "load": Section(

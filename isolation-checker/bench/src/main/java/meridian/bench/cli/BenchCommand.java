@@ -144,8 +144,14 @@ public final class BenchCommand extends SuiteCommand {
       names = "--then-rate-percent",
       paramLabel = "N",
       description =
-          "With --consecutive, add rounds of the first workload at a fixed rate: N percent of its median throughput on the cluster that runs first")
+          "With --consecutive, add rounds of the first workload at a fixed rate, each just after saturation: N percent of its median throughput on the cluster that runs first")
   private Optional<Integer> thenRatePercent = Optional.empty();
+
+  @Option(
+      names = "--steady-seconds",
+      paramLabel = "SECONDS",
+      description = "With --then-rate-percent, add rounds of this length in the steady state")
+  private Optional<Double> steadySeconds = Optional.empty();
 
   @Option(
       names = "--warehouses",
@@ -462,6 +468,7 @@ public final class BenchCommand extends SuiteCommand {
                 : 1),
         consecutive,
         thenRatePercent,
+        steadySeconds.map(length -> Duration.ofMillis(Math.round(length * 1e3))),
         record,
         dataOption.directory(),
         !noWideArea && where.connect.isEmpty());

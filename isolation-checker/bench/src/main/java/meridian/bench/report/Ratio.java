@@ -38,6 +38,7 @@ public record Ratio(
       int clients,
       int warehouses,
       OptionalInt rate,
+      Optional<Phase> phase,
       Optional<ClusterVariant> variant,
       Optional<AccessOptions> access) {
     static Kind of(RunResult run) {
@@ -47,17 +48,18 @@ public record Ratio(
           run.plan().clients(),
           run.plan().warehouses().count(),
           run.plan().rate(),
+          run.conditions().phase(),
           run.variant(),
           run.access());
     }
 
     private Kind at(Optional<ClusterVariant> elsewhere) {
-      return new Kind(store, workload, clients, warehouses, rate, elsewhere, access);
+      return new Kind(store, workload, clients, warehouses, rate, phase, elsewhere, access);
     }
 
     private Kind in(Optional<AccessOptions.Mode> mode) {
       Optional<AccessOptions> same = access.map(how -> mode.map(how::in).orElse(how));
-      return new Kind(store, workload, clients, warehouses, rate, variant, same);
+      return new Kind(store, workload, clients, warehouses, rate, phase, variant, same);
     }
 
     Optional<AccessOptions.Mode> mode() {
@@ -70,6 +72,7 @@ public record Ratio(
           && clients == peer.clients
           && warehouses == peer.warehouses
           && rate.equals(peer.rate)
+          && phase.equals(peer.phase)
           && (peer.variant.isEmpty() || peer.variant.equals(variant))
           && (peer.access.isEmpty() || peer.access.equals(access));
     }

@@ -157,6 +157,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
     }
     what.append(", ").append(kind.clients()).append(" clients");
     kind.rate().ifPresent(rate -> what.append(" at ").append(rate).append(" per second"));
+    kind.phase().ifPresent(phase -> what.append(", ").append(phase.title()));
     kind.variant()
         .filter(variant -> !variant.equals(ClusterVariant.DEFAULT))
         .ifPresent(variant -> what.append(where(variant)));
@@ -328,6 +329,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
             .orElse(""));
     fields.put("rate", run.plan().rate().isPresent() ? run.plan().rate().getAsInt() : "");
     putCosts(fields, run, EnumSet.of(Cost.DEVICE_BYTES));
+    fields.put("phase", run.conditions().phase().map(Phase::title).orElse(""));
     return fields;
   }
 

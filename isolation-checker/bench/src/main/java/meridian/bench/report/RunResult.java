@@ -36,11 +36,13 @@ public record RunResult(
   /// @param versionGc the fraction of the time in which old versions became due for garbage
   ///   collection
   /// @param outcomeGc the corresponding fraction for transaction outcomes
-  public record Conditions(String leaders, OptionalDouble versionGc, OptionalDouble outcomeGc) {
+  /// @param phase the preceding load, if the benchmark controlled it
+  public record Conditions(
+      String leaders, OptionalDouble versionGc, OptionalDouble outcomeGc, Optional<Phase> phase) {
     private static final double STEADY_SHARE = 0.8;
 
     public Conditions(String leaders) {
-      this(leaders, OptionalDouble.empty(), OptionalDouble.empty());
+      this(leaders, OptionalDouble.empty(), OptionalDouble.empty(), Optional.empty());
     }
 
     boolean lacksCollection() {

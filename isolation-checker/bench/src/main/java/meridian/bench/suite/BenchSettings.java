@@ -1,6 +1,7 @@
 package meridian.bench.suite;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.bench.BenchJob;
@@ -22,6 +23,7 @@ import meridian.tls.TlsFiles;
 /// @param consecutive whether each cluster runs all its rounds before the next one starts
 /// @param thenRatePercent the fixed rate of further rounds of the first job, relative to the
 ///   measured throughput
+/// @param steady the length of rounds at that rate in the steady state, if any
 /// @param record the file that records the clients' history
 /// @param data the directory for temporary cluster files
 /// @param wideArea whether wide-area round trips are counted
@@ -36,6 +38,7 @@ public record BenchSettings(
     int rounds,
     boolean consecutive,
     Optional<Integer> thenRatePercent,
+    Optional<Duration> steady,
     Optional<Path> record,
     Path data,
     boolean wideArea) {
@@ -83,6 +86,10 @@ public record BenchSettings(
     }
     if (thenRatePercent.isPresent() && !consecutive) {
       throw new IllegalArgumentException("--then-rate-percent requires --consecutive");
+    }
+    if (steady.isPresent() && (thenRatePercent.isEmpty() || steady.get().toMillis() < 1)) {
+      throw new IllegalArgumentException(
+          "--steady-seconds must be positive, and requires --then-rate-percent");
     }
     if (record.isPresent() && variants.size() > 1) {
       throw new IllegalArgumentException("--record requires a single cluster");

@@ -20,6 +20,7 @@ import meridian.bench.load.Loop;
 import meridian.bench.load.Tally;
 import meridian.bench.load.Workload;
 import meridian.bench.report.Costs;
+import meridian.bench.report.Phase;
 import meridian.bench.report.RunResult;
 
 /// Measures one store with the procedure common to all: load, warm up, wait for stable leaders,
@@ -76,7 +77,13 @@ final class MeasurementRunner implements AutoCloseable {
     }
   }
 
-  RunResult measure(BenchJob job, int round, OptionalDouble wideRoundTrips)
+  /// Runs a job without measuring it, to prepare the store for the next measurement.
+  void load(BenchJob job) throws BenchmarkException, IOException, InterruptedException {
+    prepare(job, contender.name());
+    run(job.lasting(0, job.plan().millis()), Loop.Watcher.until(() -> false));
+  }
+
+  RunResult measure(BenchJob job, int round, Optional<Phase> phase, OptionalDouble wideRoundTrips)
       throws BenchmarkException, IOException, InterruptedException {
     String what =
         "%s %s, %d clients, round %d/%d"
@@ -94,7 +101,7 @@ final class MeasurementRunner implements AutoCloseable {
         run(
             job.lasting(leadInMillis(job), job.plan().millis()),
             progress.watch(what, sample, sample));
-    RunResult.Conditions conditions = conditions(job, tally, leaders);
+    RunResult.Conditions conditions = conditions(job, tally, leaders, phase);
     progress.startPhase("%s: %,.0f per second".formatted(what, tally.perSecond()));
     dataset.verify(job);
     return new RunResult(
@@ -197,20 +204,23 @@ final class MeasurementRunner implements AutoCloseable {
     return tally;
   }
 
-  private RunResult.Conditions conditions(BenchJob job, Tally tally, String leadersBefore) {
+  private RunResult.Conditions conditions(
+      BenchJob job, Tally tally, String leadersBefore, Optional<Phase> phase) {
     long end = System.nanoTime();
     long start = end - tally.nanos();
     String leadersAfter = contender.servers().leaders();
     String leaders =
         leadersAfter.equals(leadersBefore) ? leadersAfter : leadersBefore + ">" + leadersAfter;
     if (contender.variant().isEmpty() || !job.plan().workload().writes()) {
-      return new RunResult.Conditions(leaders);
+      return new RunResult.Conditions(
+          leaders, OptionalDouble.empty(), OptionalDouble.empty(), phase);
     }
     DataOptions shape = contender.variant().get().shape();
     return new RunResult.Conditions(
         leaders,
         OptionalDouble.of(writes.expiringShare(start, end, shape.versionRetention())),
-        OptionalDouble.of(writes.expiringShare(start, end, shape.outcomeRetention())));
+        OptionalDouble.of(writes.expiringShare(start, end, shape.outcomeRetention())),
+        phase);
   }
 
   @Override

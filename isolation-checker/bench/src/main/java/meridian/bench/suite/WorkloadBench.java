@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +22,7 @@ import meridian.bench.peer.EtcdCluster;
 import meridian.bench.peer.IgniteCluster;
 import meridian.bench.peer.PeerBuild;
 import meridian.bench.peer.PeerStore;
+import meridian.bench.report.Phase;
 import meridian.bench.report.Ratio;
 import meridian.bench.report.Report;
 import meridian.bench.report.ResultLog;
@@ -33,6 +35,9 @@ import meridian.paxos.FastPathSettings;
 /// A suspension causes elections, and a new leader has not compiled a leader's code yet. Where that
 /// matters more than drift, each cluster runs its rounds consecutively instead.
 public final class WorkloadBench {
+  /// The time at a fixed rate after which a store counts as steady: two periods of state flushes.
+  private static final long SETTLE_MILLIS = 20_000;
+
   private interface Starter {
     StoreUnderTest start() throws BenchmarkException, IOException, InterruptedException;
   }
@@ -109,20 +114,43 @@ public final class WorkloadBench {
       throws BenchmarkException, IOException, InterruptedException {
     List<Starter> peersFirst = new ArrayList<>(starters);
     Collections.rotate(peersFirst, -settings.variants().size());
-    List<BenchJob> paced = List.of();
+    Optional<BenchJob> paced = Optional.empty();
     for (int i = 0; i < starters.size(); i++) {
       try (MeasurementRunner measurer = start(peersFirst, i)) {
         for (int round = 1; round <= settings.rounds(); round++) {
-          measure(measurer, settings.jobs(), round);
+          measure(measurer, settings.jobs(), round, Optional.empty());
         }
         if (i == 0) {
-          paced = settings.thenRatePercent().map(this::firstJobAtPercent).stream().toList();
+          paced = settings.thenRatePercent().map(this::firstJobAtPercent);
         }
-        for (int round = 1; round <= settings.rounds(); round++) {
-          measure(measurer, paced, round);
+        if (paced.isPresent()) {
+          measureTails(measurer, paced.get());
         }
       }
     }
+  }
+
+  /// Measures a fixed rate just after saturation, and then in the steady state if requested.
+  private void measureTails(MeasurementRunner measurer, BenchJob paced)
+      throws BenchmarkException, IOException, InterruptedException {
+    for (int round = 1; round <= settings.rounds(); round++) {
+      measurer.load(supported(measurer, settings.jobs().getFirst()));
+      measure(measurer, List.of(paced), round, Optional.of(Phase.AFTER_SATURATION));
+    }
+    if (settings.steady().isPresent()) {
+      long warmUpMillis = paced.plan().warmUpMillis();
+      long settleMillis = Math.clamp(warmUpMillis, 1, SETTLE_MILLIS);
+      measurer.load(supported(measurer, paced.lasting(warmUpMillis, settleMillis)));
+      BenchJob steady = paced.lasting(warmUpMillis, settings.steady().get().toMillis());
+      for (int round = 1; round <= settings.rounds(); round++) {
+        measure(measurer, List.of(steady), round, Optional.of(Phase.STEADY));
+      }
+    }
+  }
+
+  /// Returns the job with the options that the store supports.
+  private static BenchJob supported(MeasurementRunner measurer, BenchJob job) {
+    return new BenchJob(job.plan(), measurer.contender().access(job).orElse(AccessOptions.DEFAULT));
   }
 
   private BenchJob firstJobAtPercent(int percent) {
@@ -214,19 +242,14 @@ public final class WorkloadBench {
         other.suspend();
       }
     }
-    measure(measurer, settings.jobs(), round);
+    measure(measurer, settings.jobs(), round, Optional.empty());
   }
 
-  private void measure(MeasurementRunner measurer, List<BenchJob> wanted, int round)
+  private void measure(
+      MeasurementRunner measurer, List<BenchJob> wanted, int round, Optional<Phase> phase)
       throws BenchmarkException, IOException, InterruptedException {
     StoreUnderTest contender = measurer.contender();
-    List<BenchJob> jobs =
-        wanted.stream()
-            .map(
-                job ->
-                    new BenchJob(job.plan(), contender.access(job).orElse(AccessOptions.DEFAULT)))
-            .distinct()
-            .toList();
+    List<BenchJob> jobs = wanted.stream().map(job -> supported(measurer, job)).distinct().toList();
     for (BenchJob job : inOrder(jobs, round)) {
       if (contender.name().equals(MeridianUnderTest.NAME)) {
         OptionalDouble roundTrips =
@@ -234,11 +257,11 @@ public final class WorkloadBench {
                 .variant()
                 .map(variant -> wideRoundTrips.get(Kind.of(variant, job)))
                 .orElse(OptionalDouble.empty());
-        keep(ours, measurer.measure(job, round, roundTrips));
+        keep(ours, measurer.measure(job, round, phase, roundTrips));
       } else {
         List<RunResult> runs =
             contender.name().equals(PeerStore.Federation.NAME) ? federated : theirs;
-        keep(runs, measurer.measure(job, round, OptionalDouble.empty()));
+        keep(runs, measurer.measure(job, round, phase, OptionalDouble.empty()));
       }
     }
   }

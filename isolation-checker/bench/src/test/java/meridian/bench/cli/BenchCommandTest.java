@@ -10,6 +10,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import meridian.exit.ExitCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -140,14 +141,18 @@ final class BenchCommandTest {
     String plan =
         "--embedded --workload get,put --warm-up 0.2,0 --clients 2 --keys 100 --seconds 0.2";
     String rest =
-        " --rounds 2 --consecutive --then-rate-percent 50 --no-wide-area --format json --results ";
+        " --rounds 2 --consecutive --then-rate-percent 50 --steady-seconds 0.1 --no-wide-area --format json --results ";
     assertEquals(0, run(plan + rest + log + " --data " + folder), err::toString);
 
     JsonNode runs = new ObjectMapper().readTree(out.toString()).get("runs");
-    assertEquals("get put put get get get", String.join(" ", runs.findValuesAsText("workload")));
+    assertEquals(
+        "get put put get get get get get", String.join(" ", runs.findValuesAsText("workload")));
     double median =
         (runs.get(0).get("perSecond").asDouble() + runs.get(3).get("perSecond").asDouble()) / 2;
-    assertEquals(2, runs.findValues("rate").size());
+    assertEquals(4, runs.findValues("rate").size());
+    assertEquals(
+        List.of("after saturation", "after saturation", "steady", "steady"),
+        runs.findValuesAsText("phase"));
     assertEquals(median / 2, runs.get(5).get("rate").asInt(), 1);
     assertEquals(runs, new ObjectMapper().readTree(Files.readAllLines(log).toString()));
   }
