@@ -6,8 +6,10 @@ import java.util.SortedMap;
 import java.util.random.RandomGenerator;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.commit.TxnStatus;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
+import meridian.entry.Decision;
 import meridian.entry.Electorate;
 import meridian.entry.LogEntry;
 import meridian.ledger.format.SignerHandover;
@@ -48,6 +50,7 @@ import meridian.paxos.PaxosMessage;
 import meridian.state.ProgramInputPruner;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 
 /// One replica's side of two-phase commit. Every replica applies the log to the shard state, and
 /// reports the votes that it has accepted. The leader also votes, logs decisions, and recovers
@@ -310,10 +313,30 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     if (vote.isPresent()) {
       elector.drop(vote.get().txn(), out);
       NodeId to = Votes.coordinator(entry);
-      if (!to.equals(NodeId.NONE) && mayReportVote(entry, ballot)) {
+      if (!to.equals(NodeId.NONE) && mayReportVote(entry, ballot) && needsReport(entry, ballot)) {
         elector.report(to, leadership.withFastFlag(vote.get()));
       }
     }
+  }
+
+  /// Whether a coordinator needs this replica's vote. A leader learns the outcome of its own
+  /// one-phase commit by applying it (rule L20). It still reports to itself, which tells its
+  /// coordinator the ballot.
+  private boolean needsReport(LogEntry entry, Ballot ballot) {
+    return !entry.origin().leader().equals(ballot.leader())
+        || ballot.leader().equals(group.self())
+        || leadersOwnCommit(entry).isEmpty()
+        || !group.isInUse(Feature.VERSION_5);
+  }
+
+  /// Returns an entry's one-phase commit, if the leader that logged it also coordinates it.
+  private Optional<Command.OnePhase> leadersOwnCommit(LogEntry entry) {
+    return entry.command() instanceof Command.OnePhase commit
+            && commit.coordinator().equals(entry.origin().leader())
+            && !commit.part().hasPrograms()
+            && !group.configuration().isAfterRebuild()
+        ? Optional.of(commit)
+        : Optional.empty();
   }
 
   /// Returns whether an entry's vote may be reported to its coordinator. A rebuilt shard reports a
@@ -388,6 +411,9 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
         settled.ifPresent(part -> decisions.acknowledge(part, decide, out));
       }
     }
+    if (entry.origin().leader().equals(group.self())) { // even if it no longer leads
+      leadersOwnCommit(entry).ifPresent(commit -> reportCommitted(commit, out));
+    }
     reads.changed();
     Votes.txn(entry).ifPresent(txn -> recovery.chosen(txn, out));
     settled.ifPresent(
@@ -396,6 +422,11 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
           renewals.remove(part.txn());
           part.programs().forEach(program -> recovery.chosen(program.txn(), out));
         });
+  }
+
+  private void reportCommitted(Command.OnePhase commit, Effects out) {
+    var status = new TxnStatus.Settled(new Decision.Commit(commit.ts()));
+    out.send(group.self(), new CoordinatorMessage.Status(shard, commit.txn(), status));
   }
 
   public void lead(Timestamp clock, Effects out) {
