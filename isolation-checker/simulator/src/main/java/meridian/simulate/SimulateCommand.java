@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import meridian.entry.Period;
@@ -49,7 +48,8 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private static final int NODES_MIN = 3;
   private static final int NODES_MAX = 9;
-  private static final long PROGRESS_MILLIS = 1_000;
+  private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration LOGGED_PROGRESS_INTERVAL = Duration.ofMinutes(1);
 
   @Option(names = "--seed", paramLabel = "N", description = "Run this seed.")
   private Optional<Long> seed = Optional.empty();
@@ -443,15 +443,17 @@ public final class SimulateCommand implements Callable<Integer> {
   private int report(SeedRunner runner, PrintWriter out) {
     boolean onTerminal = System.console() != null && System.console().isTerminal() && !json;
     var status = new StatusLine(out, onTerminal);
-    AtomicLong nextProgress = new AtomicLong(TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS));
+    long intervalNanos = (onTerminal ? PROGRESS_INTERVAL : LOGGED_PROGRESS_INTERVAL).toNanos();
+    Consumer<String> progress = onTerminal ? status::show : spec.commandLine().getErr()::println;
+    AtomicLong nextProgress = new AtomicLong(intervalNanos);
     List<SimulationFailed> failures =
         runner.run(
             (summary, totals) -> {
               if (json) {
                 out.println(summary.json());
-              } else if (onTerminal && totals.nanos() > nextProgress.get()) {
-                nextProgress.set(totals.nanos() + TimeUnit.MILLISECONDS.toNanos(PROGRESS_MILLIS));
-                status.show(totals.line());
+              } else if (totals.nanos() > nextProgress.get()) {
+                nextProgress.set(totals.nanos() + intervalNanos);
+                progress.accept(totals.line());
               }
             },
             failed -> {
