@@ -3,10 +3,13 @@ package meridian.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Lifetime;
+import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Attempt;
@@ -37,11 +40,28 @@ public final class NonBlockingSession {
   /// Reads keys in one read-only transaction, and reports their entries in the same order.
   public void getAll(
       List<Key> keys, ReadOptions how, Consumer<CallbackResult<List<Optional<Entry>>>> done) {
-    var reader = new KeyReader(keys);
+    read(new Reader<>((attempt, then) -> attempt.getAll(keys, then)), how, done);
+  }
+
+  /// Reads the rows that one response holds from the start of a range, or from its end. There may
+  /// be none although later pages have some.
+  void firstPage(
+      KeyRange range,
+      boolean reverse,
+      ReadOptions how,
+      Consumer<CallbackResult<List<Entry>>> done) {
+    var reader =
+        new Reader<List<Entry>>(
+            (attempt, then) ->
+                attempt.step(attempt.scan(range, Limits.PAGE_ROWS_MAX, reverse), then));
+    read(reader, how, done);
+  }
+
+  private <T> void read(Reader<T> reader, ReadOptions how, Consumer<CallbackResult<T>> done) {
     transact(
         database.readingOptions(how),
         reader,
-        result -> done.accept(conclude(result, false, commit -> reader.entries)));
+        result -> done.accept(conclude(result, false, commit -> reader.found.orElseThrow())));
   }
 
   /// Sets the value of a key, and reports the commit timestamp.
@@ -94,27 +114,28 @@ public final class NonBlockingSession {
     };
   }
 
-  private static final class KeyReader implements TxnBody {
-    private final List<Key> keys;
+  /// A read-only transaction of one read.
+  private static final class Reader<T> implements TxnBody {
+    private final BiConsumer<Attempt, Consumer<CallbackResult<T>>> read;
 
     /// What the latest attempt has read. It is valid only if that attempt commits.
-    private List<Optional<Entry>> entries = List.of();
+    private Optional<T> found = Optional.empty();
 
-    KeyReader(List<Key> keys) {
-      this.keys = keys;
+    Reader(BiConsumer<Attempt, Consumer<CallbackResult<T>>> read) {
+      this.read = read;
     }
 
     @Override
     public void run(Attempt attempt) {
-      attempt.getAll(
-          keys,
+      read.accept(
+          attempt,
           answer -> {
             switch (answer) {
-              case CallbackResult.Ok<List<Optional<Entry>>>(var found) -> {
-                entries = found;
+              case CallbackResult.Ok<T>(var value) -> {
+                found = Optional.of(value);
                 attempt.commit();
               }
-              case CallbackResult.Failed<List<Optional<Entry>>>(var why) -> attempt.fail(why);
+              case CallbackResult.Failed<T>(var why) -> attempt.fail(why);
             }
           });
     }

@@ -3,10 +3,14 @@ package meridian.client;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.txn.CallbackResult;
+import meridian.txn.Entry;
 
 /// A consistent view of all shards at one timestamp, retained while this object is open. Suitable
 /// for exports and scans that take minutes. Reads need no wide-area round trip if a replica is
@@ -52,6 +56,26 @@ public final class Snapshot implements AutoCloseable {
   /// Returns a scan of the entries in a range. All pages are read from this snapshot.
   public RangeScan scan(KeyRange range) {
     return database.scan(range, reads());
+  }
+
+  /// Internal: requests the first page of a range now, and returns a function that waits for it. An
+  /// empty page proves nothing: the caller must then use [#scan], which also reports failures.
+  public Supplier<List<Entry>> requestPage(KeyRange range, boolean reverse) {
+    Optional<NonBlockingSession> session = database.nonBlocking();
+    if (session.isEmpty() || range.isEmpty()) {
+      return List::of;
+    }
+    var page = new CompletableFuture<CallbackResult<List<Entry>>>();
+    session.get().firstPage(range, reverse, reads(), page::complete);
+    return () -> {
+      try {
+        return driver.get(page) instanceof CallbackResult.Ok<List<Entry>>(var rows)
+            ? rows
+            : List.of();
+      } catch (InterruptedException interrupted) {
+        throw BlockingSession.interrupted();
+      }
+    };
   }
 
   /// Verifies that every shard of a range still has this snapshot, using one small read per shard.

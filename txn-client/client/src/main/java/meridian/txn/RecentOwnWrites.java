@@ -29,6 +29,10 @@ final class RecentOwnWrites {
   /// The maximum number of writes tracked, regardless of their age.
   private static final int WRITES_MAX = 5_000;
 
+  /// The writes of one commit that are tracked. Tracking all of a bulk load would cost more than
+  /// the attempts that it saves.
+  private static final int COMMIT_WRITES_MAX = 500;
+
   /// A write that was committed.
   ///
   /// @param isValue whether the key got a value, and was not deleted
@@ -43,7 +47,14 @@ final class RecentOwnWrites {
   /// Records the writes of a commit.
   void add(List<Write> writes, Timestamp ts) {
     Write.deletedRanges(writes).forEach(range -> byKey.keySet().removeIf(range::contains));
-    for (Write write : Write.ofSingleKeys(writes)) {
+    List<Write> single = Write.ofSingleKeys(writes);
+    if (single.size() > COMMIT_WRITES_MAX) {
+      // The writes that are skipped may have replaced tracked ones.
+      byKey.clear();
+      byAge.clear();
+      single = single.subList(single.size() - COMMIT_WRITES_MAX, single.size());
+    }
+    for (Write write : single) {
       var written = new Written(write.key(), ts, !(write instanceof Write.Delete));
       byKey.put(write.key(), written);
       byAge.add(written);

@@ -444,6 +444,19 @@ class DatabaseTest {
   }
 
   @Test
+  void aRequestedPageComesFromTheSnapshot() {
+    Key b = Key.utf8("b");
+    db.put(A, ONE);
+    db.put(b, ONE);
+    try (Snapshot then = db.snapshot(Duration.ZERO)) {
+      db.put(A, TWO);
+      var page = then.requestPage(KeyRange.of(A, b.next()), true);
+      assertEquals(List.of(b, A), page.get().stream().map(Entry::key).toList());
+      assertEquals(List.of(ONE, ONE), page.get().stream().map(Entry::value).toList());
+    }
+  }
+
+  @Test
   void aSnapshotOfAgeZeroIncludesWhatTheSessionHasSeen() {
     Timestamp ahead = db.now().plusMillis(500);
     db.resume(Tokens.format(ahead));

@@ -14,6 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -310,6 +311,22 @@ class SqlTest {
     assertEquals("big 72 rows, all well", rows(b, "check table big"));
     each(a, "drop index by_n");
     assertEquals("2", rows(a, "select count(*) from big where n = 1"));
+  }
+
+  @Test
+  void aStreamThatReadsAheadReturnsEachRowOnce() throws SQLException {
+    each(a, "create table t(id int primary key)");
+    each(a, "insert into t select x from system_range(1, 2500)");
+    try (Statement select = a.createStatement()) {
+      select.setFetchSize(10);
+      for (String query :
+          List.of(
+              "select id from t order by id",
+              "select id from t where id < 2200 order by id desc",
+              "select id, (select count(*) from t u where u.id > t.id) from t where mod(id, 900) = 0")) {
+        assertEquals(rows(b, query), String.join(";", Local.rows(select.executeQuery(query))));
+      }
+    }
   }
 
   @Test

@@ -3,17 +3,30 @@ package meridian.sql.h2;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.client.Known;
 import meridian.client.RangeScan;
 import meridian.client.Snapshot;
 import meridian.client.Wanted;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.txn.Entry;
 
 /// A read-only run that reads a snapshot page by page and caches nothing, for queries of any size.
 final class SnapshotRun implements StatementRun {
+  /// A page of this size suggests that the query will need the next one.
+  private static final int LONG_SCAN_ROWS = 100;
+
+  /// A page that the store reads while the query processes the previous one.
+  private record NextPage(KeyRange range, boolean reverse, Supplier<List<Entry>> rows) {
+    boolean continues(Wanted wanted) {
+      return range.equals(wanted.range()) && reverse == wanted.reverse();
+    }
+  }
+
   private final Snapshot then;
+  private Optional<NextPage> next = Optional.empty();
 
   SnapshotRun(Snapshot then) {
     this.then = then;
@@ -35,9 +48,29 @@ final class SnapshotRun implements StatementRun {
 
   @Override
   public Known rows(Wanted wanted, boolean waits) {
-    RangeScan scan = then.scan(wanted.range());
-    Iterator<List<Entry>> pages = (wanted.reverse() ? scan.reverse() : scan).pages().iterator();
-    return pages.hasNext() ? new Known(pages.next(), false) : new Known(List.of(), true);
+    List<Entry> page = List.of();
+    if (next.isPresent() && next.get().continues(wanted)) {
+      page = next.get().rows().get();
+      next = Optional.empty();
+    }
+    if (page.isEmpty()) {
+      RangeScan scan = then.scan(wanted.range());
+      Iterator<List<Entry>> pages = (wanted.reverse() ? scan.reverse() : scan).pages().iterator();
+      page = pages.hasNext() ? pages.next() : List.of();
+    }
+    if (page.size() >= LONG_SCAN_ROWS && wanted.limit() >= page.size()) {
+      KeyRange rest = after(page.getLast().key(), wanted);
+      next =
+          Optional.of(
+              new NextPage(rest, wanted.reverse(), then.requestPage(rest, wanted.reverse())));
+    }
+    return new Known(page, page.isEmpty());
+  }
+
+  private static KeyRange after(Key last, Wanted scanned) {
+    return scanned.reverse()
+        ? new KeyRange(scanned.range().start(), Optional.of(last))
+        : new KeyRange(last.next(), scanned.range().end());
   }
 
   @Override
