@@ -1,4 +1,5 @@
 package meridian.participant.vote;
+import java.util.Arrays;
 
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -30,6 +31,9 @@ public final class FullDiskPolicy {
   private static final List<Key> PREFIXES =
       List.of(UserSpace.RECEIPTS.root(), sql(SQL_DEFINITIONS), sql(SQL_COUNTERS), sql(SQL_NOTES));
 
+  /// The number -4, which the number of a database follows.
+  private static final Key CREATED_DATABASES = sql("13fb");
+
   /// A positive number in an SQL key begins with this code plus its length.
   private static final int ZERO_CODE = 0x14;
 
@@ -52,9 +56,19 @@ public final class FullDiskPolicy {
   }
 
   private static boolean isBookkeeping(Write.Put put) {
-    return PREFIXES.stream().anyMatch(put.key()::startsWith)
-        || isTableStamp(put.key())
-        || endsLease(put);
+    Key key = withoutDatabase(put.key());
+    return PREFIXES.stream().anyMatch(key::startsWith) || isTableStamp(key) || endsLease(put);
+  }
+
+  /// Turns a key of a created SQL database into the corresponding key of the default one.
+  private static Key withoutDatabase(Key key) {
+    byte[] bytes = key.unsafeBytes();
+    int start = CREATED_DATABASES.size();
+    if (!key.startsWith(CREATED_DATABASES) || bytes.length == start) {
+      return key;
+    }
+    int end = Math.clamp(start + 1L + bytes[start] - ZERO_CODE, start, bytes.length);
+    return sql(HexFormat.of().formatHex(Arrays.copyOfRange(bytes, end, bytes.length)));
   }
 
   private static boolean endsLease(Write.Put put) {

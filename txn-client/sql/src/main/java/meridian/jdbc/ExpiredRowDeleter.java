@@ -122,7 +122,7 @@ final class ExpiredRowDeleter {
   /// processes.
   private boolean lock() throws SQLException {
     Database database = session().database();
-    Key key = SqlKeyLayout.note(policy.table().number() + " expiry");
+    Key key = SqlKeyLayout.note(policy.table().number(), "expiry");
     long nowMillis = database.now().millis();
     Optional<Value> held = database.get(key);
     long untilMillis = held.map(value -> value.asNumber().orElse(0)).orElse(0L);

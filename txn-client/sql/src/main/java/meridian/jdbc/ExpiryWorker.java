@@ -1,4 +1,5 @@
 package meridian.jdbc;
+import meridian.sql.catalog.DatabaseId;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -13,7 +14,8 @@ import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.ExpiryPolicy;
 
-/// Polls all tables that have an expiry policy, until its thread is interrupted.
+/// Polls all tables that have an expiry policy, until its thread is interrupted or its database is
+/// dropped.
 final class ExpiryWorker implements Runnable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
@@ -22,10 +24,12 @@ final class ExpiryWorker implements Runnable {
   private static final Duration FAILURE_PAUSE = Duration.ofMinutes(1);
 
   private final Database database;
+  private final DatabaseId id;
   private final BiConsumer<System.Logger.Level, String> log;
   private final Map<ExpiryPolicy, ExpiredRowDeleter> tables = new HashMap<>();
 
-  ExpiryWorker(Database database, BiConsumer<System.Logger.Level, String> log) {
+  ExpiryWorker(Database database, DatabaseId id, BiConsumer<System.Logger.Level, String> log) {
+    this.id = id;
     this.database = database.newSession();
     this.log = log;
   }
@@ -37,6 +41,9 @@ final class ExpiryWorker implements Runnable {
         try {
           poll();
         } catch (SQLException | RuntimeException failed) {
+          if (failed instanceof SQLException sql && "3D000".equals(sql.getSQLState())) {
+            return;
+          }
           Thread.sleep(report("all tables", failed));
         }
       }
@@ -47,7 +54,7 @@ final class ExpiryWorker implements Runnable {
 
   private void poll() throws SQLException, InterruptedException {
     tables.clear();
-    var session = new SqlSession(database);
+    var session = new SqlSession(database, id);
     try (Connection connection = new ConnectionHandler(session, "row expiry", () -> {}).proxy()) {
       while (true) {
         List<ExpiryPolicy> policies = ExpiryPolicy.all(session.catalog());

@@ -1,4 +1,9 @@
 package meridian.jdbc;
+import meridian.sql.SqlErrorTranslator;
+import meridian.client.MeridianException;
+import java.util.regex.Matcher;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.DatabaseId;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -16,13 +21,16 @@ import meridian.sql.SqlSession;
 import org.jspecify.annotations.Nullable;
 
 /// The JDBC driver for Meridian. The URL lists the coordinators, nearest first:
-/// `jdbc:meridian://host:port,host:port`.
+/// `jdbc:meridian://host:port,host:port`. A path such as `/shop` selects another database than the
+/// default one.
 ///
 /// Credentials in the URL take precedence over the `user` and `password` properties.
 public final class MeridianDriver implements Driver {
   private static final int JAVA_MIN = 21;
   private static final String PREFIX = "jdbc:meridian:";
   private static final Pattern LOGIN = Pattern.compile("(?<=^jdbc:meridian://)[^?]*@");
+
+  private static final Pattern PATH = Pattern.compile("(?<!/)/([^/?@]*+)(?=\\?|$)");
 
   /// The suffix of the URL that the metadata reports. jOOQ picks its dialect by such a substring of
   /// that URL, and has no other hook.
@@ -39,12 +47,17 @@ public final class MeridianDriver implements Driver {
   /// Opens a JDBC connection on an existing [Database]. Closing the connection leaves the database
   /// open.
   public static Connection connect(Database database) throws SQLException {
-    return open(database, PREFIX, () -> {});
+    return connect(database, DatabaseId.DEFAULT);
   }
 
-  private static Connection open(Database database, String url, Runnable whenClosed)
+  /// Opens a connection to one SQL database; see [Databases#open].
+  public static Connection connect(Database database, DatabaseId id) throws SQLException {
+    return open(database, id, PREFIX, () -> {});
+  }
+
+  private static Connection open(Database database, DatabaseId id, String url, Runnable whenClosed)
       throws SQLException {
-    var session = new SqlSession(database);
+    var session = new SqlSession(database, id);
     session.reportCatalogTo(new RowExpiry(database));
     return new ConnectionHandler(session, url, whenClosed).proxy();
   }
@@ -69,12 +82,22 @@ public final class MeridianDriver implements Driver {
         url.endsWith(DIALECT_HINT) ? url.substring(0, url.length() - DIALECT_HINT.length()) : url;
     String shown = LOGIN.matcher(plain).replaceFirst(""); // hide the login: tools print the URL
     String address = plain.substring("jdbc:".length());
+    Matcher path = PATH.matcher(address).region(0, (address + "?").indexOf('?'));
+    String name = Databases.DEFAULT_NAME;
+    if (path.find()) {
+      name = path.group(1).isEmpty() ? name : path.group(1);
+      address = address.substring(0, path.start()) + address.substring(path.end());
+    }
     if (info != null && shown.equals(plain)) {
       address = withLogin(address, info);
     }
     SharedDatabase.Lease lease = SharedDatabase.lease(address);
     try {
-      return open(lease.database(), shown, lease::close);
+      Database store = lease.database();
+      return open(store, Databases.open(store, name, false), shown, lease::close);
+    } catch (MeridianException unreachable) {
+      lease.close();
+      throw SqlErrorTranslator.translated(unreachable);
     } catch (SQLException | RuntimeException e) {
       lease.close();
       throw e;

@@ -1,4 +1,5 @@
 package meridian.jdbc;
+import meridian.sql.catalog.DatabaseId;
 
 import java.util.function.Consumer;
 import meridian.client.Database;
@@ -24,19 +25,24 @@ public final class RowExpiry implements Consumer<Catalog> {
   ///
   /// @param warnings gets every failure, including missing privileges and outages
   public static void run(Database database, Consumer<String> warnings) {
-    new ExpiryWorker(database, (level, message) -> warnings.accept(message)).run();
+    run(database, DatabaseId.DEFAULT, warnings);
+  }
+
+  /// Does the same in one SQL database, and also ends if that is dropped.
+  public static void run(Database database, DatabaseId id, Consumer<String> warnings) {
+    new ExpiryWorker(database, id, (level, message) -> warnings.accept(message)).run();
   }
 
   @Override
   public void accept(Catalog known) {
     if (!known.equals(checked) && !ExpiryPolicy.all(known).isEmpty()) {
       database.startOnce(
-          NAME,
+          NAME + " " + known.database().number(),
           () ->
               Thread.ofPlatform()
                       .daemon()
                       .name(NAME)
-                      .start(new ExpiryWorker(database.detached(), LOG::log))
+                      .start(new ExpiryWorker(database.detached(), known.database(), LOG::log))
                   ::interrupt);
     }
     checked = known;

@@ -78,7 +78,7 @@ final class CatalogCache {
   /// Refreshes the catalog to the version that a transaction sees.
   void refresh(ReadTransaction tx) throws SQLException {
     reloadUnconfirmed(tx);
-    if (Catalog.version(tx) != catalog().version()) {
+    if (catalog().database().version(tx) != catalog().version()) {
       load(tx);
     }
   }
@@ -92,7 +92,7 @@ final class CatalogCache {
 
   /// Reads the definitions again, to the same extent.
   void load(ReadTransaction tx) throws SQLException {
-    install(tx, CatalogIndex.read(tx, catalog().extent()));
+    install(tx, CatalogIndex.read(tx, catalog().database(), catalog().extent()));
   }
 
   /// Loads more definitions, from a snapshot. An open transaction would conflict with every schema
@@ -113,7 +113,7 @@ final class CatalogCache {
                 install(
                     tx,
                     unconfirmedBy.isPresent()
-                        ? CatalogIndex.read(tx, catalog().extent().plus(more))
+                        ? CatalogIndex.read(tx, catalog().database(), catalog().extent().plus(more))
                         : CatalogIndex.extend(tx, catalog(), more));
                 return tx.id();
               }));
@@ -124,6 +124,7 @@ final class CatalogCache {
 
   /// Installs a catalog that an attempt has read.
   void install(ReadTransaction tx, Catalog read) throws SQLException {
+    requireDatabase(read);
     Catalog before = catalog();
     try {
       if (!read.equals(before)) {
@@ -141,6 +142,12 @@ final class CatalogCache {
       throw unfit; // the client retries if inconsistent reads caused this error
     }
     unconfirmedBy = Optional.of(tx.id());
+  }
+
+  static void requireDatabase(Catalog read) throws SQLException {
+    if (read.isDropped()) {
+      throw new SQLException("the database has been dropped: connect to another", "3D000");
+    }
   }
 
   /// Returns the retriable error for an attempt that read inconsistent definitions and stamps.
@@ -162,7 +169,7 @@ final class CatalogCache {
       refresh(tx);
       beforeChange = Optional.of(catalog());
     }
-    if (catalog().version() == 0 && CatalogFence.raiseIfEmpty(kv, tx)) {
+    if (catalog().version() == 0 && CatalogFence.raiseIfEmpty(kv, tx, catalog().database())) {
       load(tx);
     }
   }

@@ -32,6 +32,7 @@ record ControlStatements(
       }
       case Control.UpgradeCatalog() -> session.upkeep().upgradeCatalog(transaction.isOpen());
       case Control.Reindex reindex -> session.upkeep().reindex(reindex, transaction.isOpen());
+      case Control.OnDatabase statement -> new DatabaseStatements(session, warnings).run(statement);
       case Grant grant -> grant(grant);
       case Control.VacuousGrant() ->
           warnings.accept("no privileges were changed: a schema has none of its own");

@@ -35,7 +35,7 @@ final class DroppedDataSweeper {
   ///
   /// @param before the definitions before the statement
   void sweep(Catalog before) {
-    GrantTransfers.tryToFinish(kv);
+    GrantTransfers.tryToFinish(kv, engine.databaseId());
     var done = new TreeSet<Long>();
     try {
       for (Definition.Dropped dropped : engine.catalog().all(Definition.Dropped.class)) {

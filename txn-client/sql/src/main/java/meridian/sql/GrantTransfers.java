@@ -1,4 +1,5 @@
 package meridian.sql;
+import meridian.sql.catalog.DatabaseId;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,36 +49,36 @@ final class GrantTransfers {
   /// Applies all recorded grant transfers, oldest first: a table may have been replaced twice.
   ///
   /// @throws MeridianException if a transfer must be retried
-  static void finish(Database kv) {
-    List<TableReplacement> pending = kv.read(ReadOptions.STRICT, GrantTransfers::pending);
+  static void finish(Database kv, DatabaseId database) {
+    List<TableReplacement> pending = kv.read(ReadOptions.STRICT, tx -> pending(tx, database));
     for (TableReplacement one : pending) {
       move(kv, one);
       Key record = SqlKeyLayout.successor(one.from());
       kv.transact(
           tx -> {
-            if (pending(tx).contains(one)) { // a later change may have replaced the record
+            if (pending(tx, database).contains(one)) { // a later change may have replaced the record
               tx.delete(record);
             }
           });
     }
   }
 
-  private static List<TableReplacement> pending(ReadTransaction tx) {
+  private static List<TableReplacement> pending(ReadTransaction tx, DatabaseId database) {
     var pending = new ArrayList<TableReplacement>();
-    for (Entry record : tx.scan(SqlKeyLayout.successors()).list()) {
+    for (Entry record : tx.scan(SqlKeyLayout.successors(database)).list()) {
       String[] numbers = record.value().toUtf8().split(" ", -1);
       long to = Long.parseLong(numbers[1]);
       pending.add(
-          new TableReplacement(Long.parseLong(numbers[0]), to, sequences(Catalog.read(tx), to)));
+          new TableReplacement(Long.parseLong(numbers[0]), to, sequences(database.catalog(tx), to)));
     }
     pending.sort(Comparator.comparingLong(TableReplacement::from));
     return pending;
   }
 
   /// Like [#finish], but ignores failures, which must not mask a successful commit.
-  static void tryToFinish(Database kv) {
+  static void tryToFinish(Database kv, DatabaseId database) {
     try {
-      finish(kv);
+      finish(kv, database);
     } catch (MeridianException later) {
       // The transfer stays recorded and is retried later.
     }
@@ -89,8 +90,12 @@ final class GrantTransfers {
     } catch (PermanentException refused) {
       // A cluster without users, or a server of an old release, always refuses the transfer, so
       // ignore the refusal. After an interrupt or an authentication failure, rethrow, so that the
-      // transfer stays recorded and is retried later.
-      if (refused.errorReason() == ErrorReason.UNAUTHENTICATED || refused.reason().isPresent()) {
+      // transfer stays recorded and is retried later. So does that of a user who may change only
+      // one database.
+      if (refused.errorReason() == ErrorReason.UNAUTHENTICATED
+          || refused.reason().isPresent()
+          || (refused.errorReason() == ErrorReason.PERMISSION_DENIED
+              && !DatabaseId.of(replacement.from()).isDefault())) {
         throw refused;
       }
     }

@@ -109,7 +109,7 @@ final class OnlineSchemaChange {
 
   private SchemaChangeStage advance(Transaction tx, Target target, List<String> added)
       throws SQLException {
-    Catalog stored = Catalog.read(tx);
+    Catalog stored = engine.databaseId().catalog(tx);
     SchemaChangeStage stage =
         SchemaChangeStage.next(stored, target.wanted(tx, stored), proven, engine.timeZone());
     if (stage instanceof SchemaChangeStage.Prove prove
@@ -182,7 +182,7 @@ final class OnlineSchemaChange {
       throws SQLException {
     try (Snapshot then = kv.snapshot(Duration.ZERO);
         var definitions = engine.emptyCopy()) {
-      definitions.install(kv.read(then.reads(), Catalog::read));
+      definitions.install(kv.read(then.reads(), engine.databaseId()::catalog));
       Optional<TableDefinition> found =
           definitions.catalog().table(table.number()).filter(t -> t.constraint(guard).isPresent());
       if (found.isEmpty()) {
@@ -232,7 +232,7 @@ final class OnlineSchemaChange {
     engine.install(
         kv.<Catalog, SQLException>transact(
             tx -> {
-              Catalog stored = Catalog.read(tx);
+              Catalog stored = engine.databaseId().catalog(tx);
               Catalog next = change.apply(stored);
               if (!next.equals(stored)) {
                 next.write(tx, stored);

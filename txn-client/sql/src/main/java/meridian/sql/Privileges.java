@@ -1,4 +1,6 @@
 package meridian.sql;
+import meridian.client.ReadOptions;
+import meridian.sql.catalog.Databases;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,7 +29,6 @@ import meridian.sql.syntax.Token;
 /// Maps table privileges to access rights on key prefixes. SQL runs in the client, so only the
 /// servers can enforce privileges.
 final class Privileges {
-  static final Key DEFINITIONS = Key.wrap(SqlKeyLayout.table(0));
 
   private final Database kv;
   private final Catalog catalog;
@@ -43,7 +44,7 @@ final class Privileges {
 
   void change(Grant grant) throws SQLException {
     try {
-      GrantTransfers.finish(kv); // first, so that a pending transfer cannot undo a REVOKE
+      GrantTransfers.finish(kv, catalog.database()); // first, so that a pending transfer cannot undo a REVOKE
     } catch (MeridianException failed) {
       SQLException error = SqlErrorTranslator.translated(failed, catalog);
       // Continue if the user lacks permission to finish the pending transfers. The servers
@@ -60,8 +61,16 @@ final class Privileges {
               : AccessChange.atLeast(prefix, grant.access()));
     }
     if (!grant.isRevoke()) {
-      changes.add(AccessChange.atLeast(DEFINITIONS, Access.READ));
-      changes.add(AccessChange.atLeast(SqlKeyLayout.coordination(), grant.access()));
+      // The list of databases lets the user connect. A whole database needs nothing else.
+      boolean isOfDatabase = grant.target() instanceof Grant.Target.WholeDatabase;
+      if (isOfDatabase || !catalog.database().isDefault()) {
+        changes.add(AccessChange.atLeast(SqlKeyLayout.databases(), Access.READ));
+      }
+      if (!isOfDatabase) {
+        changes.add(AccessChange.atLeast(SqlKeyLayout.catalog(catalog.database()), Access.READ));
+        changes.add(
+            AccessChange.atLeast(SqlKeyLayout.coordination(catalog.database()), grant.access()));
+      }
     }
     send(grant.grantee(), changes);
   }
@@ -69,7 +78,7 @@ final class Privileges {
   /// Returns an H2 query that lists the effective privileges of a user or role.
   String show(String name) throws SQLException {
     var objects = new LinkedHashMap<Key, String>();
-    objects.put(SqlKeyLayout.root(), "SCHEMA " + Engine.SCHEMA);
+    objects.put(SqlKeyLayout.root(catalog.database()), "SCHEMA " + Engine.SCHEMA);
     for (Definition.Named one : catalog.all(Definition.Named.class)) {
       if (!(one instanceof Definition.Sequence sequence && sequence.isOfColumn())) {
         prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
@@ -101,7 +110,17 @@ final class Privileges {
 
   private List<Key> prefixes(Grant.Target target) throws SQLException {
     return switch (target) {
-      case Grant.Target.Schema() -> List.of(SqlKeyLayout.root());
+      case Grant.Target.Schema() -> List.of(SqlKeyLayout.root(catalog.database()));
+      case Grant.Target.WholeDatabase(String name) -> {
+        try {
+          yield List.of(
+              SqlKeyLayout.root(
+                  kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name))
+                      .orElseThrow(() -> DatabaseStatements.unknown(name))));
+        } catch (MeridianException failed) {
+          throw SqlErrorTranslator.translated(failed);
+        }
+      }
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();
       case Grant.Target.Named(List<List<String>> names) -> {
@@ -168,12 +187,12 @@ final class Privileges {
         return "user " + user + " may not " + verb + " " + one.name() + remedy + one.name();
       }
     }
-    if (key.startsWith(SqlKeyLayout.coordination())) {
+    if (key.startsWith(SqlKeyLayout.coordination(catalog.database()))) {
       return "user "
           + user
           + " may not use advisory locks or notifications: an administrator can GRANT ALL ON any table";
     }
-    return reads && key.startsWith(DEFINITIONS)
+    return reads && (key.startsWith(SqlKeyLayout.catalog(catalog.database())) || key.startsWith(SqlKeyLayout.databases()))
         ? "user " + user + " may not read any table" + remedy + "a table"
         : "user "
             + user

@@ -23,7 +23,7 @@ final class Reindex {
   }
 
   void run(Control.Reindex statement) throws SQLException {
-    Catalog before = kv.read(ReadOptions.STRICT, Catalog::read);
+    Catalog before = kv.read(ReadOptions.STRICT, engine.databaseId()::catalog);
     engine.install(before);
     String name = engine.searchPath().relation(statement.name());
     if (statement.isIndex()) {

@@ -81,7 +81,7 @@ final class SchemaChanges {
       long rows = (long) TRUNCATE_STEPS * engine.steps().rows();
       Optional<T> small = withinBudget(rows, Limits.TXN_READ_BYTES_MAX, plan, work, cost);
       if (small.isPresent()) {
-        GrantTransfers.tryToFinish(kv); // finish the grant transfers of an interrupted TRUNCATE
+        GrantTransfers.tryToFinish(kv, engine.databaseId()); // finish the grant transfers of an interrupted TRUNCATE
         return small.get();
       }
     } catch (PermanentException failed) {
@@ -99,7 +99,7 @@ final class SchemaChanges {
     engine.install(
         kv.<Catalog, SQLException>transact(
             tx -> {
-              Catalog stored = Catalog.read(tx);
+              Catalog stored = engine.databaseId().catalog(tx);
               var ignored = withoutRows(tx, plan, work, cost, result);
               Catalog emptied = Truncation.of(stored, engine.existingRows().tablesScanned());
               emptied.write(tx, stored);

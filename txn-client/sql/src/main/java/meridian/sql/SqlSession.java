@@ -1,4 +1,5 @@
 package meridian.sql;
+import meridian.sql.catalog.DatabaseId;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -71,6 +72,10 @@ public final class SqlSession implements AutoCloseable {
   }
 
   public SqlSession(Database database) throws SQLException {
+    this(database, DatabaseId.DEFAULT);
+  }
+
+  public SqlSession(Database database, DatabaseId id) throws SQLException {
     // Require serializability: at a weaker level, commits would not validate table definition
     // versions, unique keys or foreign keys.
     this.kv =
@@ -87,11 +92,12 @@ public final class SqlSession implements AutoCloseable {
     this.planner = new StatementPlanner(engine, transaction, openQuery);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
-      engine.install(kv.read(ReadOptions.SESSION, tx -> CatalogIndex.read(tx, Extent.COMMON)));
+      Catalog common = kv.read(ReadOptions.SESSION, tx -> CatalogIndex.read(tx, id, Extent.COMMON));
+      engine.install(common.isDropped() ? id.emptyCatalog() : common);
       engine.setStatistics(new Statistics(database));
     } catch (MeridianException unreachable) {
       engine.close();
-      throw SqlErrorTranslator.translated(unreachable);
+      throw SqlErrorTranslator.translated(unreachable, id.emptyCatalog());
     }
   }
 
@@ -122,6 +128,11 @@ public final class SqlSession implements AutoCloseable {
   /// Returns the underlying key-value store.
   public Database database() {
     return kv;
+  }
+
+  /// Returns the SQL database that the session has opened.
+  public DatabaseId databaseId() {
+    return engine.databaseId();
   }
 
   /// Returns the table maintenance operations, which run outside transactions.
@@ -527,7 +538,7 @@ public final class SqlSession implements AutoCloseable {
     try {
       return !advisoryLocks().isLost()
           && kv.<Boolean, RuntimeException>read(
-              ReadOptions.NEAREST.within(within), tx -> Catalog.version(tx) >= 0);
+              ReadOptions.NEAREST.within(within), tx -> databaseId().version(tx) >= 0);
     } catch (MeridianException no) {
       return false;
     }

@@ -122,7 +122,7 @@ final class StatementRunner {
           boolean isOutdated =
               run.isOutdated()
                   || ((outcome.error().isPresent() || (!defines && engine.hasReadCatalog()))
-                      && Catalog.version(tx) != engine.catalog().version());
+                      && engine.databaseId().version(tx) != engine.catalog().version());
           boolean mayStand =
               !isOutdated && outcome.error().stream().allMatch(SqlErrorTranslator::mayDependOnRows);
           if (mayStand
@@ -261,7 +261,7 @@ final class StatementRunner {
   private Catalog changed(ReadTransaction tx) throws SQLException {
     Catalog next = engine.changed();
     Optional<String> refusal =
-        next.definitions().equals(engine.catalog().definitions()) || Catalog.isUpgraded(tx)
+        next.definitions().equals(engine.catalog().definitions()) || next.allowsSecondFormat(tx)
             ? Optional.empty()
             : TableFormats.refusal(engine.catalog(), next);
     if (refusal.isPresent()) {

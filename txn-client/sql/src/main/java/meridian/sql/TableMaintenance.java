@@ -132,7 +132,7 @@ public final class TableMaintenance {
   public void withSnapshot(SnapshotWork work) throws SQLException {
     try (Snapshot then = kv.snapshot(Duration.ZERO);
         var definitions = engine.emptyCopy()) {
-      definitions.install(kv.read(then.reads(), Catalog::read));
+      definitions.install(kv.read(then.reads(), engine.databaseId()::catalog));
       work.run(then, definitions);
     } catch (MeridianException failed) {
       throw SqlErrorTranslator.translated(failed, engine.catalog());

@@ -25,8 +25,8 @@ public final class ToolNotes {
     try {
       return transaction
           .open()
-          .map(tx -> tx.get(SqlKeyLayout.note(name)))
-          .orElseGet(() -> kv.get(SqlKeyLayout.note(name)))
+          .map(tx -> tx.get(SqlKeyLayout.note(known.catalog().database(), name)))
+          .orElseGet(() -> kv.get(SqlKeyLayout.note(known.catalog().database(), name)))
           .map(Value::toUtf8);
     } catch (MeridianException failed) {
       throw known.translated(failed);
@@ -38,8 +38,8 @@ public final class ToolNotes {
     Transaction tx = transaction.open().orElseThrow();
     try {
       text.ifPresentOrElse(
-          some -> tx.put(SqlKeyLayout.note(name), Value.utf8(some)),
-          () -> tx.delete(SqlKeyLayout.note(name)));
+          some -> tx.put(SqlKeyLayout.note(known.catalog().database(), name), Value.utf8(some)),
+          () -> tx.delete(SqlKeyLayout.note(known.catalog().database(), name)));
     } catch (MeridianException failed) {
       throw known.translated(failed);
     }

@@ -27,7 +27,7 @@ public final class UserRights {
 
   /// Only administrators may ask about other users.
   public static UserRights read(Database kv, Catalog catalog, String user) throws SQLException {
-    var prefixes = new ArrayList<>(List.of(SqlKeyLayout.root(), Privileges.DEFINITIONS));
+    var prefixes = new ArrayList<>(List.of(SqlKeyLayout.root(catalog.database()), SqlKeyLayout.catalog(catalog.database())));
     catalog.all(Definition.Named.class).forEach(one -> prefixes.addAll(Privileges.prefixes(one)));
     var rights = new UserRights(catalog);
     try {
@@ -45,11 +45,11 @@ public final class UserRights {
   }
 
   public boolean mayDefine() {
-    return held.get(SqlKeyLayout.root()) == Access.WRITE;
+    return held.get(SqlKeyLayout.root(catalog.database())) == Access.WRITE;
   }
 
   public boolean mayReadDefinitions() {
-    return held.get(Privileges.DEFINITIONS) != Access.NONE;
+    return held.get(SqlKeyLayout.catalog(catalog.database())) != Access.NONE;
   }
 
   public boolean mayRead(Definition object) {

@@ -208,7 +208,7 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void confirmSnapshot() throws SQLException {
-    if (held.isPresent() && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root()))) {
+    if (held.isPresent() && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root(engine.databaseId())))) {
       for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
         confirmIfReadable(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
       }
@@ -333,7 +333,7 @@ final class UserTransaction implements AutoCloseable {
                 }));
         lastCommitFailed = false;
         if (hasDefined) {
-          GrantTransfers.tryToFinish(kv);
+          GrantTransfers.tryToFinish(kv, engine.databaseId());
         }
       } catch (MeridianException failed) {
         lastCommitFailed = true;

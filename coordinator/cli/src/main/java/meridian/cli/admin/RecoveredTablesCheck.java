@@ -1,4 +1,6 @@
 package meridian.cli.admin;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.DatabaseId;
 
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -26,34 +28,45 @@ final class RecoveredTablesCheck {
   private final PrintWriter progress;
   private final List<RecoveryFinding> findings = new ArrayList<>();
 
+  /// What follows a table's name, to tell the database that is being checked.
+  private String suffix = "";
+
   RecoveredTablesCheck(Database database, PrintWriter progress) {
     this.database = database;
     this.progress = progress;
   }
 
   List<RecoveryFinding> run() throws SQLException {
-    Catalog catalog = database.read(ReadOptions.STRICT, Catalog::read);
+    for (var named : database.read(ReadOptions.STRICT, Databases::all).entrySet()) {
+      DatabaseId id = named.getValue();
+      suffix = id.isDefault() ? "" : " of database " + named.getKey();
+      check(id);
+    }
+    return findings;
+  }
+
+  private void check(DatabaseId id) throws SQLException {
+    Catalog catalog = database.read(ReadOptions.STRICT, id::catalog);
     if (catalog.version() > 0 && !catalog.isOfOtherEpoch(Catalog.EMPTY)) {
       CatalogFence.raiseOverCopy(database);
     }
     List<TableDefinition> tables = catalog.all(TableDefinition.class);
     if (tables.isEmpty()) {
-      return List.of();
+      return;
     }
-    try (Connection connection = MeridianDriver.connect(database);
+    try (Connection connection = MeridianDriver.connect(database, id);
         Statement sql = connection.createStatement()) {
       for (TableDefinition table : tables) {
-        progress.println("checking table " + table.name());
+        progress.println("checking table " + table.name() + suffix);
         try {
           advanceSequences(sql, catalog, table);
           check(sql, table);
         } catch (SQLException failure) {
           findings.add(
-              new RecoveryFinding("unchecked", table.name(), String.valueOf(failure.getMessage())));
+              new RecoveryFinding("unchecked", table.name() + suffix, String.valueOf(failure.getMessage())));
         }
       }
     }
-    return findings;
   }
 
   private void advanceSequences(Statement sql, Catalog catalog, TableDefinition table)
@@ -97,7 +110,7 @@ final class RecoveredTablesCheck {
         findings.add(
             new RecoveryFinding(
                 "advanced",
-                table.name() + "." + column.name(),
+                table.name() + "." + column.name() + suffix,
                 "its sequence continues after " + used));
       }
     }
@@ -110,7 +123,7 @@ final class RecoveredTablesCheck {
         findings.add(
             new RecoveryFinding(
                 finding.matches("\\d+ rows, all well") ? "checked" : "damaged",
-                result.getString(1),
+                result.getString(1) + suffix,
                 finding));
       }
     }

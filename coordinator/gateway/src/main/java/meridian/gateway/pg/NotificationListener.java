@@ -1,4 +1,5 @@
 package meridian.gateway.pg;
+import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ final class NotificationListener implements AutoCloseable {
   private static final int QUEUED_MAX = 64;
 
   private final Database kv;
+  private final DatabaseId database;
   private final MessageChannel client;
   private final ArrayDeque<Notification> queued = new ArrayDeque<>();
   private Set<String> committed = Set.of();
@@ -37,7 +39,8 @@ final class NotificationListener implements AutoCloseable {
   private Optional<Throwable> failure = Optional.empty();
   private boolean isIdle;
 
-  NotificationListener(Database kv, MessageChannel client) {
+  NotificationListener(Database kv, DatabaseId database, MessageChannel client) {
+    this.database = database;
     this.kv = kv;
     this.client = client;
   }
@@ -56,7 +59,7 @@ final class NotificationListener implements AutoCloseable {
 
   private void start() throws SQLException {
     try {
-      Watch started = kv.watch(SqlKeyLayout.notifications(), From.now());
+      Watch started = kv.watch(SqlKeyLayout.notifications(database), From.now());
       watch = Optional.of(started);
       var _ =
           started

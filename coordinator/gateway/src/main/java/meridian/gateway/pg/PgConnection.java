@@ -1,4 +1,8 @@
 package meridian.gateway.pg;
+import meridian.sql.SqlErrorTranslator;
+import meridian.client.MeridianException;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.DatabaseId;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,7 +95,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
             settings.processId(), settings.user(), settings.database(), channel.address());
     var view = new ActivityView(link, settings.user(), lease.credentials(), channel.address());
     try (SessionActivity activity = link.activity().open(owner, this);
-        Connection jdbc = MeridianDriver.connect(lease.database());
+        Connection jdbc = MeridianDriver.connect(lease.database(), open(lease, settings));
         var session =
             new PgSession(
                 jdbc,
@@ -113,6 +117,15 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       session.requireLocks();
     } finally {
       server.sessions().release();
+    }
+  }
+
+  private static DatabaseId open(CallerConnectionPool.Lease lease, SessionSettings settings)
+      throws SQLException {
+    try {
+      return Databases.open(lease.database(), settings.database(), true);
+    } catch (MeridianException failed) {
+      throw SqlErrorTranslator.translated(failed);
     }
   }
 

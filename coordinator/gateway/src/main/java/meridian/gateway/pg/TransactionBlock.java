@@ -58,7 +58,7 @@ final class TransactionBlock {
     this.settings = settings;
     this.names = names;
     this.channel = channel;
-    this.listener = new NotificationListener(sql.database(), channel);
+    this.listener = new NotificationListener(sql.database(), sql.databaseId(), channel);
   }
 
   NotificationListener listener() {

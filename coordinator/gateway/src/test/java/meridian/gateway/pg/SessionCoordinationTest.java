@@ -1,4 +1,5 @@
 package meridian.gateway.pg;
+import meridian.sql.catalog.DatabaseId;
 
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
@@ -190,7 +191,7 @@ class SessionCoordinationTest {
         List.of("insert into t values (60, 0)", "begin; insert into t values (60, 0); commit")) {
       try (Connection holder = gateway.connect()) {
         each(holder, "select pg_advisory_lock(6)");
-        kv.delete(SqlKeyLayout.advisoryLock(List.of(6L)));
+        kv.delete(SqlKeyLayout.advisoryLock(DatabaseId.DEFAULT, List.of(6L)));
         assertEquals("08006", state(holder, write));
         assertFalse(holder.isValid(5));
       }
@@ -289,7 +290,7 @@ class SessionCoordinationTest {
         Connection holder = own.connect();
         var shared = callers.lease(CallerCredentials.ANONYMOUS, "127.0.0.1")) {
       each(holder, "select pg_advisory_lock(8)");
-      if (shared.database().lifetime(SqlKeyLayout.advisoryLock(List.of(8L))).orElseThrow()
+      if (shared.database().lifetime(SqlKeyLayout.advisoryLock(DatabaseId.DEFAULT, List.of(8L))).orElseThrow()
           instanceof Lifetime.Leased(var lease)) {
         shared.database().leases().revoke(lease);
       }

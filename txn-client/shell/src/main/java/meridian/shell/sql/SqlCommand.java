@@ -1,4 +1,6 @@
 package meridian.shell.sql;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.DatabaseId;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -96,6 +98,12 @@ public final class SqlCommand implements Callable<Integer> {
               + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
+
+  @Option(
+      names = {"-d", "--database"},
+      paramLabel = "NAME",
+      description = "The SQL database, if not the default one.")
+  private String databaseName = Databases.DEFAULT_NAME;
 
   @Option(
       names = "--data",
@@ -246,7 +254,7 @@ public final class SqlCommand implements Callable<Integer> {
     }
     Thread.ofPlatform().daemon().name("meridian-sql-warm-up").start(SqlCommand::loadEngine);
     try (Database database = Meridian.connect(endpoints, options);
-        Connection connection = MeridianDriver.connect(database);
+        Connection connection = MeridianDriver.connect(database, Databases.open(database, databaseName, false));
         var shell =
             new SqlShell(
                 connection,
@@ -269,11 +277,12 @@ public final class SqlCommand implements Callable<Integer> {
     }
   }
 
-  private int expireRows(String endpoints, Options options) {
+  private int expireRows(String endpoints, Options options) throws SQLException {
     var err = new PrintWriter(spec.commandLine().getErr(), true);
     try (Database database = Meridian.connect(endpoints, options)) {
+      DatabaseId id = Databases.open(database, databaseName, false);
       err.println("deleting expired rows until stopped");
-      RowExpiry.run(database, failure -> err.println("warning: " + failure));
+      RowExpiry.run(database, id, failure -> err.println("warning: " + failure));
     }
     return ExitCode.OK;
   }

@@ -34,6 +34,9 @@ public record Catalog(
   /// The catalog of a store in which SQL has never been used.
   public static final Catalog EMPTY = new Catalog(0, 0, new TreeMap<>());
 
+  /// The version of a dropped database's catalog.
+  private static final long DROPPED = -1;
+
   public Catalog {
     definitions = Collections.unmodifiableNavigableMap(new TreeMap<>(definitions));
   }
@@ -41,6 +44,19 @@ public record Catalog(
   /// Creates a catalog that holds all definitions.
   public Catalog(long version, long numberLast, NavigableMap<Long, Definition> definitions) {
     this(version, numberLast, definitions, Extent.WHOLE);
+  }
+
+  public DatabaseId database() {
+    return DatabaseId.of(numberLast);
+  }
+
+  /// Whether its database has been dropped.
+  public boolean isDropped() {
+    return version == DROPPED;
+  }
+
+  static void markDropped(Transaction tx, DatabaseId database) {
+    tx.put(SqlKeyLayout.version(database), versionValue(DROPPED, database.base(), true));
   }
 
   public Catalog covering(Extent other) {
@@ -178,45 +194,50 @@ public record Catalog(
     return nextVersion(with(table).all(Definition.Named.class), numberLast);
   }
 
-  /// Reads the catalog from the store.
+  /// Reads the catalog of the default database.
   public static Catalog read(ReadTransaction tx) {
-    return decode(rows(tx));
+    return DatabaseId.DEFAULT.catalog(tx);
   }
 
-  private static Map<Key, Value> rows(ReadTransaction tx) {
+  static Map<Key, Value> rows(ReadTransaction tx, DatabaseId database) {
     var rows = new TreeMap<Key, Value>();
-    tx.scan(SqlKeyLayout.definitions()).list().forEach(row -> rows.put(row.key(), row.value()));
+    tx.scan(SqlKeyLayout.definitions(database)).list().forEach(row -> rows.put(row.key(), row.value()));
     return rows;
   }
 
   /// Whether the stored definitions can be used without the renaming of [DistinctNames].
-  static boolean hasDistinctNames(ReadTransaction tx) {
-    Catalog stored = asStored(rows(tx));
+  static boolean hasDistinctNames(ReadTransaction tx, DatabaseId database) {
+    Catalog stored = asStored(database, rows(tx, database));
     return DistinctNames.of(stored).equals(stored);
   }
 
   /// Decodes the rows of [SqlKeyLayout#definitions].
   public static Catalog decode(Map<Key, Value> rows) {
-    return DistinctNames.of(asStored(rows));
+    return decodeOf(DatabaseId.DEFAULT, rows);
   }
 
-  private static Catalog asStored(Map<Key, Value> rows) {
+  public static Catalog decodeOf(DatabaseId database, Map<Key, Value> rows) {
+    return DistinctNames.of(asStored(database, rows));
+  }
+
+  private static Catalog asStored(DatabaseId database, Map<Key, Value> rows) {
     var definitions = new TreeMap<Long, Definition>();
-    var counts = new long[2];
+    long[] counts = {0, database.base()};
+    Key versionKey = SqlKeyLayout.version(database);
     for (var row : rows.entrySet()) {
-      if (row.getKey().equals(SqlKeyLayout.VERSION)) {
+      if (row.getKey().equals(versionKey)) {
         counts = counts(row.getValue());
       } else {
-        long number = SqlKeyLayout.number(row.getKey());
+        long number = SqlKeyLayout.number(database, row.getKey());
         definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
       }
     }
     return new Catalog(counts[0], counts[1], definitions);
   }
 
-  /// The version of the definitions in the store.
+  /// The version of the default database's definitions.
   public static long version(ReadTransaction tx) {
-    return tx.get(SqlKeyLayout.VERSION).map(Catalog::version).orElse(0L);
+    return DatabaseId.DEFAULT.version(tx);
   }
 
   static long version(Value stored) {
@@ -229,6 +250,12 @@ public record Catalog(
     return tx.get(SqlKeyLayout.VERSION)
         .map(value -> value.equals(versionValue(counts(value)[0], counts(value)[1], true)))
         .orElse(true);
+  }
+
+  /// Whether this catalog's tables may change to format 2. Earlier drivers cannot open a created
+  /// database.
+  public boolean allowsSecondFormat(ReadTransaction tx) {
+    return !database().isDefault() || isUpgraded(tx);
   }
 
   public static void upgrade(Transaction tx) {
@@ -384,7 +411,7 @@ public record Catalog(
 
   /// Writes this catalog's differences from `before` to the store.
   public void write(Transaction tx, Catalog before) {
-    tx.put(SqlKeyLayout.VERSION, versionValue(version, numberLast, isUpgraded(tx)));
+    tx.put(SqlKeyLayout.version(database()), versionValue(version, numberLast, allowsSecondFormat(tx)));
     Set<Long> second = TableFormats.second(definitions.values());
     definitions.forEach(
         (number, definition) -> {

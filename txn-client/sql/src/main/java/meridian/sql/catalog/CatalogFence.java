@@ -1,4 +1,5 @@
 package meridian.sql.catalog;
+import meridian.client.ReadOptions;
 
 import java.math.BigInteger;
 import java.util.List;
@@ -48,9 +49,23 @@ public final class CatalogFence {
   /// @return the tables whose rows and definitions disagree, each with a description
   public static SortedMap<String, String> raise(
       Database kv, ClusterEpoch epoch, List<KeyRange> lost) {
+    SortedMap<String, String> damage = raise(kv, DatabaseId.DEFAULT, epoch, lost);
+    kv.read(ReadOptions.STRICT, Databases::all)
+        .forEach(
+            (name, database) -> {
+              if (!database.isDefault() && isAvailable(SqlKeyLayout.version(database), lost)) {
+                raise(kv, database, epoch, lost)
+                    .forEach((table, what) -> damage.put(table + " of database " + name, what));
+              }
+            });
+    return damage;
+  }
+
+  private static SortedMap<String, String> raise(
+      Database kv, DatabaseId database, ClusterEpoch epoch, List<KeyRange> lost) {
     return kv.transact(
         tx -> {
-          Catalog stored = Catalog.read(tx);
+          Catalog stored = database.catalog(tx);
           SortedMap<String, String> damage = new TreeMap<>();
           long numberLast = stored.numberLast();
           for (Optional<Long> orphan = tableAfter(tx, numberLast, lost);
@@ -62,7 +77,7 @@ public final class CatalogFence {
                 "table number " + numberLast,
                 "its definition is lost: restore the table from a backup");
           }
-          if (numberLast > 0) {
+          if (numberLast > database.base() && !stored.isDropped()) {
             List<TableDefinition> tables =
                 stored.all(TableDefinition.class).stream()
                     .filter(table -> isAvailable(SqlKeyLayout.stamp(table.number()), lost))
@@ -84,10 +99,14 @@ public final class CatalogFence {
   /// has done so. A recovery cannot tell a store that has lost all its SQL keys from one that never
   /// had any.
   public static boolean raiseIfEmpty(Database kv, Transaction tx) {
-    ClusterEpoch epoch = Catalog.version(tx) == 0 ? kv.epoch() : ClusterEpoch.UNKNOWN;
+    return raiseIfEmpty(kv, tx, DatabaseId.DEFAULT);
+  }
+
+  public static boolean raiseIfEmpty(Database kv, Transaction tx, DatabaseId database) {
+    ClusterEpoch epoch = database.version(tx) == 0 ? kv.epoch() : ClusterEpoch.UNKNOWN;
     if (epoch.number() > 0) {
-      new Catalog(skippedVersions(epoch), epoch.number() * NUMBER_STEP, new TreeMap<>())
-          .write(tx, Catalog.EMPTY);
+      new Catalog(skippedVersions(epoch), database.base() + epoch.number() * NUMBER_STEP, new TreeMap<>())
+          .write(tx, database.emptyCatalog());
     }
     return epoch.number() > 0;
   }
@@ -126,10 +145,7 @@ public final class CatalogFence {
   }
 
   private static Optional<Long> tableAfter(Transaction tx, long number, List<KeyRange> lost) {
-    KeyRange later =
-        KeyRange.of(
-            Key.wrap(SqlKeyLayout.table(number + 1)), Key.wrap(SqlKeyLayout.table(Long.MAX_VALUE)));
-    return without(later, lost).stream()
+    return without(SqlKeyLayout.tablesAfter(number), lost).stream()
         .flatMap(part -> tx.scan(part).limit(1).stream())
         .findFirst()
         .flatMap(row -> SqlKeyLayout.tableOf(row.key()));

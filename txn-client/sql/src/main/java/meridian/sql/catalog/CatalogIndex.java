@@ -38,58 +38,61 @@ public final class CatalogIndex {
   private CatalogIndex() {}
 
   /// Reads a catalog that covers an extent.
-  public static Catalog read(ReadTransaction tx, Extent wanted) {
-    return extend(tx, Catalog.EMPTY.covering(new Extent(false, Set.of())), wanted);
+  public static Catalog read(ReadTransaction tx, DatabaseId database, Extent wanted) {
+    return extend(tx, database.emptyCatalog().covering(new Extent(false, Set.of())), wanted);
   }
 
   /// Reads a catalog that covers another extent too. If the stored version is still that of
   /// `known`, only the difference is read.
   public static Catalog extend(ReadTransaction tx, Catalog known, Extent more) {
+    DatabaseId database = known.database();
+    Key versionKey = SqlKeyLayout.version(database);
     Extent wanted = known.extent().plus(more).plus(Extent.COMMON);
     if (wanted.isWhole() || wanted.terms().size() > TERMS_MAX) {
-      return Catalog.read(tx);
+      return database.catalog(tx);
     }
     var first =
         new ArrayList<>(
-            List.of(Wanted.key(SqlKeyLayout.VERSION), Wanted.key(SqlKeyLayout.INDEXED_VERSION)));
-    first.addAll(lookups(without(wanted.terms(), known.extent().terms())));
+            List.of(Wanted.key(versionKey), Wanted.key(SqlKeyLayout.indexedVersion(database))));
+    first.addAll(lookups(database, without(wanted.terms(), known.extent().terms())));
     tx.readAhead(first);
-    Optional<Value> stored = tx.get(SqlKeyLayout.VERSION);
-    if (stored.isEmpty() || !isComplete(tx, Catalog.version(stored.get()))) {
-      return Catalog.read(tx);
+    Optional<Value> stored = tx.get(versionKey);
+    if (stored.isEmpty() || !isComplete(tx, database, Catalog.version(stored.get()))) {
+      return database.catalog(tx);
     }
     Catalog start =
         Catalog.version(stored.get()) == known.version()
             ? known
-            : Catalog.decode(Map.of(SqlKeyLayout.VERSION, stored.get()))
+            : Catalog.decodeOf(database, Map.of(versionKey, stored.get()))
                 .covering(new Extent(false, Set.of()));
     return closure(tx, start, wanted.terms());
   }
 
-  private static boolean isComplete(ReadTransaction tx, long version) {
-    return tx.get(SqlKeyLayout.INDEXED_VERSION).equals(Optional.of(Value.number(version)));
+  private static boolean isComplete(ReadTransaction tx, DatabaseId database, long version) {
+    return tx.get(SqlKeyLayout.indexedVersion(database)).equals(Optional.of(Value.number(version)));
   }
 
   /// Adds the definitions with some terms, and then those that share a term with them, and so on.
   private static Catalog closure(ReadTransaction tx, Catalog start, Set<String> wanted) {
+    DatabaseId database = start.database();
     var definitions = new TreeMap<>(start.definitions());
     var covered = new HashSet<>(start.extent().terms());
     for (Set<String> next = without(wanted, covered); !next.isEmpty(); ) {
       covered.addAll(next);
       if (covered.size() > TERMS_MAX) {
-        return Catalog.read(tx);
+        return database.catalog(tx);
       }
       List<Key> keys =
-          without(listed(tx, next), definitions.keySet()).stream()
+          without(listed(tx, database, next), definitions.keySet()).stream()
               .map(SqlKeyLayout::definition)
               .toList();
       var reached = new HashSet<String>();
       for (var row : tx.getAll(keys).entrySet()) {
-        long number = SqlKeyLayout.number(row.getKey());
+        long number = SqlKeyLayout.number(database, row.getKey());
         Definition definition = DefinitionCodec.decode(number, row.getValue());
         var links = new DefinitionTerms(definition);
         if (links.isOpenEnded()) {
-          return Catalog.read(tx);
+          return database.catalog(tx);
         }
         definitions.put(number, definition);
         reached.addAll(links.terms());
@@ -100,18 +103,18 @@ public final class CatalogIndex {
         start.version(), start.numberLast(), definitions, new Extent(false, covered));
   }
 
-  private static Set<Long> listed(ReadTransaction tx, Set<String> terms) {
-    List<Wanted> lookups = lookups(terms);
+  private static Set<Long> listed(ReadTransaction tx, DatabaseId database, Set<String> terms) {
+    List<Wanted> lookups = lookups(database, terms);
     tx.readAhead(lookups);
     var numbers = new TreeSet<Long>();
     for (Wanted lookup : lookups) {
-      tx.scan(lookup.range()).list().forEach(row -> numbers.add(SqlKeyLayout.listed(row.key())));
+      tx.scan(lookup.range()).list().forEach(row -> numbers.add(SqlKeyLayout.listed(database, row.key())));
     }
     return numbers;
   }
 
-  private static List<Wanted> lookups(Set<String> terms) {
-    return terms.stream().map(term -> new Wanted(SqlKeyLayout.listings(term), 0, false)).toList();
+  private static List<Wanted> lookups(DatabaseId database, Set<String> terms) {
+    return terms.stream().map(term -> new Wanted(SqlKeyLayout.listings(database, term), 0, false)).toList();
   }
 
   private static <T extends Comparable<T>> Set<T> without(Collection<T> all, Set<T> some) {
@@ -154,8 +157,8 @@ public final class CatalogIndex {
     if (isWhole && (after.definitions().size() <= SMALL_CATALOG || after.isOfOtherEpoch(before))) {
       return;
     }
-    boolean wasComplete = isComplete(tx, before.version());
-    if (!wasComplete && !(isWhole && Catalog.hasDistinctNames(tx))) {
+    boolean wasComplete = isComplete(tx, after.database(), before.version());
+    if (!wasComplete && !(isWhole && Catalog.hasDistinctNames(tx, after.database()))) {
       return;
     }
     Set<Key> old = entries(before, after);
@@ -165,7 +168,7 @@ public final class CatalogIndex {
     if (added.size() + removed.size() <= WRITES_MAX) {
       added.forEach(key -> tx.put(key, PRESENT));
       removed.forEach(tx::delete);
-      tx.put(SqlKeyLayout.INDEXED_VERSION, Value.number(after.version()));
+      tx.put(SqlKeyLayout.indexedVersion(after.database()), Value.number(after.version()));
     }
   }
 

@@ -11,27 +11,61 @@ import meridian.sql.codec.TupleWriter;
 
 /// The key layout of the SQL layer. Each key starts with `sql` and a number: a table's number, 0
 /// for definitions, -1 for sequence counters, -2 for the notes of tools, or -3 for advisory locks
-/// and notifications.
+/// and notifications. The keys of a created database repeat this layout after `sql`, -4 and its
+/// number.
 public final class SqlKeyLayout {
   private static final byte[] ROOT = SqlSpace.ROOT.unsafeBytes();
 
-  /// The key of the catalog version and of the highest assigned definition number.
-  static final Key VERSION = Key.wrap(of(0).nullValue().toBytes());
+  private static final int CREATED_DATABASES = -4;
 
-  /// The key of the catalog version for which the [CatalogIndex] is complete. The index lies beyond
-  /// [#definitions], where earlier releases do not look, but within the prefix of their grants.
-  static final Key INDEXED_VERSION = Key.wrap(of(0).beyond().nullValue().toBytes());
+  /// The [#version] of the default database.
+  static final Key VERSION = version(DatabaseId.DEFAULT);
 
   /// The keys that are [reserved][#isReserved].
   public static final KeyRange NUMBERED =
       new KeyRange(
-          Key.wrap(table(Long.MIN_VALUE)), KeyRange.prefix(Key.wrap(table(Long.MAX_VALUE))).end());
+          Key.wrap(in(DatabaseId.DEFAULT, Long.MIN_VALUE).toBytes()),
+          KeyRange.prefix(Key.wrap(in(DatabaseId.DEFAULT, Long.MAX_VALUE).toBytes())).end());
 
   private SqlKeyLayout() {}
 
   /// Returns the prefix of all SQL keys.
   public static Key root() {
     return Key.of(ROOT);
+  }
+
+  /// Returns the prefix of a database's keys. That of the default database covers all others.
+  public static Key root(DatabaseId database) {
+    return Key.wrap(start(database).toBytes());
+  }
+
+  /// Returns the prefix of the list of [Databases]. It lies within [#catalog] of the default
+  /// database, which the grants of every release let their users read.
+  public static Key databases() {
+    return Key.wrap(in(DatabaseId.DEFAULT, 0).beyond().integer(0).toBytes());
+  }
+
+  /// Returns the prefix of a database's definitions and of their [CatalogIndex].
+  public static Key catalog(DatabaseId database) {
+    return Key.wrap(in(database, 0).toBytes());
+  }
+
+  /// Returns the key of the catalog version and of the highest assigned definition number.
+  static Key version(DatabaseId database) {
+    return Key.wrap(in(database, 0).nullValue().toBytes());
+  }
+
+  /// Returns the key of the catalog version for which the [CatalogIndex] is complete. The index lies
+  /// beyond [#definitions], where earlier releases do not look, but within the prefix of their
+  /// grants.
+  static Key indexedVersion(DatabaseId database) {
+    return Key.wrap(in(database, 0).beyond().nullValue().toBytes());
+  }
+
+  /// Returns the keys of the tables with higher numbers, in the same database.
+  static KeyRange tablesAfter(long number) {
+    return KeyRange.of(
+        Key.wrap(table(number + 1)), Key.wrap(in(DatabaseId.of(number), Long.MAX_VALUE).toBytes()));
   }
 
   /// Whether a key is reserved for SQL: its prefix `sql` is followed by an encoded number. A key
@@ -55,13 +89,23 @@ public final class SqlKeyLayout {
     if (!key.startsWith(Key.wrap(ROOT))) {
       return Optional.empty();
     }
-    byte[] bytes = key.unsafeBytes();
     try {
-      long number = new TupleReader(Arrays.copyOfRange(bytes, ROOT.length, bytes.length)).integer();
-      return Optional.of(number).filter(table -> table > 0);
+      return Optional.of(readTable(new TupleReader(key.unsafeBytes(), ROOT.length)))
+          .filter(table -> table > 0);
     } catch (IllegalArgumentException somebodyElses) {
       return Optional.empty();
     }
+  }
+
+  /// Reads what follows `sql`. The result is positive only for the keys of a table.
+  private static long readTable(TupleReader in) {
+    long first = in.integer();
+    if (first != CREATED_DATABASES) {
+      return first;
+    }
+    var database = new DatabaseId(in.integer());
+    long local = in.integer();
+    return local > 0 ? database.base() + local : local;
   }
 
   /// Returns the key of a table's stamp, the version of its definition. It sorts just before the
@@ -81,86 +125,92 @@ public final class SqlKeyLayout {
 
   /// Returns the key that counts the values allocated from a sequence.
   public static Key counter(long sequence) {
-    return Key.wrap(of(-1).integer(sequence).toBytes());
+    return Key.wrap(in(DatabaseId.of(sequence), -1).integer(local(sequence)).toBytes());
   }
 
   /// Returns the key of a note: private state that a tool stores outside the tables.
   public static Key note(String name) {
-    return Key.wrap(of(-2).text(name).toBytes());
+    return note(DatabaseId.DEFAULT, name);
+  }
+
+  public static Key note(DatabaseId database, String name) {
+    return Key.wrap(in(database, -2).text(name).toBytes());
+  }
+
+  /// Returns the key of a note about a table.
+  public static Key note(long table, String subject) {
+    return note(DatabaseId.of(table), table + " " + subject);
   }
 
   public static Key statistics(long table) {
-    return note(table + " statistics");
+    return note(table, "statistics");
   }
 
   /// Returns the key that stores the resume position of an index build.
   public static Key fillPosition(long table, int index) {
-    return note(table + " index " + index);
+    return note(table, "index " + index);
   }
 
   /// Returns the key that stores the resume position of a conversion into the column at `place`.
   public static Key conversionPosition(long table, int place) {
-    return note(table + " column " + place);
+    return note(table, "column " + place);
   }
 
   /// Returns the key that records a replaced table's old and new numbers until its grants have been
   /// transferred. The key is outside the prefix [#notesOf], because users with privileges on the
   /// table may write under that prefix.
   public static Key successor(long table) {
-    return note("successor " + table);
+    return note(DatabaseId.of(table), "successor " + table);
   }
 
-  public static KeyRange successors() {
-    return KeyRange.of(note("successor "), note("successor!"));
+  public static KeyRange successors(DatabaseId database) {
+    return KeyRange.of(note(database, "successor "), note(database, "successor!"));
   }
 
   /// Returns the prefix of a table's notes, whose names begin with the table's number and a space.
   public static Key notesOf(long table) {
-    byte[] whole = note(table + " ").unsafeBytes();
+    byte[] whole = note(table, "").unsafeBytes();
     return Key.wrap(Arrays.copyOf(whole, whole.length - 1)); // drop the string terminator
   }
 
   /// Returns the prefix of advisory locks and notifications.
-  public static Key coordination() {
-    return Key.wrap(table(-3));
+  public static Key coordination(DatabaseId database) {
+    return Key.wrap(in(database, -3).toBytes());
   }
 
   /// Returns the key of the advisory lock that one number or two identify.
-  public static Key advisoryLock(List<Long> numbers) {
-    TupleWriter out = of(-3).integer(numbers.size());
+  public static Key advisoryLock(DatabaseId database, List<Long> numbers) {
+    TupleWriter out = in(database, -3).integer(numbers.size());
     numbers.forEach(out::integer);
     return Key.wrap(out.toBytes());
   }
 
-  public static KeyRange notifications() {
-    return under(of(-3).integer(0).toBytes());
+  public static KeyRange notifications(DatabaseId database) {
+    return under(in(database, -3).integer(0).toBytes());
   }
 
   static Key definition(long number) {
-    return Key.wrap(of(0).integer(number).toBytes());
+    return Key.wrap(in(DatabaseId.of(number), 0).integer(local(number)).toBytes());
   }
 
   /// The number of the definition under a key.
-  static long number(Key definition) {
-    byte[] bytes = definition.unsafeBytes();
-    int from = of(0).toBytes().length;
-    return new TupleReader(Arrays.copyOfRange(bytes, from, bytes.length)).integer();
+  static long number(DatabaseId database, Key definition) {
+    return database.base()
+        + new TupleReader(definition.unsafeBytes(), catalog(database).size()).integer();
   }
 
   /// Returns the key that lists a definition under a term of the [CatalogIndex].
   static Key listing(String term, long number) {
-    return Key.wrap(of(0).beyond().text(term).integer(number).toBytes());
+    return Key.wrap(in(DatabaseId.of(number), 0).beyond().text(term).integer(number).toBytes());
   }
 
-  static KeyRange listings(String term) {
-    return under(of(0).beyond().text(term).toBytes());
+  static KeyRange listings(DatabaseId database, String term) {
+    return under(in(database, 0).beyond().text(term).toBytes());
   }
 
   /// The number of the definition that a key of the [CatalogIndex] lists.
-  static long listed(Key listing) {
-    byte[] bytes = listing.unsafeBytes();
-    int from = of(0).beyond().toBytes().length;
-    var in = new TupleReader(Arrays.copyOfRange(bytes, from, bytes.length));
+  static long listed(DatabaseId database, Key listing) {
+    var in = new TupleReader(listing.unsafeBytes(), in(database, 0).beyond().toBytes().length);
     in.text();
     return in.integer();
   }
@@ -176,7 +226,7 @@ public final class SqlKeyLayout {
     byte[] bytes = range.start().unsafeBytes();
     var in = new TupleReader(Arrays.copyOfRange(bytes, ROOT.length, bytes.length));
     try {
-      KeyRange whole = under(of(in.integer()).integer(in.integer()).toBytes());
+      KeyRange whole = under(of(readTable(in)).integer(in.integer()).toBytes());
       return whole.covers(range) ? whole : range;
     } catch (IllegalArgumentException noIndex) {
       return range;
@@ -184,7 +234,11 @@ public final class SqlKeyLayout {
   }
 
   public static KeyRange definitions() {
-    return under(of(0).toBytes());
+    return definitions(DatabaseId.DEFAULT);
+  }
+
+  public static KeyRange definitions(DatabaseId database) {
+    return under(in(database, 0).toBytes());
   }
 
   /// Returns the range of all keys that extend a prefix with further tuple elements.
@@ -192,7 +246,20 @@ public final class SqlKeyLayout {
     return KeyRange.of(Key.of(prefix), Key.wrap(new TupleWriter().raw(prefix).beyond().toBytes()));
   }
 
-  private static TupleWriter of(long number) {
-    return new TupleWriter().raw(ROOT).integer(number);
+  private static TupleWriter of(long table) {
+    return in(DatabaseId.of(table), local(table));
+  }
+
+  private static long local(long definition) {
+    return definition - DatabaseId.of(definition).base();
+  }
+
+  private static TupleWriter in(DatabaseId database, long number) {
+    return start(database).integer(number);
+  }
+
+  private static TupleWriter start(DatabaseId database) {
+    TupleWriter out = new TupleWriter().raw(ROOT);
+    return database.isDefault() ? out : out.integer(CREATED_DATABASES).integer(database.number());
   }
 }

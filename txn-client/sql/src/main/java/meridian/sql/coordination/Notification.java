@@ -1,4 +1,5 @@
 package meridian.sql.coordination;
+import meridian.sql.catalog.DatabaseId;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -41,7 +42,7 @@ public record Notification(int sender, String channel, String payload) {
   }
 
   /// Adds this notification to a transaction, unless that already has an equal one.
-  public void send(Transaction tx) throws SQLException {
+  public void send(Transaction tx, DatabaseId database) throws SQLException {
     checkChannel(channel);
     if (payload.getBytes(UTF_8).length > PAYLOAD_BYTES_MAX) {
       throw new SQLException(
@@ -57,7 +58,7 @@ public record Notification(int sender, String channel, String payload) {
     Key key =
         Key.wrap(
             new TupleWriter()
-                .raw(SqlKeyLayout.notifications().start().unsafeBytes())
+                .raw(SqlKeyLayout.notifications(database).start().unsafeBytes())
                 .text(tx.id().toString())
                 .bytes(Sha256.start().digest(content))
                 .toBytes());

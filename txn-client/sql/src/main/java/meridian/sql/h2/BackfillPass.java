@@ -77,7 +77,7 @@ final class BackfillPass {
           engine.steps().advance(activity, done + rows);
           return true;
         }
-        case Step.Redefined() -> engine.install(kv.read(ReadOptions.STRICT, Catalog::read));
+        case Step.Redefined() -> engine.install(kv.read(ReadOptions.STRICT, engine.databaseId()::catalog));
       }
     }
   }

@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -260,7 +261,7 @@ public final class Engine implements AutoCloseable {
     session().setTimeZone(zone);
     h2.database().setEventListener(corrections);
     schema = Optional.empty();
-    install(Catalog.EMPTY);
+    install(databaseId().emptyCatalog());
   }
 
   /// Returns H2's connection, which must not be used directly to run statements or end
@@ -274,6 +275,11 @@ public final class Engine implements AutoCloseable {
   /// Returns the installed catalog.
   public Catalog catalog() {
     return installing.orElse(catalog);
+  }
+
+  /// The SQL database to which the installed catalog belongs.
+  public DatabaseId databaseId() {
+    return catalog.database();
   }
 
   /// Replaces H2's schema with the given catalog.

@@ -54,6 +54,9 @@ public sealed interface Control extends Statement {
 
       /// The whole schema, including its definitions and tables that are created later.
       record Schema() implements Target {}
+
+      /// The whole schema of a named database.
+      record WholeDatabase(String name) implements Target {}
     }
 
     /// Whether the grantee is PostgreSQL's name for all users. A role may have that name too.
@@ -76,6 +79,20 @@ public sealed interface Control extends Statement {
 
   /// REINDEX INDEX or REINDEX TABLE.
   record Reindex(boolean isIndex, List<String> name) implements Control {}
+
+  /// A statement on a whole database.
+  sealed interface OnDatabase extends Control {
+    String name();
+  }
+
+  /// CREATE DATABASE, with messages about its options that have no effect.
+  record CreateDatabase(String name, List<String> warnings) implements OnDatabase {}
+
+  /// ALTER DATABASE, which has an effect only with a new name.
+  record AlterDatabase(String name, Optional<String> newName) implements OnDatabase {}
+
+  /// DROP DATABASE.
+  record DropDatabase(String name, boolean ifExists) implements OnDatabase {}
 
   /// ALTER CATALOG UPGRADE.
   record UpgradeCatalog() implements Control {}

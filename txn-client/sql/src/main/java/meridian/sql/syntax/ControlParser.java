@@ -29,6 +29,9 @@ record ControlParser(Tokens in) {
       throw new SqlError(
           "0A000", "users and roles belong to the cluster: see `meridian admin user --help`");
     }
+    if (Set.of("CREATE", "ALTER", "DROP").contains(verb) && in.take("DATABASE")) {
+      return Optional.of(new DatabaseParser(in).statement(verb));
+    }
     return switch (verb) {
       case "BEGIN" -> Optional.of(begin());
       case "START" -> in.after("TRANSACTION", this::begin);

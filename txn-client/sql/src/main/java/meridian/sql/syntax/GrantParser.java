@@ -9,7 +9,7 @@ import meridian.sql.syntax.Control.Grant;
 /// Parses GRANT and REVOKE, from after their first word.
 record GrantParser(Tokens in, boolean isRevoke) {
   static final String USAGE =
-      "GRANT SELECT | ALL ON table, ... | ALL TABLES | SCHEMA main TO name, or REVOKE ... FROM name";
+      "GRANT SELECT | ALL ON table, ... | ALL TABLES | SCHEMA main | DATABASE name TO name, or REVOKE ... FROM name";
 
   private static final Set<String> OF_SCHEMAS = Token.words("ALL PRIVILEGES USAGE CREATE ,");
   private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE");
@@ -74,6 +74,9 @@ record GrantParser(Tokens in, boolean isRevoke) {
     if (in.take("SCHEMA")) {
       in.expect("MAIN");
       return new Grant.Target.Schema();
+    }
+    if (!in.peek(1).is(isRevoke ? "FROM" : "TO") && in.peek(1).isName() && in.take("DATABASE")) {
+      return new Grant.Target.WholeDatabase(in.name());
     }
     if (in.take("ALL")) {
       in.expect("TABLES");

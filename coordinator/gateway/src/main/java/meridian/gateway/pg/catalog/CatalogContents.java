@@ -1,4 +1,10 @@
 package meridian.gateway.pg.catalog;
+import java.util.TreeMap;
+import meridian.client.ReadOptions;
+import meridian.sql.SqlErrorTranslator;
+import meridian.client.MeridianException;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -22,7 +28,7 @@ final class CatalogContents {
 
   /// All that the rows depend on. The schema version alone would be ambiguous: two open
   /// transactions can assign the same version to different definitions.
-  private record Key(VisibleNames names, String database) {
+  private record Key(VisibleNames names, Map<String, DatabaseId> databases, String database) {
     /// Avoids hashing all definitions for each query.
     @Override
     public int hashCode() {
@@ -31,12 +37,25 @@ final class CatalogContents {
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Key key && names.equals(key.names) && database.equals(key.database);
+      return other instanceof Key key && names.equals(key.names) && databases.equals(key.databases) && database.equals(key.database);
     }
   }
 
-  static CatalogContents of(SqlSession session, SessionValues values) throws SQLException {
-    var key = new Key(VisibleNames.of(session, values), values.database());
+  /// @param listsDatabases whether `pg_database` needs the other databases, which costs a request
+  static CatalogContents of(SqlSession session, SessionValues values, boolean listsDatabases)
+      throws SQLException {
+    var databases = new TreeMap<String, DatabaseId>();
+    if (listsDatabases) {
+      try {
+        databases.putAll(session.database().read(ReadOptions.STRICT, Databases::all));
+      } catch (MeridianException failed) {
+        throw SqlErrorTranslator.translated(failed);
+      }
+    }
+    // The default database has several names, and is listed under the one that opened it.
+    databases.values().remove(session.databaseId());
+    databases.put(values.database(), session.databaseId());
+    var key = new Key(VisibleNames.of(session, values), databases, values.database());
     synchronized (CACHE) {
       CatalogContents cached = CACHE.get(key);
       if (cached != null) {
@@ -56,7 +75,13 @@ final class CatalogContents {
 
   private CatalogContents(Key key, SqlSession session) throws SQLException {
     this.key = key;
-    collected.add("pg_database").set("datname", key.database);
+    key.databases.forEach(
+        (name, id) -> {
+          Row row = collected.add("pg_database").set("datname", name);
+          if (!id.isDefault()) {
+            row.set("oid", CatalogRows.FIRST_USER_OID + id.number());
+          }
+        });
     new CatalogRows(collected, key.names, session).addAll();
   }
 

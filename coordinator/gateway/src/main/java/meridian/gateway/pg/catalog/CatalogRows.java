@@ -1,4 +1,5 @@
 package meridian.gateway.pg.catalog;
+import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -38,7 +39,7 @@ final class CatalogRows {
   /// same OIDs. As in PostgreSQL, an OID is unique only within its system table.
   static final int OIDS_PER_DEFINITION = 1_024;
 
-  private static final int FIRST_USER_OID = 16_384;
+  static final int FIRST_USER_OID = 16_384;
   private static final int HEAP = 2;
 
   private final RowCollector rows;
@@ -65,12 +66,12 @@ final class CatalogRows {
   }
 
   static long oid(Definition definition) {
-    return FIRST_USER_OID + definition.number() * OIDS_PER_DEFINITION;
+    return FIRST_USER_OID + (definition.number() - DatabaseId.of(definition.number()).base()) * OIDS_PER_DEFINITION;
   }
 
   static Optional<Definition> definition(Catalog catalog, long oid) {
     return Optional.ofNullable(
-            catalog.definitions().get((oid - FIRST_USER_OID) / OIDS_PER_DEFINITION))
+            catalog.definitions().get(catalog.database().base() + (oid - FIRST_USER_OID) / OIDS_PER_DEFINITION))
         .filter(found -> oid(found) == oid);
   }
 

@@ -1,0 +1,178 @@
+package meridian.sql.catalog;
+
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.client.Transaction;
+import meridian.client.Wanted;
+import meridian.txn.Entry;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+
+/// The stored list of a cluster's SQL databases.
+public final class Databases {
+  /// The name of the default database unless it is given another, which it keeps answering to.
+  public static final String DEFAULT_NAME = "postgres";
+
+  /// The names with which tools connect when they manage other databases.
+  private static final Set<String> BUILT_IN = Set.of(DEFAULT_NAME, "template1", "meridian");
+
+  /// The highest number assigned to a database. It exists once one has been created.
+  private static final Key LAST = Key.wrap(entries().nullValue().toBytes());
+
+  /// How many numbers each recovery skips, since it may have lost their databases (rule N28).
+  private static final long NUMBER_STEP = 10_000;
+
+  private static final int SWEPT_KEYS = 1_000;
+
+  private Databases() {}
+
+  /// Returns the database that has a name.
+  ///
+  /// @param acceptsAny whether an unknown name opens the default database as long as no other has
+  ///   ever been created
+  public static DatabaseId open(Database kv, String name, boolean acceptsAny) throws SQLException {
+    if (BUILT_IN.contains(name)) {
+      return DatabaseId.DEFAULT;
+    }
+    return kv.<DatabaseId, SQLException>read(
+        ReadOptions.STRICT,
+        tx -> {
+          tx.readAhead(List.of(Wanted.key(key(name)), Wanted.key(LAST)));
+          return find(tx, name)
+              .or(() -> Optional.of(DatabaseId.DEFAULT).filter(any -> acceptsAny && isAlone(tx)))
+              .orElseThrow(
+                  () ->
+                      new SQLException(
+                          unknown(name)
+                              + ": create it, or connect to the default database, "
+                              + DEFAULT_NAME,
+                          "3D000"));
+        });
+  }
+
+  public static String unknown(String name) {
+    return "database \"" + name + "\" does not exist";
+  }
+
+  /// Whether no database has ever been created.
+  public static boolean isAlone(ReadTransaction tx) {
+    return tx.get(LAST).isEmpty();
+  }
+
+  public static Optional<DatabaseId> find(ReadTransaction tx, String name) {
+    return BUILT_IN.contains(name)
+        ? Optional.of(DatabaseId.DEFAULT)
+        : tx.get(key(name)).map(Databases::id);
+  }
+
+  /// Returns all databases by name, each once.
+  public static SortedMap<String, DatabaseId> all(ReadTransaction tx) {
+    var all = new TreeMap<String, DatabaseId>();
+    for (Entry entry : tx.scan(KeyRange.of(key(""), dropped(DatabaseId.DEFAULT))).list()) {
+      all.put(
+          new TupleReader(entry.key().unsafeBytes(), SqlKeyLayout.databases().size()).text(),
+          id(entry.value()));
+    }
+    if (!all.containsValue(DatabaseId.DEFAULT)) {
+      all.put(DEFAULT_NAME, DatabaseId.DEFAULT);
+    }
+    return all;
+  }
+
+  /// @param epoch the number of the cluster's recoveries
+  public static void create(Transaction tx, String name, long epoch) throws SQLException {
+    long last = tx.get(LAST).map(Databases::id).orElse(DatabaseId.DEFAULT).number();
+    long number = Math.max(last, epoch * NUMBER_STEP) + 1;
+    if (number > DatabaseId.NUMBER_MAX) {
+      throw new SQLException(
+          "a cluster can create at most " + DatabaseId.NUMBER_MAX + " databases: reuse one",
+          "54000");
+    }
+    tx.put(LAST, Value.number(number));
+    tx.put(key(name), Value.number(number));
+  }
+
+  public static void rename(Transaction tx, DatabaseId database, String to) {
+    all(tx).entrySet().stream()
+        .filter(entry -> entry.getValue().equals(database))
+        .forEach(entry -> tx.delete(key(entry.getKey())));
+    tx.put(key(to), Value.number(database.number()));
+  }
+
+  /// Drops a created database, and leaves its keys to [#sweep]. Without the stamps, every session
+  /// reloads the catalog, and finds it marked as dropped.
+  public static void drop(Transaction tx, DatabaseId database, String name) {
+    for (TableDefinition table : database.catalog(tx).all(TableDefinition.class)) {
+      tx.delete(SqlKeyLayout.stamp(table.number()));
+    }
+    Catalog.markDropped(tx, database);
+    tx.delete(key(name));
+    tx.put(dropped(database), Value.number(database.number()));
+  }
+
+  /// Deletes the keys of all dropped databases, except the marks that say so.
+  public static void sweep(Database kv) {
+    KeyRange pending =
+        KeyRange.of(dropped(DatabaseId.DEFAULT), Key.wrap(entries().beyond().toBytes()));
+    for (Entry entry : kv.scan(pending).list()) {
+      DatabaseId database = id(entry.value());
+      KeyRange keys = KeyRange.prefix(SqlKeyLayout.root(database));
+      Key mark = SqlKeyLayout.version(database);
+      Stream.of(KeyRange.of(keys.start(), mark), new KeyRange(mark.next(), keys.end()))
+          .forEach(range -> sweep(kv, range, entry.key()));
+      kv.delete(entry.key());
+    }
+  }
+
+  /// Each deletion reads the record of the drop, which a rebuild may have lost (rule N40).
+  private static void sweep(Database kv, KeyRange range, Key record) {
+    boolean mayDeleteRange = true;
+    for (List<Entry> page : kv.scan(range).pages()) {
+      // A shard can hold only a few range tombstones, so they are kept for large databases.
+      if (mayDeleteRange && page.size() >= SWEPT_KEYS) {
+        try {
+          kv.transact(
+              tx -> {
+                tx.get(record).ifPresent(any -> tx.deleteRange(range));
+              });
+          return;
+        } catch (PermanentException refused) {
+          mayDeleteRange = false;
+        }
+      }
+      kv.transact(
+          tx -> {
+            tx.get(record).ifPresent(any -> page.forEach(entry -> tx.delete(entry.key())));
+          });
+    }
+  }
+
+  private static DatabaseId id(Value stored) {
+    return new DatabaseId(stored.asNumber().orElseThrow());
+  }
+
+  private static Key key(String name) {
+    return Key.wrap(entries().text(name).toBytes());
+  }
+
+  /// The key that records that a dropped database still has keys.
+  private static Key dropped(DatabaseId database) {
+    return Key.wrap(entries().integer(database.number()).toBytes());
+  }
+
+  private static TupleWriter entries() {
+    return new TupleWriter().raw(SqlKeyLayout.databases().unsafeBytes());
+  }
+}
