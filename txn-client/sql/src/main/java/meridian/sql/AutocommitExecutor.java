@@ -115,7 +115,9 @@ final class AutocommitExecutor {
     var body =
         new TimedBody<T>(
             tx -> {
+              engine.deferred().begin();
               T result = runLocking(tx, Optional.of(tx), plan, work, cost);
+              runner.checkDeferred(tx, true);
               if (plan.kind() != ClassifiedStatement.Kind.QUERY) {
                 engine.advisoryLocks().fence(tx);
               }
@@ -144,6 +146,8 @@ final class AutocommitExecutor {
         throw failed;
       }
       throw new Overrun(limit, failed);
+    } finally {
+      engine.deferred().end();
     }
   }
 

@@ -43,6 +43,13 @@ record ControlStatements(
         return Optional.of("SELECT '" + dispatcher.reads().text() + "' AS READS");
       }
       case Control.SetLocking(String name, String value) -> session.locking().set(name, value);
+      case Control.SetConstraints statement -> {
+        if (transaction.forStatement().isPresent()) {
+          transaction.setConstraints(new ConstraintModes(session).names(statement), statement.defers());
+        } else {
+          warnings.accept("SET CONSTRAINTS can only be used in transaction blocks");
+        }
+      }
       case Control.SetReads(String level) -> session.setReads(level);
       case Control.Restart restart -> restartSequence(plan, restart);
       case Control.Begin begin -> begin(begin);

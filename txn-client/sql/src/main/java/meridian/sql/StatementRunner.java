@@ -1,4 +1,6 @@
 package meridian.sql;
+import org.h2.value.ValueNull;
+import meridian.sql.syntax.StatementText;
 
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -82,6 +84,18 @@ final class StatementRunner {
     }
   }
 
+  /// Checks the keys that the transaction has left in violation of deferred constraints.
+  ///
+  /// @param isFinal whether it is about to commit. Otherwise only immediate constraints fail
+  void checkDeferred(Transaction tx, boolean isFinal) throws SQLException {
+    if (engine.deferred().hasViolations()) {
+      StatementText anyQuery = StatementText.of("SELECT 1", engine.environment().profile());
+      ClassifiedStatement plan = engine.plan(anyQuery, number -> ValueNull.INSTANCE);
+      this.<Runnable>run(tx, Optional.of(tx), plan, () -> engine.deferred().recheck(isFinal), new StatementStats())
+          .run();
+    }
+  }
+
   private <T> T run(
       ReadTransaction tx,
       Optional<Transaction> writer,
@@ -94,7 +108,9 @@ final class StatementRunner {
     known.reloadUnconfirmed(tx);
     if (defines) {
       known.beginChange(writer.orElseThrow());
+      checkDeferred(writer.orElseThrow(), false);
     }
+    Runnable forgetViolations = engine.deferred().savepoint();
     Optional<Transaction.Mark> mark = writer.map(Transaction::mark);
     Catalog atFirst = engine.catalog();
     int reloads = 0;
@@ -103,6 +119,7 @@ final class StatementRunner {
     try {
       for (int number = 1; ; numbers.rewind()) {
         Catalog before = engine.catalog();
+        forgetViolations.run();
         SpeculativeRun run = engine.begin(plan, tx, writer, number, cost);
         Outcome<T> outcome = run(tx, work, defines);
         if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {

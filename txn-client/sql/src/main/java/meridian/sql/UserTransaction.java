@@ -88,6 +88,7 @@ final class UserTransaction implements AutoCloseable {
       Optional<Catalog> catalog,
       Runnable releaseRows,
       Runnable undoRestarts,
+      Runnable restoreDeferred,
       int advisoryHolds) {}
 
   UserTransaction(Database kv, Engine engine, CatalogCache known, LockSettings locking) {
@@ -262,6 +263,7 @@ final class UserTransaction implements AutoCloseable {
     try {
       open = Optional.of(waits.during(atStore::get));
       engine.time().begin();
+      engine.deferred().begin();
     } catch (MeridianException failed) {
       throw known.translated(failed);
     }
@@ -315,7 +317,43 @@ final class UserTransaction implements AutoCloseable {
     }
   }
 
+  /// Applies SET CONSTRAINTS to the open transaction. If it fails, the modes stay as they were.
+  void setConstraints(List<String> names, boolean defers) throws SQLException {
+    Runnable restore = engine.deferred().savepoint();
+    engine.deferred().setMode(names, defers);
+    try {
+      if (!defers) {
+        checkDeferred(false);
+      }
+    } catch (SQLException violated) {
+      restore.run();
+      throw violated;
+    }
+  }
+
+  private void checkDeferred(boolean isFinal) throws SQLException {
+    try {
+      waits.during(
+          () -> {
+            new StatementRunner(kv, engine, known).checkDeferred(open.orElseThrow(), isFinal);
+            return true;
+          });
+    } catch (MeridianException failed) {
+      throw translated(failed);
+    } catch (SQLException violated) {
+      throw validated(violated, false);
+    }
+  }
+
   void commit() throws SQLException {
+    if (engine.deferred().hasViolations()) {
+      try {
+        checkDeferred(true);
+      } catch (SQLException violated) {
+        rollback();
+        throw violated;
+      }
+    }
     if (held.isPresent()) {
       rollback(); // there is nothing to commit, and the transaction may have expired
     }
@@ -368,6 +406,7 @@ final class UserTransaction implements AutoCloseable {
     var keptSavepoints = List.copyOf(savepoints);
     long keptNanos = openedNanos;
     Instant keptTime = engine.time().start().orElseThrow();
+    Runnable restoreDeferred = engine.deferred().savepoint();
     Transaction kept = leave();
     isRehearsing = true;
     try {
@@ -385,13 +424,16 @@ final class UserTransaction implements AutoCloseable {
       savepoints.addAll(keptSavepoints);
       openedNanos = keptNanos;
       engine.time().begin(keptTime);
+      restoreDeferred.run();
     }
   }
 
   private <T> T attempt(Transaction tx, SqlSession.Work<T> statements) throws SQLException {
     open = Optional.of(tx);
+    engine.deferred().begin();
     try {
       T result = statements.run();
+      new StatementRunner(kv, engine, known).checkDeferred(tx, true);
       fence(tx);
       return result;
     } finally {
@@ -454,6 +496,7 @@ final class UserTransaction implements AutoCloseable {
     held.ifPresent(Snapshot::close);
     held = Optional.empty();
     engine.time().end();
+    engine.deferred().end();
     return ending;
   }
 
@@ -470,6 +513,7 @@ final class UserTransaction implements AutoCloseable {
             known.uncommitted(),
             releaseRows,
             engine.sequences().savepoint(),
+            engine.deferred().savepoint(),
             engine.advisoryLocks().transactionHolds()));
   }
 
@@ -480,6 +524,7 @@ final class UserTransaction implements AutoCloseable {
     tx.undoTo(to.mark());
     to.releaseRows().run();
     to.undoRestarts().run();
+    to.restoreDeferred().run();
     engine.advisoryLocks().keepTransactionHolds(to.advisoryHolds());
     // Later savepoints refer to writes that were just undone.
     later.subList(1, later.size()).clear();

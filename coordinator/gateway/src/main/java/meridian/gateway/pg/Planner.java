@@ -1,4 +1,5 @@
 package meridian.gateway.pg;
+import java.util.Set;
 
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -217,7 +218,14 @@ final class Planner implements AutoCloseable {
     // A replay must see the settings as they are now.
     Optional<SessionFacts> facts =
         statement.readsSettings() ? Optional.of(session.facts()) : Optional.empty();
-    Optional<Script> script = script(statement);
+    Optional<TruncateOrder.Steps> truncation =
+        statement.startsWith("TRUNCATE")
+            ? Optional.of(TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog())))
+            : Optional.empty();
+    Optional<Script> script =
+        truncation.isPresent()
+            ? Optional.of(Script.of(String.join("; ", truncation.get().statements()), Profile.GATEWAY))
+            : script(statement);
     ParameterBinding.Execution execution =
         decoded -> {
           facts.ifPresent(sql::setSessionFacts);
@@ -225,8 +233,11 @@ final class Planner implements AutoCloseable {
               statement,
               () -> execute(statement, prepare(script.orElseThrow()), decoded.subList(0, count)));
         };
+    SqlSession.Work<Result> work = () -> script.isEmpty() ? Result.of(statement.tag()) : binding.run(sql, execution);
+    // Tables that are emptied in one transaction may reference each other in a cycle.
+    Set<Long> emptied = truncation.filter(_ -> !sql.locking().allowsPieces()).map(TruncateOrder.Steps::tables).orElse(Set.of());
     return new ExecutableStatement(
-        () -> script.isEmpty() ? Result.of(statement.tag()) : binding.run(sql, execution),
+        emptied.isEmpty() ? work : () -> sql.withoutForeignKeys(emptied, work),
         !statement.isData()
             ? ExecutableStatement.Effect.OTHER
             : statement.onlyReads()
@@ -237,11 +248,6 @@ final class Planner implements AutoCloseable {
 
   /// Returns what the engine runs for a statement; empty if that has no effect.
   private Optional<Script> script(EngineStatement statement) throws SQLException {
-    if (statement.startsWith("TRUNCATE")) {
-      List<String> steps =
-          TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog()));
-      return Optional.of(Script.of(String.join("; ", steps), Profile.GATEWAY));
-    }
     if (!statement.isData()) {
       UnsupportedFeatures.checkCommand(statement.nodes());
     }

@@ -1,4 +1,5 @@
 package meridian.sql.catalog;
+import meridian.sql.syntax.ConstraintTiming;
 
 import java.util.List;
 
@@ -6,10 +7,22 @@ import java.util.List;
 public sealed interface ConstraintDefinition {
   String name();
 
+  default ConstraintTiming timing() {
+    return ConstraintTiming.NOT_DEFERRABLE;
+  }
+
+  default ConstraintDefinition timed(ConstraintTiming other) {
+    return with(name(), other);
+  }
+
   default ConstraintDefinition named(String other) {
+    return with(other, timing());
+  }
+
+  private ConstraintDefinition with(String other, ConstraintTiming timing) {
     return switch (this) {
       case Check check -> new Check(other, check.expression);
-      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary);
+      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary, timing);
       case ForeignKey key ->
           new ForeignKey(
               other,
@@ -19,7 +32,7 @@ public sealed interface ConstraintDefinition {
               key.parentPlaces,
               key.key,
               key.onDelete,
-              key.onUpdate);
+              key.onUpdate, timing);
     };
   }
 
@@ -27,12 +40,16 @@ public sealed interface ConstraintDefinition {
   ///
   /// @param index the number of the index that enforces it
   /// @param isPrimary whether it is the primary key
-  record Unique(String name, List<Integer> places, int index, boolean isPrimary)
+  record Unique(String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing)
       implements ConstraintDefinition {
     public static final String IMPLIED_PREFIX = "implied#";
 
     public Unique {
       places = List.copyOf(places);
+    }
+
+    public Unique(String name, List<Integer> places, int index, boolean isPrimary) {
+      this(name, places, index, isPrimary, ConstraintTiming.NOT_DEFERRABLE);
     }
 
     /// Whether it exists only because a foreign key references a unique index, for which H2 needs a
@@ -59,17 +76,21 @@ public sealed interface ConstraintDefinition {
       List<Integer> parentPlaces,
       String key,
       Action onDelete,
-      Action onUpdate)
+      Action onUpdate, ConstraintTiming timing)
       implements ConstraintDefinition {
     public ForeignKey {
       places = List.copyOf(places);
       parentPlaces = List.copyOf(parentPlaces);
     }
 
+    public ForeignKey(String name, List<Integer> places, int index, long parent, List<Integer> parentPlaces, String key, Action onDelete, Action onUpdate) {
+      this(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, ConstraintTiming.NOT_DEFERRABLE);
+    }
+
     /// Returns a copy with different index and parent table numbers.
     ForeignKey linking(int otherIndex, long otherParent) {
       return new ForeignKey(
-          name, places, otherIndex, otherParent, parentPlaces, key, onDelete, onUpdate);
+          name, places, otherIndex, otherParent, parentPlaces, key, onDelete, onUpdate, timing);
     }
   }
 

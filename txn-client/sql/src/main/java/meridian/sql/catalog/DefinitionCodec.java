@@ -1,4 +1,5 @@
 package meridian.sql.catalog;
+import meridian.sql.syntax.ConstraintTiming;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -124,9 +125,14 @@ final class DefinitionCodec {
       out.text(table.contents().name());
     }
     out.integer(DIALECT);
-    if (table.columns().stream()
+    // Earlier releases ignore the timings, and check every constraint at once.
+    boolean hasTimings = table.constraints().stream().anyMatch(one -> one.timing().isDeferrable());
+    if (hasTimings || table.columns().stream()
         .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
       table.columns().forEach(column -> write(out, column.declared()));
+    }
+    if (hasTimings) {
+      table.constraints().forEach(one -> out.text(one.timing().name()));
     }
   }
 
@@ -252,8 +258,17 @@ final class DefinitionCodec {
       return view.with(view.columns().stream().map(column -> next.get()).toList());
     }
     return definition instanceof TableDefinition table
-        ? table.mapColumns(column -> column.with(next.get()))
+        ? withTimings(table.mapColumns(column -> column.with(next.get())), in)
         : definition;
+  }
+
+  private static TableDefinition withTimings(TableDefinition table, TupleReader in) {
+    return in.isAtEnd()
+        ? table
+        : table.constrained(
+            table.constraints().stream()
+                .map(one -> one.timed(ConstraintTiming.valueOf(in.text())))
+                .toList());
   }
 
   private static IndexExpressions.Term term(TupleReader in) {

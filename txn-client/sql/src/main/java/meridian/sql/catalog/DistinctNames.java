@@ -93,7 +93,7 @@ public final class DistinctNames {
                     key.parentPlaces(),
                     unique.name(),
                     key.onDelete(),
-                    key.onUpdate()))
+                    key.onUpdate(), key.timing()))
         .orElse(key);
   }
 }

@@ -210,7 +210,7 @@ public final class RestoredTable {
       case ConstraintDefinition.Check check ->
           new ConstraintDefinition.Check(free, check.expression());
       case ConstraintDefinition.Unique key ->
-          new ConstraintDefinition.Unique(free, key.places(), key.index(), key.isPrimary());
+          key.named(free);
       case ForeignKey key ->
           new ForeignKey(
               free,
@@ -220,7 +220,7 @@ public final class RestoredTable {
               key.parentPlaces(),
               names.apply(key.key()),
               key.onDelete(),
-              key.onUpdate());
+              key.onUpdate(), key.timing());
     };
   }
 
@@ -240,7 +240,7 @@ public final class RestoredTable {
                     Ddl.quoted(parent.name()),
                     columns(parent, key.parentPlaces()),
                     key.onDelete().name().replace('_', ' '),
-                    key.onUpdate().name().replace('_', ' ')));
+                    key.onUpdate().name().replace('_', ' ') + key.timing().clause()));
       }
     }
     return statements;

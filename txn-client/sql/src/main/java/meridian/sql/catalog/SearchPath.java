@@ -96,7 +96,8 @@ public record SearchPath(Catalog catalog, List<String> schemas, LetterCase lette
     return catalog.schema(schema).isEmpty() ? unused(stored) : stored;
   }
 
-  private List<String> searched(List<String> name) {
+  /// The schemas in which a name is looked for.
+  public List<String> searched(List<String> name) {
     if (name.size() > 1) {
       return List.of(name.get(name.size() - 2));
     }

@@ -127,7 +127,7 @@ final class ShadowColumn {
                             unique.name(),
                             moved.apply(unique.places()),
                             unique.index(),
-                            unique.isPrimary())
+                            unique.isPrimary(), unique.timing())
                         : constraint)
             .toList());
   }

@@ -138,12 +138,8 @@ public record TableDefinition(
 
   private static ConstraintDefinition reindexed(ConstraintDefinition constraint, int from, int to) {
     return switch (constraint) {
-      case ConstraintDefinition.Unique(
-              String name,
-              List<Integer> places,
-              int index,
-              boolean isPrimary) ->
-          new ConstraintDefinition.Unique(name, places, index == from ? to : index, isPrimary);
+      case ConstraintDefinition.Unique key ->
+          new ConstraintDefinition.Unique(key.name(), key.places(), key.index() == from ? to : key.index(), key.isPrimary(), key.timing());
       case ConstraintDefinition.ForeignKey key ->
           key.linking(key.index() == from ? to : key.index(), key.parent());
       case ConstraintDefinition.Check check -> check;
@@ -183,6 +179,19 @@ public record TableDefinition(
     return constraints(ConstraintDefinition.Unique.class).stream()
         .filter(key -> Set.copyOf(key.places()).equals(Set.copyOf(places)))
         .findFirst();
+  }
+
+  /// Returns the unique constraints that an index enforces, or none unless all that depends on its
+  /// uniqueness is deferrable.
+  public List<ConstraintDefinition.Unique> deferrableKeys(int indexNumber) {
+    List<ConstraintDefinition.Unique> keys =
+        constraints(ConstraintDefinition.Unique.class).stream()
+            .filter(key -> key.index() == indexNumber)
+            .toList();
+    return keys.stream().allMatch(key -> key.timing().isDeferrable())
+            && index(indexNumber).filter(IndexDefinition::isOfConstraint).isPresent()
+        ? keys
+        : List.of();
   }
 
   /// The numbers of the tables that its foreign keys reference.

@@ -112,8 +112,11 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
         catalog = relations.rename(rename, catalog);
       } else if (action instanceof SchemaAction.RenameColumn rename) {
         catalog = relations.renameColumn(rename, catalog);
+      } else if (action instanceof SchemaAction.OnTiming edit) {
+        catalog = new TimingEdits(this).apply(edit, catalog);
       }
     }
+    TimingEdits.checkReferencedKeys(catalog);
     return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));
   }
 }

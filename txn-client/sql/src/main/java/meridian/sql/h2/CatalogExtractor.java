@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import meridian.sql.syntax.ConstraintTiming;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -183,7 +184,7 @@ final class CatalogExtractor {
     for (Constraint constraint : table.getConstraints()) {
       if (constraint.getTable().equals(table)) {
         refuseComment(constraint);
-        constraints.add(describe(table, constraint));
+        constraints.add(withTiming(table, describe(table, constraint)));
       }
     }
     return new TableDefinition(
@@ -233,6 +234,23 @@ final class CatalogExtractor {
       }
     }
     return ColumnDeclaration.NONE;
+  }
+
+  /// Gives a constraint its earlier timing. A renamed one differs only in its name from one that is
+  /// gone.
+  private ConstraintDefinition withTiming(KvTable table, ConstraintDefinition now) {
+    Optional<TableDefinition> old =
+        before.table(table.layout().number()).or(() -> before.table(table.getName()));
+    for (ConstraintDefinition one : old.map(TableDefinition::constraints).orElse(List.of())) {
+      if (one.timing().isDeferrable()
+          && (one.name().equals(now.name())
+              || (schema.findConstraint(engine.session(), one.name()) == null
+                  && old.orElseThrow().constraint(now.name()).isEmpty()
+                  && one.named(now.name()).timed(ConstraintTiming.NOT_DEFERRABLE).equals(now)))) {
+        return now.timed(one.timing());
+      }
+    }
+    return now;
   }
 
   static String type(Column column) {

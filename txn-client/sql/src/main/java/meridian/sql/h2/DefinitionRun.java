@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import meridian.sql.syntax.ConstraintTiming;
 
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -181,6 +182,7 @@ final class DefinitionRun {
   private static List<Definition.Named> knownToH2(Catalog catalog) {
     return catalog
         .mapTables(table -> table.mapColumns(column -> column.with(ColumnDeclaration.NONE)))
+        .mapTables(table -> table.constrained(table.constraints().stream().map(one -> one.timed(ConstraintTiming.NOT_DEFERRABLE)).toList()))
         .all(Definition.Named.class);
   }
 

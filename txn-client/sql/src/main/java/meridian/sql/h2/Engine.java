@@ -82,6 +82,7 @@ public final class Engine implements AutoCloseable {
   private H2Environment environment =
       new H2Environment(h2.session(), Profile.JDBC, Optional.empty(), this::searchPath);
   private final DeclaredTypes declaredTypes = new DeclaredTypes(this);
+  private final DeferredConstraints deferred = new DeferredConstraints(this);
   private final DdlBatching steps = new DdlBatching();
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
@@ -382,6 +383,7 @@ public final class Engine implements AutoCloseable {
           Optional.of(extracted).filter(held -> !DefinitionRun.areSameToH2(held, complete));
       Catalog next = catalog.nextVersion(complete);
       if (!next.definitions().equals(catalog.definitions())) {
+        deferred.refuseChange(next);
         requireLoadable(next);
       }
       return next;
@@ -630,6 +632,10 @@ public final class Engine implements AutoCloseable {
 
   public void setAdvisoryLocks(AdvisoryLocks locks) {
     advisoryLocks = Optional.of(locks);
+  }
+
+  public DeferredConstraints deferred() {
+    return deferred;
   }
 
   public TransactionTime time() {

@@ -177,7 +177,9 @@ final class KvIndex extends Index {
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
     if (isUniqueFor(row) && kv.isTaken(this, key)) {
-      throw duplicate(row);
+      String constraint = kv.deferred().allowingDuplicates(this).orElseThrow(() -> duplicate(row));
+      kv.deferred().add(new Violation.Duplicate(constraint, key, Violation.copy(row)));
+      key = spare(key, suffix);
     }
     kv.beforeImages().record(key, Optional::empty);
     kv.run().put(key, Value.wrap(suffix));
@@ -190,12 +192,20 @@ final class KvIndex extends Index {
     }
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
+    if (kv.deferred().mayHaveSpares(key) && !kv.run().own(Wanted.key(spare(key, suffix))).rows().isEmpty()) {
+      key = spare(key, suffix);
+    }
     // Until a unique index is filled, duplicates may exist, and the entry may belong to another
     // row.
     if (isFilled || !isUniqueFor(row) || isEntryOf(key, suffix)) {
       kv.beforeImages().record(key, () -> Optional.of(Value.wrap(suffix)));
       kv.run().delete(key);
     }
+  }
+
+  /// Returns the key of a row's [spare entry][Violation.Duplicate].
+  private static Key spare(Key taken, byte[] rowSuffix) {
+    return Key.wrap(new TupleWriter().raw(taken.unsafeBytes()).raw(rowSuffix).toBytes());
   }
 
   private boolean isEntryOf(Key key, byte[] rowSuffix) {
@@ -276,7 +286,7 @@ final class KvIndex extends Index {
             && highs == lows
             && Arrays.equals(first, last)
             && needsUniqueCheck(from);
-    return isOneEntry && first.length <= Limits.KEY_BYTES_MAX
+    return isOneEntry && first.length <= Limits.KEY_BYTES_MAX && !kv.deferred().mayHaveSpares(Key.wrap(first))
         ? KeyRange.point(Key.wrap(first))
         : between(first, last);
   }

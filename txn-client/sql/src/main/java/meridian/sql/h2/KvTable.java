@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import org.h2.constraint.ConstraintReferential;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -182,6 +183,15 @@ final class KvTable extends TableBase {
     return engine.rowLocks().map(RowLocks::firstPageRows).orElse(Limits.PAGE_ROWS_MAX);
   }
 
+  DeferredConstraints deferred() {
+    return engine.deferred();
+  }
+
+  /// Whether changes of this table check the foreign keys that it has, or that reference it.
+  boolean checksForeignKeys() {
+    return engine.checksForeignKeys(layout.number());
+  }
+
   BeforeImages beforeImages() {
     return engine.beforeImages();
   }
@@ -339,10 +349,14 @@ final class KvTable extends TableBase {
     for (Constraint constraint : getConstraints()) {
       if (!constraint.isBefore()
           && (constraint.getConstraintType() != Constraint.Type.REFERENTIAL
-              || engine.checksForeignKeys(layout.number()))) {
+              || checksForeignKeys())) {
         Runnable check =
             () -> {
-              MixedTypeForeignKeys.checkRow(this, constraint, oldRow, newRow);
+              if (constraint instanceof ConstraintReferential key && deferred().isDeferred(key)) {
+                Violation.of(this, key, oldRow, newRow).forEach(deferred()::add);
+              } else {
+                MixedTypeForeignKeys.checkRow(this, constraint, oldRow, newRow);
+              }
               if (oldRow != null) {
                 ReferencingRowChecks.checkDefaults(this, constraint, newRow == null);
               }

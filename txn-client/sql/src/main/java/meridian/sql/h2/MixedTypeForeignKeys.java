@@ -146,7 +146,7 @@ final class MixedTypeForeignKeys {
         && key.getColumns()[part].column.getType().getValueType() == Value.VARCHAR;
   }
 
-  private static boolean differ(IndexColumn[] columns, @Nullable Row one, Row other) {
+  static boolean differ(IndexColumn[] columns, @Nullable Row one, Row other) {
     return one == null
         || Arrays.stream(columns).anyMatch(part -> !value(one, part).equals(value(other, part)));
   }

@@ -380,9 +380,7 @@ public final class SchemaPrinter {
                     action(" ON UPDATE ", key.onUpdate()));
           }
         };
-    return constraint.name().startsWith(NAMED_BY_H2)
-        ? what
-        : "CONSTRAINT " + name(constraint.name()) + " " + what;
+    return (constraint.name().startsWith(NAMED_BY_H2) ? "" : "CONSTRAINT " + name(constraint.name()) + " ") + what + constraint.timing().clause();
   }
 
   private static String unique(TableDefinition table, ConstraintDefinition.Unique constraint) {

@@ -33,6 +33,9 @@ public sealed interface Control extends Statement {
   /// SET READS, with the text that follows.
   record SetReads(String level) implements Control {}
 
+  /// SET CONSTRAINTS, of all if it names none.
+  record SetConstraints(List<List<String>> names, boolean defers) implements Control {}
+
   /// SHOW READS.
   record ShowReads() implements Control {}
 

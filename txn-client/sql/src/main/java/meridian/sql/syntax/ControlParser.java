@@ -48,7 +48,7 @@ record ControlParser(Tokens in) {
       case "RELEASE" -> Optional.of(new Control.Release(savepoint()));
       case "GRANT", "REVOKE" ->
           whole(GrantParser.USAGE, new GrantParser(in, verb.equals("REVOKE"))::statement);
-      case "SET" -> in.take("READS") ? Optional.of(reads()) : lockSetting();
+      case "SET" -> in.take("READS") ? Optional.of(reads()) : in.take("CONSTRAINTS") ? whole("SET CONSTRAINTS ALL | name, ... DEFERRED | IMMEDIATE", this::constraints) : lockSetting();
       case "SHOW" ->
           in.take("GRANTS")
               ? whole("SHOW GRANTS FOR name", this::showGrants)
@@ -116,6 +116,12 @@ record ControlParser(Tokens in) {
   private Statement reads() {
     in.takeAny("TO", "=");
     return new Control.SetReads(in.rest());
+  }
+
+  private Statement constraints() {
+    return new Control.SetConstraints(
+        in.take("ALL") ? List.of() : in.list(in::qualifiedName),
+        in.expectAny("DEFERRED", "IMMEDIATE").equals("DEFERRED"));
   }
 
   private Optional<Statement> lockSetting() {

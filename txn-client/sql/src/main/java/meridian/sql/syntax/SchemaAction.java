@@ -126,6 +126,18 @@ public sealed interface SchemaAction {
   /// ADD UNIQUE or PRIMARY KEY with USING INDEX.
   record KeyFromIndex(String constraint, boolean isPrimary, String index) implements SchemaAction {}
 
+  /// An action that sets when a constraint is checked.
+  sealed interface OnTiming extends SchemaAction {
+    ConstraintTiming timing();
+  }
+
+  /// DEFERRABLE, of a new foreign key or, without a parent, of a new unique constraint.
+  record Defer(List<String> columns, Optional<List<String>> parent, ConstraintTiming timing)
+      implements OnTiming {}
+
+  /// ALTER CONSTRAINT.
+  record AlterTiming(String constraint, ConstraintTiming timing) implements OnTiming {}
+
   /// VALIDATE CONSTRAINT.
   record Validate(String constraint) implements SchemaAction {}
 

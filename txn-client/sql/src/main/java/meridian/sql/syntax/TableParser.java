@@ -52,6 +52,7 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   private void action() {
     switch (in.takeAny(
         "ADD",
+        "ALTER CONSTRAINT",
         "ALTER",
         "DROP",
         "RENAME",
@@ -59,6 +60,7 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
         "ENABLE TRIGGER",
         "DISABLE TRIGGER")) {
       case "ADD" -> add();
+      case "ALTER CONSTRAINT" -> own(new SchemaAction.AlterTiming(in.name(), ConstraintTiming.parse(in)));
       case "ALTER" -> {
         in.take("COLUMN");
         in.take("IF", "EXISTS");
@@ -216,7 +218,10 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   /// as H2 requires.
   private void clauses(Optional<String> column) {
     int firstConstraint = -1;
+    int latest = in.index(); // where the last constraint begins
+    List<String> keys = column.stream().toList();
     while (!in.isAtEnd() && !in.is(",") && !in.is(")")) {
+      latest = in.peek().isAny(CONSTRAINTS) || in.is("REFERENCES") ? in.index() : latest;
       if (firstConstraint < 0 && (in.peek().isAny(CONSTRAINTS) || in.is("REFERENCES"))) {
         firstConstraint = out.position();
       }
@@ -233,10 +238,34 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
         }
       } else if (firstConstraint < 0 && in.take("ON", "UPDATE")) {
         stored(column);
+      } else if (in.peek(1).is("(") && !in.takeAny("KEY", "UNIQUE", "DISTINCT").isEmpty()) {
+        keys = out.columns();
+      } else if (ConstraintTiming.isNext(in)) {
+        timing(latest, keys);
       } else if (!constraint() && !clauseWithoutEffect() && !in.take("SET", "DEFAULT")) {
         in.skip();
       }
     }
+  }
+
+  /// Reads the timing of the constraint that begins at a token.
+  private void timing(int constraint, List<String> columns) {
+    int at = in.index();
+    in.seek(constraint);
+    boolean isUnique = in.is("UNIQUE");
+    Optional<List<String>> parent = in.after("REFERENCES", in::qualifiedName);
+    in.seek(at);
+    out.omit(
+        () -> {
+          ConstraintTiming timing = ConstraintTiming.parse(in);
+          if (timing.isDeferrable() && (isUnique || parent.isPresent())) {
+            out.act(new SchemaAction.Defer(columns, parent, timing));
+          } else if (timing.isDeferrable() && in.isJdbc()) {
+            throw SqlError.unsupported("DEFERRABLE here", "use it with UNIQUE or a foreign key");
+          } else if (timing.isDeferrable()) {
+            out.warn("DEFERRABLE has no effect: every statement checks the constraint");
+          }
+        });
   }
 
   /// Reads a part of a constraint that has names or expressions, and returns whether one came next.
@@ -252,8 +281,6 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
       out.act(
           new SchemaAction.Reference(
               out.name(Statement.Role.RELATION), in.is("(") ? out.columns() : List.of()));
-    } else if (in.peek(1).is("(") && !in.takeAny("KEY", "UNIQUE", "DISTINCT").isEmpty()) {
-      out.columns();
     } else {
       return false;
     }
@@ -267,11 +294,8 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
       out.omit(out::storageParameters);
     } else if (in.peek(1).is("(") && out.omitAny("INCLUDE")) {
       out.omit(in::names);
-    } else if (!in.isJdbc() && out.omitAny("DEFERRABLE", "INITIALLY DEFERRED")) {
-      out.warn("DEFERRABLE has no effect: every statement checks the constraint");
     } else {
-      return out.omitAny(
-          "NOT DEFERRABLE", "INITIALLY IMMEDIATE", "MATCH SIMPLE", "NOT VALID", "NO INHERIT");
+      return out.omitAny("MATCH SIMPLE", "NOT VALID", "NO INHERIT");
     }
     return true;
   }

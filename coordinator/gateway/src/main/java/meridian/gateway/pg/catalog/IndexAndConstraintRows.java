@@ -1,4 +1,5 @@
 package meridian.gateway.pg.catalog;
+import meridian.sql.syntax.ConstraintTiming;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -62,6 +63,8 @@ record IndexAndConstraintRows(
               .set("conname", ConstraintNames.shown(table, constraint.name()))
               .set("connamespace", relation.get("relnamespace"))
               .set("conrelid", relation.oid())
+              .set("condeferrable", constraint.timing().isDeferrable())
+              .set("condeferred", constraint.timing() == ConstraintTiming.DEFERRED)
               .set("convalidated", true)
               .set("confupdtype", " ")
               .set("confdeltype", " ")
@@ -159,6 +162,7 @@ record IndexAndConstraintRows(
             .set("indnatts", keys.size())
             .set("indnkeyatts", keys.size())
             .set("indisunique", isUnique)
+            .set("indimmediate", table.deferrableKeys(index.number()).isEmpty())
             .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
             .set("indnullsnotdistinct", !nulls(index).isEmpty())
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
@@ -241,7 +245,7 @@ record IndexAndConstraintRows(
             row,
             key.isPrimary() ? "p" : "u",
             key.places(),
-            kind + " (" + columnList(table, key.places()) + ")")
+            kind + " (" + columnList(table, key.places()) + ")" + key.timing().clause())
         .set("conindid", keyIndex(table, key));
     rows.dependency(
         new Row("pg_class").set("oid", keyIndex(table, key)), 'i', "pg_constraint", row.oid());
@@ -265,7 +269,7 @@ record IndexAndConstraintRows(
                 names.relation(parent.name()),
                 columnList(parent, key.parentPlaces()),
                 clause("UPDATE", key.onUpdate()),
-                clause("DELETE", key.onDelete()));
+                clause("DELETE", key.onDelete()) + key.timing().clause());
     define(row, "f", key.places(), definition)
         .set("confrelid", CatalogRows.oid(parent))
         .set("confkey", numbers(parent, key.parentPlaces()))

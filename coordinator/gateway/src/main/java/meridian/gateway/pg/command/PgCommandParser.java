@@ -42,7 +42,7 @@ public final class PgCommandParser {
           case "rollback", "abort" -> end(in, false);
           case "savepoint" -> new Command.Savepoint(in.name());
           case "release" -> new Command.Release(savepoint(in));
-          case "set" -> SettingCommands.set(in);
+          case "set" -> in.accept("constraints") ? new Command.Sql(nodes) : SettingCommands.set(in);
           case "reset" -> SettingCommands.reset(in);
           case "show" -> in.accept("grants") ? new Command.Sql(nodes) : SettingCommands.show(in);
           case "discard" -> discard(in);
@@ -92,6 +92,7 @@ public final class PgCommandParser {
                       .findFirst()
                       .map(node -> " " + node.text())
                       .orElse("");
+          case "set" -> "set constraints";
           case "truncate" -> "truncate table";
           default -> verb.isAny(QUERIES) ? "select" : verb.text();
         };

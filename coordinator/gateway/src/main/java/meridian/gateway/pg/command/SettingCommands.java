@@ -36,9 +36,6 @@ final class SettingCommands {
       return modes(in, true);
     }
 
-    if (in.accept("constraints")) {
-      return constraints(in);
-    }
     boolean needsSign =
         !in.peek()
             .isAny(Set.of("role", "session", "authorization", "time", "names", "schema", "reads"));
@@ -49,20 +46,6 @@ final class SettingCommands {
     boolean isDefault = in.accept("default") || (name.equals("timezone") && in.accept("local"));
     return List.of(
         new Assignment(name, isDefault ? Optional.empty() : Optional.of(value(name, in)), isLocal));
-  }
-
-  /// Parses SET CONSTRAINTS. No constraint is deferrable, so ALL DEFERRED has no effect.
-  private static List<Assignment> constraints(CommandTokenReader in) throws SQLException {
-    if (in.accept("all", "deferred")) {
-      return List.of();
-    }
-    while (!in.accept("immediate")) {
-      if (in.next().is("deferred")) {
-        throw SqlStates.unsupported(
-            "deferring a constraint", "order the statements so that it holds");
-      }
-    }
-    return List.of();
   }
 
   private static String value(String name, CommandTokenReader in) throws SQLException {

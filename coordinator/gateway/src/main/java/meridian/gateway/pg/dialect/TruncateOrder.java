@@ -1,4 +1,5 @@
 package meridian.gateway.pg.dialect;
+import java.util.stream.Collectors;
 
 import static meridian.gateway.pg.dialect.SqlTree.at;
 import static meridian.gateway.pg.dialect.SqlTree.has;
@@ -27,9 +28,12 @@ public final class TruncateOrder {
     this.catalog = catalog;
   }
 
+  /// The statements of a TRUNCATE, and the numbers of the tables that they empty.
+  public record Steps(List<String> statements, Set<Long> tables) {}
+
   /// Translates a TRUNCATE, with referencing tables first. Includes the tables that CASCADE
   /// implies.
-  public static List<String> translate(List<Node> nodes, SearchPath path) throws SQLException {
+  public static Steps translate(List<Node> nodes, SearchPath path) throws SQLException {
     Catalog catalog = path.catalog();
     var order = new TruncateOrder(catalog);
     var listed = new HashSet<Long>();
@@ -60,7 +64,7 @@ public final class TruncateOrder {
       throw SqlStates.syntaxAt(nodes.get(end).text());
     }
     order.ordered.removeIf(table -> !cascades && !listed.contains(table.number()));
-    return order.statements(restarts);
+    return new Steps(order.statements(restarts), order.ordered.stream().map(TableDefinition::number).collect(Collectors.toSet()));
   }
 
   private List<String> statements(boolean restarts) {

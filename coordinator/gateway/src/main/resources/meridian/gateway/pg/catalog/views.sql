@@ -117,7 +117,8 @@ information_schema.table_constraints
   select current_database() constraint_catalog, schemaname constraint_schema, conname constraint_name,
     current_database() table_catalog, schemaname table_schema, relname table_name,
     case contype when 'p' then 'PRIMARY KEY' when 'u' then 'UNIQUE' when 'f' then 'FOREIGN KEY' else 'CHECK' end constraint_type,
-    'NO' is_deferrable, 'NO' initially_deferred, 'YES' enforced,
+    case when condeferrable then 'YES' else 'NO' end is_deferrable,
+    case when condeferred then 'YES' else 'NO' end initially_deferred, 'YES' enforced,
     case when contype <> 'u' then null when indnullsnotdistinct then 'NO' else 'YES' end nulls_distinct
   from pg_constraint join pg_stat_all_tables on relid = conrelid left join pg_index on indexrelid = conindid
 

@@ -1,0 +1,175 @@
+package meridian.sql.h2;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import meridian.model.Key;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.ConstraintTiming;
+import org.h2.constraint.Constraint;
+import org.h2.message.DbException;
+
+/// The deferred constraints of a connection's transaction.
+///
+/// A statement checks a deferred constraint like any other, but only records each [Violation]. The
+/// commit checks those again. So a transaction that keeps its constraints at all times costs nothing
+/// more, and its reads are validated as usual. Outside [#begin] and [#end], and within a schema
+/// change, every constraint is immediate.
+public final class DeferredConstraints {
+  /// @param violations only grows, so that a savepoint need not copy it
+  /// @param duplicated the keys of unique indexes that may have [spare entries][Violation.Duplicate]
+  /// @param modes whether SET CONSTRAINTS has deferred a constraint, by its stored name
+  /// @param modeOfAll the same for all others
+  private record State(
+      List<Violation> violations,
+      Set<Key> duplicated,
+      Map<String, Boolean> modes,
+      Optional<Boolean> modeOfAll) {}
+
+  private final Engine engine;
+  private Optional<State> state = Optional.empty();
+
+  DeferredConstraints(Engine engine) {
+    this.engine = engine;
+  }
+
+  public void begin() {
+    state = Optional.of(new State(new ArrayList<>(), new HashSet<>(), Map.of(), Optional.empty()));
+  }
+
+  public void end() {
+    state = Optional.empty();
+  }
+
+  /// Returns an action that restores the present state.
+  public Runnable savepoint() {
+    Optional<State> saved = state;
+    int size = violations().size();
+    return () -> {
+      state = saved;
+      saved.ifPresent(old -> old.violations.subList(size, old.violations.size()).clear());
+    };
+  }
+
+  /// Applies SET CONSTRAINTS to the constraints with some stored names, or to all if there are none.
+  public void setMode(List<String> names, boolean defers) {
+    State old = state.orElseThrow();
+    var modes = new HashMap<>(names.isEmpty() ? Map.of() : old.modes);
+    names.forEach(name -> modes.put(name, defers));
+    Optional<Boolean> ofAll = names.isEmpty() ? Optional.of(defers) : old.modeOfAll;
+    state = Optional.of(new State(old.violations, old.duplicated, modes, ofAll));
+  }
+
+  public boolean hasViolations() {
+    return !violations().isEmpty();
+  }
+
+  private List<Violation> violations() {
+    return state.map(State::violations).orElse(List.of());
+  }
+
+  /// Checks the recorded violations again, as the work of a run.
+  ///
+  /// @param isFinal whether the transaction is about to commit, so that none may remain
+  /// @return an action that forgets the repaired ones, once the run's result stands
+  public Runnable recheck(boolean isFinal) throws SQLException {
+    State old = state.orElseThrow();
+    var remaining = new ArrayList<Violation>();
+    try {
+      for (Violation violation : old.violations) {
+        Runnable check =
+            () ->
+                violation
+                    .recheck(engine)
+                    .ifPresent(
+                        error -> {
+                          if (isFinal || !isDeferred(violation.constraint(engine))) {
+                            throw error;
+                          }
+                          remaining.add(violation);
+                        });
+        engine.run().orElseThrow().check(check);
+      }
+    } catch (DbException violated) {
+      throw DbException.toSQLException(violated);
+    }
+    return () ->
+        state = Optional.of(new State(remaining, old.duplicated, old.modes, old.modeOfAll));
+  }
+
+  /// Refuses a schema change after which a violation could not be checked again.
+  void refuseChange(Catalog next) throws SQLException {
+    for (Violation violation : violations()) {
+      for (long number : violation.tables(engine)) {
+        TableDefinition table = engine.catalog().table(number).orElseThrow();
+        if (!next.table(number).map(now -> now.stamped(table.stamp())).equals(Optional.of(table))) {
+          throw new SQLException(
+              "cannot change table %s while its rows violate a deferred constraint: correct them first"
+                  .formatted(table.name()),
+              "55006");
+        }
+      }
+    }
+  }
+
+  // --- for tables and indexes ---
+
+  boolean isDeferred(Constraint constraint) {
+    if (state.isEmpty() || engine.isDefining()) {
+      return false;
+    }
+    for (ConstraintDefinition one :
+        definition((KvTable) constraint.getTable())
+            .map(TableDefinition::constraints)
+            .orElse(List.of())) {
+      if (one.timing().isDeferrable() && one.name().equals(constraint.getName())) {
+        return isDeferred(one);
+      }
+    }
+    return false;
+  }
+
+  private boolean isDeferred(ConstraintDefinition deferrable) {
+    State now = state.orElseThrow();
+    return Optional.ofNullable(now.modes.get(deferrable.name()))
+        .or(now::modeOfAll)
+        .orElse(deferrable.timing() == ConstraintTiming.DEFERRED);
+  }
+
+  /// Returns the constraints that a unique index enforces, if they are all deferrable.
+  List<ConstraintDefinition.Unique> deferrableKeys(KvIndex index) {
+    return definition((KvTable) index.getTable())
+        .map(table -> table.deferrableKeys(index.number()))
+        .orElse(List.of());
+  }
+
+  /// Returns the name of the deferred constraint that lets an index take a duplicate, if any.
+  Optional<String> allowingDuplicates(KvIndex index) {
+    List<ConstraintDefinition.Unique> keys = deferrableKeys(index);
+    return state.isPresent() && !engine.isDefining() && keys.stream().allMatch(this::isDeferred)
+        ? keys.stream().map(ConstraintDefinition::name).findFirst()
+        : Optional.empty();
+  }
+
+  private Optional<TableDefinition> definition(KvTable table) {
+    return engine.catalog().table(table.layout().number());
+  }
+
+  void add(Violation violation) {
+    state.orElseThrow().violations.add(violation);
+    if (violation instanceof Violation.Duplicate duplicate) {
+      state.orElseThrow().duplicated.add(duplicate.key());
+    }
+  }
+
+  boolean mayHaveSpares(Key entry) {
+    return state.isPresent() && state.get().duplicated.contains(entry);
+  }
+}
