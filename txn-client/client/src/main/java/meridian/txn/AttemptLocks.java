@@ -128,11 +128,12 @@ final class AttemptLocks {
         return;
       }
       // A key that a full reply leaves out counts as changed.
-      var unconfirmed = new TreeSet<>(keys);
+      List<Key> subjects = Loops.map(keys, Shares::subject);
+      var unconfirmed = new TreeSet<>(subjects);
       fetch =
           Optional.of(
               attempt.fetchAside(
-                  Loops.map(keys, Reading.Range::point),
+                  Loops.map(subjects, Reading.Range::point),
                   Timestamp.ZERO,
                   page -> take(page, unconfirmed),
                   () -> answered(keys, unconfirmed),
@@ -152,7 +153,7 @@ final class AttemptLocks {
     }
 
     private void answered(List<Key> keys, Set<Key> unconfirmed) {
-      changed.addAll(unconfirmed);
+      keys.stream().filter(key -> unconfirmed.contains(Shares.subject(key))).forEach(changed::add);
       // An unbounded wait ends without its key only if this client has missed its renewals.
       boolean mustRepeat =
           terms.waits()

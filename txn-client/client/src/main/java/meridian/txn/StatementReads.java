@@ -183,6 +183,11 @@ public final class StatementReads {
     run.turns().stop(LockResult.End.TIMED_OUT);
   }
 
+  /// Returns the key under which this transaction claims a shared lock.
+  public Key share(Key key) {
+    return Shares.of(key, attempt.txn());
+  }
+
   public boolean holds(Key key) {
     return run.turns().held().contains(key);
   }
@@ -208,7 +213,7 @@ public final class StatementReads {
             .map(TxnReadSet.ReadInterval::range)
             .flatMap(
                 range ->
-                    run.turns().held().tailSet(range.start()).stream().takeWhile(range::contains))
+                    run.turns().held().tailSet(range.start()).stream().takeWhile(turn -> range.contains(Shares.subject(turn))))
             .toList());
   }
 

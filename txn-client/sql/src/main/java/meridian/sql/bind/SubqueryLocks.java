@@ -31,7 +31,7 @@ final class SubqueryLocks {
               ordered.order(),
               ordered.offset(),
               ordered.limit(),
-              new Query.Lock(lock.sql(), List.of())));
+              lock.ofAllTables()));
     }
     if (lock.sql().matches(".*(NOWAIT|SKIP LOCKED)")) {
       throw SqlError.unsupported(

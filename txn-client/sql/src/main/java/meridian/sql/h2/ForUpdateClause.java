@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import meridian.sql.syntax.Query;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ final class ForUpdateClause {
   private final Engine engine;
   private final Select select;
   private final ForUpdate.Type type;
+  private final boolean isShared;
   private final List<TableFilter> tables = new ArrayList<>();
   private final List<TableFilter> views = new ArrayList<>();
   private Optional<ViewRowLocks> viewLocks = Optional.empty();
@@ -47,7 +49,12 @@ final class ForUpdateClause {
   private ForUpdateClause(Select select, Engine engine) {
     this.engine = engine;
     this.select = select;
-    this.type = select.getForUpdate().getType();
+    int share = Query.Lock.SHARE_CODES.indexOf(select.getForUpdate().getTimeoutMillis());
+    this.isShared = share >= 0;
+    this.type =
+        isShared
+            ? List.of(ForUpdate.Type.DEFAULT, ForUpdate.Type.NOWAIT, ForUpdate.Type.SKIP_LOCKED).get(share)
+            : select.getForUpdate().getType();
   }
 
   static void install(Select select, Engine engine) {
@@ -139,8 +146,9 @@ final class ForUpdateClause {
                 engine.afterRun(() -> selection = Optional.empty());
               }
               selection = Optional.of(begun);
+              // A read that claims its row on the way takes an exclusive lock.
               locks.select(
-                  begun, Loops.map(tables, table -> (KvTable) table.getTable()), readsView);
+                  begun, isShared ? List.of() : Loops.map(tables, table -> (KvTable) table.getTable()), readsView);
             });
   }
 
@@ -156,6 +164,11 @@ final class ForUpdateClause {
     return keys;
   }
 
+  private List<Key> lockKeys() {
+    List<Key> rows = currentKeys(tables);
+    return isShared ? Loops.map(rows, engine.rowLocks().orElseThrow()::share) : rows;
+  }
+
   private boolean admitsRow() {
     boolean isAdmitted =
         selection.isEmpty()
@@ -164,7 +177,7 @@ final class ForUpdateClause {
                 .rowLocks()
                 .orElseThrow()
                 .admits(
-                    selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
+                    selection.get(), new RowSelection.Candidate(lockKeys(), sortValues()));
     if (isAdmitted && selection.isPresent() && viewLocks.isPresent()) {
       viewLocks.get().addMatch(orderByColumns().isPresent() ? sortValues() : Value.EMPTY_VALUES);
     }

@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import meridian.txn.Entry;
 import org.h2.constraint.ConstraintReferential;
 
 import java.util.ArrayList;
@@ -209,7 +210,16 @@ final class KvTable extends TableBase {
 
   /// Returns whether a key exists. Optimized for keys that are expected to be absent.
   boolean isTaken(KvIndex index, Key key) {
-    return isNew() ? !run().own(Wanted.key(key)).rows().isEmpty() : run().isTaken(index, key);
+    if (isNew()) {
+      return !run().own(Wanted.key(key)).rows().isEmpty();
+    }
+    Optional<Entry> found = run().taken(index, key);
+    found.ifPresent(
+        entry ->
+            footprint()
+                .ifPresent(
+                    run -> run.duplicates.put(key, index.isRows() ? key : format.key(entry.value().unsafeBytes()))));
+    return found.isPresent();
   }
 
   /// Hides the rows from H2, so that a copy of the table can reuse them in place.

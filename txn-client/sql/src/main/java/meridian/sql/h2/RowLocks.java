@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import meridian.txn.Shares;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -136,6 +137,10 @@ public final class RowLocks implements AutoCloseable {
     }
   }
 
+  Key share(Key row) {
+    return scope.query(reads -> reads.share(row));
+  }
+
   /// Returns the size of a scan's first page. A locking query with a limit needs few rows, and may
   /// read them several times.
   int firstPageRows() {
@@ -207,8 +212,21 @@ public final class RowLocks implements AutoCloseable {
       awaited.addAll(footprint.changedRows);
       awaited.addAll(insertsToLock());
     }
-    locker.await(awaited, taken, policy.terms().onlyIfNear(isOptional));
+    Set<Key> kept = Set.copyOf(taken);
+    // Another transaction may be about to free a key. Its row is awaited, but not kept.
+    var duplicates = new TreeSet<Key>();
+    if ((hasFailed || policy.isFirm()) && footprint.duplicates.size() <= LOCKED_INSERTS_MAX) {
+      footprint.duplicates.forEach(
+          (entry, row) -> {
+            if (!awaited.contains(row) && !footprint.written.contains(row) && !locker.isSettled(row)) {
+              duplicates.add(share(row));
+              duplicates.add(share(entry)); // its claim notices that the entry is gone
+            }
+          });
+    }
     taken.addAll(awaited);
+    awaited.addAll(duplicates);
+    locker.await(awaited, kept, policy.terms().onlyIfNear(isOptional));
     if (!isResultProvisional) {
       chosen.ifPresent(taken::addAll);
     }
@@ -285,7 +303,7 @@ public final class RowLocks implements AutoCloseable {
     footprint.checkedKeys.forEach(key -> validated.add(KeyRange.point(key)));
     var shown = new TreeSet<Key>();
     if (!policy.isRepeatable()) {
-      shown.addAll(needed);
+      needed.forEach(lock -> shown.add(Shares.subject(lock)));
       footprint.inserted().forEach(shown::remove);
       shown.addAll(footprint.changedRows);
     }
@@ -350,7 +368,7 @@ public final class RowLocks implements AutoCloseable {
   private void markRows() {
     boolean isExposed = policy.isReadCommitted() && !policy.isRepeatable();
     List<Key> unwritten =
-        Stream.concat(needed.stream(), footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
+        Stream.concat(needed.stream().filter(lock -> !Shares.isShare(lock)), footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
             .filter(row -> !footprint.written.contains(row))
             .sorted()
             .toList();
@@ -392,7 +410,7 @@ public final class RowLocks implements AutoCloseable {
   /// Returns the reads that the statement's writes and locks depend on.
   private List<KeyRange> keptRanges() {
     List<KeyRange> kept = new ArrayList<>(footprint.checkedRanges);
-    Stream.concat(footprint.written.stream(), needed.stream())
+    Stream.concat(footprint.written.stream(), needed.stream().map(Shares::subject))
         .map(KeyRange::point)
         .forEach(kept::add);
     return kept;

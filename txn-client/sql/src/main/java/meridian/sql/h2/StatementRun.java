@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import java.util.Optional;
 
 import java.util.List;
 import meridian.client.Known;
@@ -17,8 +18,8 @@ sealed interface StatementRun permits SpeculativeRun, SnapshotRun {
   /// the run can assume for now that the checks pass.
   boolean isFirst(Object reader);
 
-  /// Returns whether an index key exists. Optimized for keys that are expected to be absent.
-  boolean isTaken(KvIndex index, Key key);
+  /// Returns the entry under an index key. Optimized for keys that are expected to be absent.
+  Optional<Entry> taken(KvIndex index, Key key);
 
   /// Returns the next rows of a range.
   ///
