@@ -53,6 +53,7 @@ public final class SqlSession implements AutoCloseable {
   private final ControlStatements controls;
   private final StreamingQuery openQuery;
   private final TableMaintenance upkeep;
+  private final TemporaryObjects temporary;
   private final LockSettings locking = new LockSettings();
   private Optional<List<Type.Member>> resultColumns = Optional.empty();
   private OptionalLong requiredSchema = OptionalLong.empty();
@@ -90,6 +91,7 @@ public final class SqlSession implements AutoCloseable {
     this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.planner = new StatementPlanner(engine, transaction, openQuery);
+    this.temporary = new TemporaryObjects(this, engine);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
       Catalog common = kv.read(ReadOptions.SESSION, tx -> CatalogIndex.read(tx, id, Extent.COMMON));
@@ -226,6 +228,7 @@ public final class SqlSession implements AutoCloseable {
   /// as `round(?)`.
   public ClassifiedStatement plan(StatementText sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
+    temporary.willPlan(sql);
     return planner.plan(sql, parameters);
   }
 
@@ -369,7 +372,7 @@ public final class SqlSession implements AutoCloseable {
       throws SQLException {
     executionListener.run();
     openQuery.displace();
-    return dispatcher.execute(plan, timeout, work);
+    return temporary.observing(plan, () -> dispatcher.execute(plan, timeout, work));
   }
 
   /// Translates an error thrown by an H2 result set, unwrapping the store error that caused it, if
@@ -394,6 +397,7 @@ public final class SqlSession implements AutoCloseable {
     openQuery.displace();
     dispatcher.resetCost();
     advisoryLocks().requireAlive();
+    temporary.requireAlive();
     return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
   }
 
@@ -446,7 +450,7 @@ public final class SqlSession implements AutoCloseable {
 
   public void commit() throws SQLException {
     try {
-      transaction.commit();
+      commitSoFar();
     } finally {
       locking.endTransaction();
       advisoryLocks().keepTransactionHolds(0);
@@ -455,10 +459,17 @@ public final class SqlSession implements AutoCloseable {
 
   /// Commits the open transaction, but keeps its advisory locks until [#commit] or [#rollback].
   public void commitSoFar() throws SQLException {
+    try {
+      temporary.willCommit();
+    } catch (SQLException failed) {
+      transaction.rollback();
+      throw failed;
+    }
     transaction.commit();
   }
 
   public void rollback() throws SQLException {
+    temporary.didRollBack();
     try {
       transaction.rollback();
     } finally {
@@ -529,6 +540,11 @@ public final class SqlSession implements AutoCloseable {
     engine.setBulkLoad(on);
   }
 
+  /// Drops the session's temporary relations.
+  public void discardTemporary() throws SQLException {
+    temporary.discard();
+  }
+
   public ToolNotes notes() {
     return new ToolNotes(kv, transaction, known);
   }
@@ -548,6 +564,7 @@ public final class SqlSession implements AutoCloseable {
   public void close() throws SQLException {
     try {
       openQuery.close();
+      temporary.close();
       transaction.close();
     } catch (MeridianException endsByItsDeadline) {
       // The open transaction expires without writing anything.

@@ -145,6 +145,11 @@ public record Catalog(
         : find(Definition.Schema.class, name).map(Definition.Schema::name);
   }
 
+  public boolean isTemporary(Definition.Named relation) {
+    return QualifiedName.isTemporary(relation.name())
+        && QualifiedName.isTemporary(qualified(relation.name()).schema());
+  }
+
   /// Splits a stored name.
   public QualifiedName qualified(String stored) {
     int dot = stored.indexOf('.');

@@ -100,7 +100,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     }
     var relations = new RelationEdits(this);
     var sequences = new SequenceEdits(this);
-    Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
+    Catalog catalog = relations.declare(sequences.dropOrphans(new TemporaryEdits(this).withSchema(extracted)));
     new TypeChanges(this).check(catalog);
     RelationEdits.checkAddressKeys(catalog);
     for (SchemaAction action : bound.statement().actions()) {
@@ -117,6 +117,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
       }
     }
     TimingEdits.checkReferencedKeys(catalog);
+    new TemporaryEdits(this).check(catalog);
     return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));
   }
 }

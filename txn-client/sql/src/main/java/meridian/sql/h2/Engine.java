@@ -92,6 +92,7 @@ public final class Engine implements AutoCloseable {
   private Optional<Catalog> installing = Optional.empty();
 
   private List<String> searchedSchemas = SearchPath.DEFAULT;
+  private Optional<String> temporarySchema = Optional.empty();
   private SearchPath.LetterCase letterCase = SearchPath.LetterCase.IGNORED;
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
@@ -216,7 +217,11 @@ public final class Engine implements AutoCloseable {
   }
 
   public SearchPath searchPath() {
-    return new SearchPath(catalog, searchedSchemas, letterCase);
+    return new SearchPath(catalog, searchedSchemas, letterCase, temporarySchema);
+  }
+
+  public void setTemporarySchema(String name) {
+    temporarySchema = Optional.of(name);
   }
 
   public void setLetterCase(SearchPath.LetterCase next) {

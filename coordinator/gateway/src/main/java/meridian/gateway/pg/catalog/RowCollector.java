@@ -1,4 +1,5 @@
 package meridian.gateway.pg.catalog;
+import meridian.sql.catalog.QualifiedName;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ final class RowCollector {
         .set("relnamespace", schema)
         .set("relname", name)
         .set("relkind", kind)
+        .set("relpersistence", of("pg_namespace").stream().anyMatch(one -> one.oid() == schema && QualifiedName.isTemporary(one.text("nspname"))) ? "t" : "p")
         .set("relnatts", columns);
   }
 

@@ -160,7 +160,7 @@ public final class PgCommandParser {
 
   private static Command discard(CommandTokenReader in) throws SQLException {
     if (in.acceptAny("temp", "temporary")) {
-      return new Command.NoOp("DISCARD TEMP");
+      return new Command.DiscardTemporary();
     }
     if (in.accept("plans")) {
       return new Command.NoOp("DISCARD PLANS");

@@ -1,0 +1,52 @@
+package meridian.sql.define;
+
+import java.util.List;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.syntax.SqlError;
+
+/// Keeps temporary relations apart from permanent ones, which must not depend on them.
+record TemporaryEdits(DefinitionChange change) {
+  /// Adds the session's temporary schema with its first relation.
+  Catalog withSchema(Catalog catalog) {
+    return change
+        .names()
+        .path()
+        .temporary()
+        .filter(schema -> change.subject().startsWith(schema + ".") && catalog.schema(schema).isEmpty())
+        .map(schema -> catalog.with(new Definition.Schema(catalog.numberLast() + 1, schema)))
+        .orElse(catalog);
+  }
+
+  void check(Catalog catalog) {
+    if (change.names().path().temporary().isEmpty()) {
+      return;
+    }
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+      boolean isTemporary = catalog.isTemporary(one);
+      if (change.before().definitions().get(one.number()) instanceof Definition.Named old
+          && change.before().isTemporary(old) != isTemporary) {
+        throw SqlError.unsupported(
+            "moving " + old.name() + " into or out of the temporary schema", "use CREATE TABLE AS");
+      }
+      if (one instanceof TableDefinition table && has(catalog, table.parents(), !isTemporary)) {
+        throw new SqlError(
+            "42P16", "a foreign key cannot connect a temporary table and a permanent one");
+      }
+      if (one instanceof ViewDefinition view && !isTemporary && has(catalog, view.tables(), true)) {
+        throw SqlError.unsupported(
+            "a permanent view of a temporary relation", "use CREATE TEMPORARY VIEW");
+      }
+    }
+  }
+
+  private static boolean has(Catalog catalog, List<Long> numbers, boolean isTemporary) {
+    return numbers.stream()
+        .anyMatch(
+            number ->
+                catalog.definitions().get(number) instanceof Definition.Named named
+                    && catalog.isTemporary(named) == isTemporary);
+  }
+}
