@@ -155,7 +155,7 @@ final class SessionSettings implements SessionValues {
     return new TextStyle(
         zone,
         get(Setting.INTERVALSTYLE).equals("iso_8601"),
-        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)));
+        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)), get(Setting.BYTEA_OUTPUT).equals("escape"));
   }
 
   Duration duration(Setting setting) {

@@ -353,6 +353,9 @@ final class Casts {
     if (binder.isIn(Place.TABLE)) {
       return textInTable(value);
     }
+    if (value.kind() == Kind.JSON && binder.isGateway() && binder.isIn(Place.STATEMENT)) {
+      return binder.library("json_output", Type.TEXT, value); // the same in every session
+    }
     boolean differs =
         stored == Kind.BOOL
             || (stored.isNumber() && !stored.isInteger())

@@ -1,4 +1,6 @@
 package meridian.sql.bind;
+import meridian.sql.types.Kind;
+import meridian.sql.lower.Typed;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -28,7 +30,7 @@ record IndexBinder(Binder binder, Environment.Table table) {
         new Range(-1, name.substring(name.indexOf('.') + 1), scope.columns, List.of()));
     return new BoundKeys(
         written.keys().stream()
-            .map(key -> term(key, binder.expressions.bind(key.value(), scope).sql()))
+            .map(key -> term(key, key(binder.expressions.bind(key.value(), scope), written.method())))
             .toList(),
         written
             .predicate()
@@ -37,6 +39,13 @@ record IndexBinder(Binder binder, Environment.Table table) {
         written.keys().stream()
             .map(key -> written.method().isEmpty() ? "" : key.operatorClass())
             .toList());
+  }
+
+  /// A JSON value is indexed by a hash, which is equal for equal values and always fits into a key.
+  private static Sql key(Typed value, String method) {
+    return value.kind() == Kind.JSON && method.isEmpty()
+        ? Sql.of("HASH('SHA-256', MERIDIAN_JSON_KEY(#))", value)
+        : value.sql();
   }
 
   private static BoundKeys.Term term(Statement.Term written, Sql bound) {

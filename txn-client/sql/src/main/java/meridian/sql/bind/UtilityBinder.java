@@ -218,6 +218,7 @@ final class UtilityBinder {
 
   private Sql index(Statement.Index written) {
     Statement.IndexKeys keys = written.keys();
+    boolean isPlain = keys.isPlain() && !hasJson(keys.names());
     // Through JDBC, H2 names a plain index of the default schema.
     Optional<String> name =
         written
@@ -225,7 +226,7 @@ final class UtilityBinder {
             .map(given -> names.sibling(subject, List.of(given)))
             .or(
                 () ->
-                    binder.isGateway() || !keys.isPlain() || subject.contains(".")
+                    binder.isGateway() || !isPlain || subject.contains(".")
                         ? Optional.of(
                             names.newIndex(
                                 subject,
@@ -236,7 +237,7 @@ final class UtilityBinder {
                                                 .replace(Field.UNNAMED, "expr"))
                                     .toList()))
                         : Optional.empty());
-    if (!keys.isPlain()) {
+    if (!isPlain) {
       Environment.Table table =
           binder
               .environment
@@ -255,6 +256,15 @@ final class UtilityBinder {
         name.map(Token::quoted).orElse(""),
         Token.quoted(subject),
         keys.names().stream().map(Token::quoted).toList());
+  }
+
+  private boolean hasJson(List<String> columns) {
+    return binder.environment.table(statement.subject()).stream()
+        .flatMap(table -> table.columns().stream())
+        .anyMatch(
+            column ->
+                column.type().kind() == Kind.JSON
+                    && columns.stream().anyMatch(column.name()::equalsIgnoreCase));
   }
 
   private void addColumns() {

@@ -116,7 +116,7 @@ final class Prerequisites {
                 Stream.concat(
                     drop.cascades() && drop.kind() == ObjectKind.SEQUENCE
                         ? dropDefaults(name)
-                        : Stream.empty(),
+                        : drop.cascades() && drop.kind() == ObjectKind.INDEX ? dropReferences(name) : Stream.empty(),
                     Stream.of(
                         "DROP "
                             + drop.kind()
@@ -125,6 +125,16 @@ final class Prerequisites {
                             + (drop.cascades() && drop.kind() == ObjectKind.VIEW
                                 ? " CASCADE"
                                 : ""))));
+  }
+
+  /// Drops the foreign keys that reference a unique index, with the constraint that they imply.
+  private Stream<String> dropReferences(String index) {
+    return catalog.tableWithIndex(index).stream()
+        .flatMap(
+            table ->
+                table.constraints(ConstraintDefinition.Unique.class).stream()
+                    .filter(key -> key.isImplied() && key.index() == table.indexNamed(index).orElseThrow().number())
+                    .map(key -> alter(table, "DROP CONSTRAINT " + quoted(key.name()) + " CASCADE")));
   }
 
   private Stream<String> dropDefaults(String name) {

@@ -173,6 +173,8 @@ final class ExpressionParser {
         collation();
         yield left;
       }
+      // These compare texts in the collation C, like the plain operators.
+      case "~<~", "~<=~", "~>~", "~>=~" -> infix(at, operator.replace("~", ""), left, level);
       default -> infix(at, operator, left, level);
     };
   }

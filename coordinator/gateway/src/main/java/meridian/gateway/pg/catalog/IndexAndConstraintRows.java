@@ -89,7 +89,7 @@ record IndexAndConstraintRows(
         .map(
             term ->
                 table.columns().stream()
-                    .filter(column -> reads(term.sql()::equals, column))
+                    .filter(column -> reads(text -> term.sql().equals(text) || term.sql().endsWith("SHA-256', MERIDIAN_JSON_KEY(" + text + "))"), column))
                     .findFirst()
                     .map(IndexAndConstraintRows::key)
                     .orElseGet(
