@@ -1,4 +1,5 @@
 package meridian.backup.cli;
+import meridian.backup.format.SqlDatabase;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -84,6 +85,9 @@ public final class ChangesCommand implements Callable<Integer> {
       description = "The rows of this SQL table, in Debezium's envelope. Repeatable.")
   private List<String> tables = new ArrayList<>();
 
+  @Option(names = "--database", paramLabel = "NAME", description = "The SQL database of the --table, if not the default one.")
+  private Optional<String> databaseName = Optional.empty();
+
   @Option(
       names = "--feed",
       paramLabel = "NAME",
@@ -164,6 +168,7 @@ public final class ChangesCommand implements Callable<Integer> {
     refuseIf(
         !follows && !hasSnapshot && after.isEmpty() && feedName.isEmpty(),
         "specify --follow, or a start: --feed, --after or --snapshot");
+    refuseIf(databaseName.isPresent() && tables.isEmpty(), "--database requires --table");
     refuseIf(expandsTruncation && tables.isEmpty(), "--no-truncate requires --table");
     refuseIf(
         rotateMegabytes
@@ -188,7 +193,7 @@ public final class ChangesCommand implements Callable<Integer> {
       Optional<WatchToken> first =
           start.or(() -> feed.map(named -> WatchToken.after(named.position())));
       if (file.isPresent()) {
-        String source = feedName.orElse("keys " + prefix.orElse("") + tables);
+        String source = feedName.orElse("keys " + prefix.orElse("") + tables + databaseName.orElse(""));
         progress = Optional.of(new OutputProgress(file.get(), source, err));
       }
       while (true) {
@@ -351,7 +356,7 @@ public final class ChangesCommand implements Callable<Integer> {
     try (EventFormat format =
         tables.isEmpty()
             ? new KeyEventWriter(out)
-            : new TableEventWriter(database, tables, expandsTruncation, out)) {
+            : new TableEventWriter(database, SqlDatabase.of(database, databaseName).id(), tables, expandsTruncation, out)) {
       if (format instanceof TableEventWriter rows) {
         rows.start(watch.start(), writesSnapshot);
         out.endRevision(watch::token);

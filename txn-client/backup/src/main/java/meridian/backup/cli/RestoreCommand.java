@@ -1,4 +1,5 @@
 package meridian.backup.cli;
+import meridian.backup.format.SqlDatabase;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -99,6 +100,9 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restore only this SQL table. Without --at, a dropped table returns as it was just before the drop.")
   private Optional<String> table = Optional.empty();
 
+  @Option(names = "--database", paramLabel = "NAME", description = "The SQL database of the --table, if not the default one.")
+  private Optional<String> databaseName = Optional.empty();
+
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
@@ -178,7 +182,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (isList) {
       list(from);
     } else if (table.isPresent()) {
-      restoreTable(new TableFinder(from, table.get(), err), at, out, err);
+      restoreTable(from, at, out, err);
     } else if (isCheck && at.isEmpty()) {
       for (BackupLocation folder : BackupSeries.backupsAt(from)) {
         replay(Backup.open(folder), at, KeyMapping.under(Key.EMPTY), out, err);
@@ -211,6 +215,9 @@ public final class RestoreCommand implements Callable<Integer> {
     refuseTogether("--as", "--under");
     refuseTogether("--shards", "--table", "--prefix", "--no-keys", "--check", "--list");
     refuseTogether("--no-expiry", "--table", "--no-keys", "--check", "--list");
+    if (databaseName.isPresent() && table.isEmpty()) {
+      throw new BackupException(ExitCode.USAGE, "--database requires --table");
+    }
     if (shards < 1) {
       throw new BackupException(ExitCode.USAGE, "--shards must be at least 1");
     }
@@ -269,16 +276,18 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void restoreTable(
-      TableFinder finder, Optional<Timestamp> at, PrintWriter out, PrintWriter err)
+      BackupLocation from, Optional<Timestamp> at, PrintWriter out, PrintWriter err)
       throws IOException {
     try (Database database = connection.open(err)) {
+      SqlDatabase sql = SqlDatabase.of(database, databaseName);
+      var finder = new TableFinder(from, sql, table.orElseThrow(), err);
       TableFinder.Found found =
           at.isPresent()
               ? finder.at(at.get())
               : finder.newest(
-                  PinnedSnapshot.next(database), database.read(ReadOptions.STRICT, Catalog::read));
+                  PinnedSnapshot.next(database), database.read(ReadOptions.STRICT, sql.id()::catalog));
       String name = newName.orElse(found.sighting().table().name());
-      long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting());
+      long rows = new TableRestore(database, sql.id(), name, err).run(found.backup(), found.sighting());
       if (rows == 0) {
         err.println(
             "warning: the table was empty at that time: for an earlier state, use --at and --as");

@@ -1,4 +1,5 @@
 package meridian.backup.feed;
+import meridian.sql.catalog.DatabaseId;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -43,14 +44,16 @@ public final class TableEventWriter implements EventFormat {
   /// table may move to.
   public static final KeyRange KEYS = KeyRange.prefix(SqlKeyLayout.root());
 
-  /// Table definitions sort before all rows, so they come first in a revision.
-  private static final KeyRange DEFINITIONS = SqlKeyLayout.under(SqlKeyLayout.table(0));
-
   /// The lag below which the reader counts as caught up. It then needs no pinned snapshot, because
   /// servers retain more history than that anyway.
   private static final long CAUGHT_UP_MILLIS = 10_000;
 
   private final Database database;
+  private final DatabaseId id;
+
+  /// Table definitions sort before all rows, so they come first in a revision.
+  private final KeyRange definitions;
+
   private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final boolean expandsTruncation;
   private final EventOutput out;
@@ -70,7 +73,9 @@ public final class TableEventWriter implements EventFormat {
 
   /// @param expandsTruncation whether to write a deletion for each row instead of a truncation
   public TableEventWriter(
-      Database database, List<String> names, boolean expandsTruncation, EventOutput out) {
+      Database database, DatabaseId id, List<String> names, boolean expandsTruncation, EventOutput out) {
+    this.id = id;
+    this.definitions = SqlKeyLayout.definitions(id);
     this.expandsTruncation = expandsTruncation;
     this.database = database;
     this.names.addAll(names);
@@ -86,7 +91,7 @@ public final class TableEventWriter implements EventFormat {
   /// Reads the definitions as of the start of the watch, and optionally writes all rows.
   public void start(Timestamp at, boolean withRows) throws IOException {
     readDefinitions(at);
-    Catalog present = database.read(ReadOptions.STRICT, Catalog::read);
+    Catalog present = database.read(ReadOptions.STRICT, id::catalog);
     for (String name : names) {
       if (find(current.catalog(), name).or(() -> find(present, name)).isEmpty()) {
         throw new BackupException(ExitCode.USAGE, "there is no table " + name + ": check --table");
@@ -107,7 +112,7 @@ public final class TableEventWriter implements EventFormat {
       retained = Optional.empty();
     }
     for (Change change : revision.changes()) {
-      if (DEFINITIONS.contains(change.key()) && at.isAfter(redefinedAt)) {
+      if (definitions.contains(change.key()) && at.isAfter(redefinedAt)) {
         redefine(at);
       }
       Optional<TableDefinition> table =
@@ -166,7 +171,7 @@ public final class TableEventWriter implements EventFormat {
 
   private void readDefinitions(Timestamp at) {
     Catalog catalog =
-        new RequestRetrier().retry(() -> database.read(ReadOptions.at(at), Catalog::read));
+        new RequestRetrier().retry(() -> database.read(ReadOptions.at(at), id::catalog));
     RowDecoder next = previous;
     try {
       next.install(catalog);
@@ -182,7 +187,7 @@ public final class TableEventWriter implements EventFormat {
   }
 
   private static Optional<TableDefinition> find(Catalog catalog, String name) {
-    Optional<Definition.Named> named = catalog.named(name);
+    Optional<Definition.Named> named = catalog.named(name).filter(any -> !catalog.isDropped());
     if (named.filter(Definition.Unknown.class::isInstance).isPresent()) {
       throw new BackupException(
           ExitCode.DATA, name + " was defined by a later release: use that release");

@@ -1,4 +1,5 @@
 package meridian.backup.job;
+import meridian.backup.format.SqlDatabase;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,13 +26,17 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 
 /// Chooses the backup and the time from which a table is restored.
-public record TableFinder(BackupLocation location, String name, PrintWriter err) {
+public record TableFinder(BackupLocation location, SqlDatabase database, String name, PrintWriter err) {
   /// A log that ends this recently is probably still growing.
   private static final Duration LIVE = Duration.ofMinutes(15);
 
   private static final Duration POLL = Duration.ofMillis(500);
   private static final Duration WAIT = Duration.ofSeconds(30);
   private static final int NAMES_MAX = 30;
+
+  public TableFinder(BackupLocation location, String name, PrintWriter err) {
+    this(location, SqlDatabase.DEFAULT, name, err);
+  }
 
   public record Found(Backup backup, Sighting sighting) {}
 
@@ -179,6 +184,6 @@ public record TableFinder(BackupLocation location, String name, PrintWriter err)
           backup.folder()
               + " was made with a --prefix that excludes SQL tables: use another backup");
     }
-    return new TableHistory(backup, name, end);
+    return new TableHistory(backup, database, name, end);
   }
 }

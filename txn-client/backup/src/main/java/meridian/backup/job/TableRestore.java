@@ -1,4 +1,5 @@
 package meridian.backup.job;
+import meridian.sql.catalog.DatabaseId;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,6 +41,7 @@ import meridian.sql.h2.RowDecoder;
 /// under it, and then adds the definition, so the table appears whole or not at all.
 public final class TableRestore {
   private final Database database;
+  private final DatabaseId id;
   private final String name;
   private final PrintWriter err;
 
@@ -47,11 +49,12 @@ public final class TableRestore {
   private final Key claim;
 
   /// @param name the table's name in the cluster
-  public TableRestore(Database database, String name, PrintWriter err) {
+  public TableRestore(Database database, DatabaseId id, String name, PrintWriter err) {
+    this.id = id;
     this.database = database;
     this.name = name;
     this.err = err;
-    this.claim = SqlKeyLayout.note("restore " + name.toLowerCase(Locale.ROOT));
+    this.claim = SqlKeyLayout.note(id, "restore " + name.toLowerCase(Locale.ROOT));
   }
 
   /// @return the number of rows
@@ -62,11 +65,11 @@ public final class TableRestore {
     table
         .sequences()
         .forEach(one -> ranges.add(KeyRange.point(SqlKeyLayout.counter(one.number()))));
-    Catalog before = database.read(ReadOptions.STRICT, Catalog::read);
+    Catalog before = database.read(ReadOptions.STRICT, id::catalog);
     checkFormats(
         before,
         withTable(before, table, before.numberLast() + 1),
-        database.read(ReadOptions.STRICT, Catalog::isUpgraded));
+        database.read(ReadOptions.STRICT, before::allowsSecondFormat));
     Backup needed = backup.only(ranges);
     needed.verify(new ProgressReporter(err, "verified"));
     try (var replay = new LogReplay(needed, LogReplay.SORT_BYTES)) {
@@ -81,7 +84,7 @@ public final class TableRestore {
         copied.add(new RestoreRun(database, state, mapping, err).runWith(writer(number, epoch)));
       }
       boolean isCopy = !name.equalsIgnoreCase(source.table().name());
-      Catalog current = database.read(ReadOptions.STRICT, Catalog::read);
+      Catalog current = database.read(ReadOptions.STRICT, id::catalog);
       List<String> foreignKeys = table.foreignKeyStatements(withTable(current, table, number));
       for (int i = 0; i < counters.size(); i++) {
         Definition.Sequence saved = table.sequences().get(i);
@@ -160,8 +163,8 @@ public final class TableRestore {
 
   /// An earlier run's copy is dropped rather than resumed: that run may still be writing to it.
   private long reserve(Transaction tx, int count, EpochCheck epoch) {
-    CatalogFence.raiseIfEmpty(database, tx);
-    Catalog stored = Catalog.read(tx);
+    CatalogFence.raiseIfEmpty(database, tx, id);
+    Catalog stored = id.catalog(tx);
     var definitions = new TreeMap<>(stored.definitions());
     tx.get(claim)
         .map(value -> value.asNumber().orElseThrow())
@@ -174,7 +177,7 @@ public final class TableRestore {
 
   /// The key that holds the id of the epoch in which a number was reserved.
   private static Key reservation(long number) {
-    return SqlKeyLayout.note(number + " reserved");
+    return SqlKeyLayout.note(number, "reserved");
   }
 
   /// A recovery can lose the reservation, and give its number to another table (rule N40).
@@ -200,9 +203,9 @@ public final class TableRestore {
     }
     tx.delete(claim);
     tx.delete(reservation(number));
-    Catalog stored = Catalog.read(tx);
+    Catalog stored = id.catalog(tx);
     Catalog next = withTable(stored, table, number);
-    checkFormats(stored, next, Catalog.isUpgraded(tx));
+    checkFormats(stored, next, stored.allowsSecondFormat(tx));
     next.write(tx, stored);
     for (int i = 1; i <= counters.size(); i++) {
       if (next.definitions().containsKey(number + i)) {
@@ -250,7 +253,7 @@ public final class TableRestore {
   }
 
   private void addForeignKey(String sql) {
-    try (Connection connection = MeridianDriver.connect(database);
+    try (Connection connection = MeridianDriver.connect(database, id);
         var statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException failure) {

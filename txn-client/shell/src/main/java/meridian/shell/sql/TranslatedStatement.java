@@ -38,7 +38,7 @@ record TranslatedStatement(List<String> statements, Optional<String> notice) {
       MaskedStatement.pattern("(<name>)(?: \\w+_ops)?(?: ASC| DESC)?(?: NULLS FIRST| NULLS LAST)?");
 
   private static final Pattern DEFERRABLE =
-      MaskedStatement.pattern("(?<! NOT) DEFERRABLE(?: INITIALLY (?:DEFERRED|IMMEDIATE))?");
+      MaskedStatement.pattern("(PRIMARY KEY \\([^)]*+\\)) DEFERRABLE(?: INITIALLY (?:DEFERRED|IMMEDIATE))?");
 
   static TranslatedStatement run(String sql) {
     return new TranslatedStatement(List.of(sql), Optional.empty());
@@ -81,12 +81,12 @@ record TranslatedStatement(List<String> statements, Optional<String> notice) {
     if (index.matches()) {
       return index(statement, index);
     }
-    String immediate = DEFERRABLE.matcher(text).replaceAll("");
+    String immediate = DEFERRABLE.matcher(text).replaceAll("$1");
     return new TranslatedStatement(
         List.of(statement.restore(immediate)),
         immediate.equals(text)
             ? Optional.empty()
-            : Optional.of("skipped DEFERRABLE: constraints are checked by each statement"));
+            : Optional.of("skipped DEFERRABLE: a primary key is checked by each statement"));
   }
 
   /// Translates CREATE INDEX. An unsupported index is skipped if it is not unique, since it then

@@ -163,7 +163,8 @@ public final class Databases {
     return new DatabaseId(stored.asNumber().orElseThrow());
   }
 
-  private static Key key(String name) {
+  /// The key that holds the number of the database with a name.
+  public static Key key(String name) {
     return Key.wrap(entries().text(name).toBytes());
   }
 
