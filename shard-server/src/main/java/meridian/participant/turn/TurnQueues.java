@@ -1,11 +1,10 @@
 package meridian.participant.turn;
-import java.util.NavigableMap;
-import meridian.txn.Shares;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -24,6 +23,7 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.txn.Shares;
 import meridian.txn.Turns;
 
 /// A leader's turns, and the claims that wait for them (rules L10 to L14, and L20).
@@ -234,7 +234,10 @@ public final class TurnQueues {
     if (patienceMicros == 0 || stalledMicros < patienceMicros) {
       boolean mayDeadlock = pending.claim.holdsTurns() && blockedMicros >= REVIEW_MICROS;
       report(pending, blockers(turn.holder), mayDeadlock, out);
-    } else if (waiter.isFirm || turn.holder.isFirm || !turn.queue.headMap(waiter.txn).isEmpty() || !pending.awaited.equals(pending.nextKey())) {
+    } else if (waiter.isFirm
+        || turn.holder.isFirm
+        || !turn.queue.headMap(waiter.txn).isEmpty()
+        || !pending.awaited.equals(pending.nextKey())) {
       giveUp(waiter);
     } else {
       takeOver(pending.nextKey(), turn, waiter);
@@ -358,7 +361,8 @@ public final class TurnQueues {
     if (claimant.pending.isPresent()) {
       PendingClaim pending = claimant.pending.get();
       Key key = pending.nextKey();
-      Optional.ofNullable(turns.get(pending.awaited)).ifPresent(turn -> turn.queue.remove(claimant.txn));
+      Optional.ofNullable(turns.get(pending.awaited))
+          .ifPresent(turn -> turn.queue.remove(claimant.txn));
       pending.busy.add(key);
       answer(claimant, pending);
     }
@@ -393,7 +397,8 @@ public final class TurnQueues {
     Turn turn = Objects.requireNonNull(turns.get(key));
     if (!turn.queue.isEmpty()) {
       Claimant next = turn.queue.firstEntry().getValue();
-      if (next.pending.orElseThrow().nextKey().equals(key) && conflictingTurn(key, next.txn).isEmpty()) {
+      if (next.pending.orElseThrow().nextKey().equals(key)
+          && conflictingTurn(key, next.txn).isEmpty()) {
         grant(key, next);
         proceed(next);
         return;

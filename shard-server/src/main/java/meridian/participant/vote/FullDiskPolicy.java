@@ -1,7 +1,7 @@
 package meridian.participant.vote;
-import java.util.Arrays;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import meridian.model.Key;

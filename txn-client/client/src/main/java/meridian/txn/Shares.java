@@ -10,8 +10,9 @@ import meridian.model.TxnId;
 
 /// Names *shares*: turns of which several transactions may have one on the same key (rule L20).
 ///
-/// A share is the turn of a longer key: the shared key, a marker, and a hash of its holder. So it is
-/// claimed, renewed and restored like any turn, and only the leader's queues treat it differently.
+/// A share is the turn of a longer key: the shared key, a marker, and a hash of its holder. So it
+/// is claimed, renewed and restored like any turn, and only the leader's queues treat it
+/// differently.
 public final class Shares {
   /// No tuple continues with its first byte, so a share sorts right after its key.
   private static final byte[] MARKER = {-1, 's', 'h', 'a', 'r', 'e', -1};
@@ -44,7 +45,8 @@ public final class Shares {
   public static boolean isShare(Key turn) {
     int start = turn.size() - SUFFIX_BYTES;
     return start >= 0
-        && Arrays.equals(turn.unsafeBytes(), start, start + MARKER.length, MARKER, 0, MARKER.length);
+        && Arrays.equals(
+            turn.unsafeBytes(), start, start + MARKER.length, MARKER, 0, MARKER.length);
   }
 
   /// Returns the key that a turn locks, whether or not it is a share.

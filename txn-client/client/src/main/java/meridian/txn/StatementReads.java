@@ -213,7 +213,8 @@ public final class StatementReads {
             .map(TxnReadSet.ReadInterval::range)
             .flatMap(
                 range ->
-                    run.turns().held().tailSet(range.start()).stream().takeWhile(turn -> range.contains(Shares.subject(turn))))
+                    run.turns().held().tailSet(range.start()).stream()
+                        .takeWhile(turn -> range.contains(Shares.subject(turn))))
             .toList());
   }
 

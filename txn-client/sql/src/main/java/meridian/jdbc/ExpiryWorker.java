@@ -1,5 +1,4 @@
 package meridian.jdbc;
-import meridian.sql.catalog.DatabaseId;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -12,6 +11,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
 
 /// Polls all tables that have an expiry policy, until its thread is interrupted or its database is

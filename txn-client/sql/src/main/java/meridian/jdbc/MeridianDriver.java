@@ -1,9 +1,4 @@
 package meridian.jdbc;
-import meridian.sql.SqlErrorTranslator;
-import meridian.client.MeridianException;
-import java.util.regex.Matcher;
-import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.DatabaseId;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +10,14 @@ import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Properties;
 import java.util.logging.Logger;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
 import org.jspecify.annotations.Nullable;
 
 /// The JDBC driver for Meridian. The URL lists the coordinators, nearest first:

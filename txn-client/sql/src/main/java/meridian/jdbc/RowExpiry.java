@@ -1,9 +1,9 @@
 package meridian.jdbc;
-import meridian.sql.catalog.DatabaseId;
 
 import java.util.function.Consumer;
 import meridian.client.Database;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
 
 /// Internal: starts a database's [ExpiryWorker] once a connection finds an expiry policy, so that

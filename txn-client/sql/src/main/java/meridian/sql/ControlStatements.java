@@ -45,7 +45,8 @@ record ControlStatements(
       case Control.SetLocking(String name, String value) -> session.locking().set(name, value);
       case Control.SetConstraints statement -> {
         if (transaction.forStatement().isPresent()) {
-          transaction.setConstraints(new ConstraintModes(session).names(statement), statement.defers());
+          transaction.setConstraints(
+              new ConstraintModes(session).names(statement), statement.defers());
         } else {
           warnings.accept("SET CONSTRAINTS can only be used in transaction blocks");
         }

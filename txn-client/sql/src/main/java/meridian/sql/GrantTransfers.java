@@ -1,5 +1,4 @@
 package meridian.sql;
-import meridian.sql.catalog.DatabaseId;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,6 +15,7 @@ import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
@@ -56,7 +56,8 @@ final class GrantTransfers {
       Key record = SqlKeyLayout.successor(one.from());
       kv.transact(
           tx -> {
-            if (pending(tx, database).contains(one)) { // a later change may have replaced the record
+            if (pending(tx, database)
+                .contains(one)) { // a later change may have replaced the record
               tx.delete(record);
             }
           });
@@ -69,7 +70,8 @@ final class GrantTransfers {
       String[] numbers = record.value().toUtf8().split(" ", -1);
       long to = Long.parseLong(numbers[1]);
       pending.add(
-          new TableReplacement(Long.parseLong(numbers[0]), to, sequences(database.catalog(tx), to)));
+          new TableReplacement(
+              Long.parseLong(numbers[0]), to, sequences(database.catalog(tx), to)));
     }
     pending.sort(Comparator.comparingLong(TableReplacement::from));
     return pending;

@@ -1,6 +1,4 @@
 package meridian.sql;
-import meridian.client.ReadOptions;
-import meridian.sql.catalog.Databases;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,12 +9,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -44,7 +44,8 @@ final class Privileges {
 
   void change(Grant grant) throws SQLException {
     try {
-      GrantTransfers.finish(kv, catalog.database()); // first, so that a pending transfer cannot undo a REVOKE
+      GrantTransfers.finish(
+          kv, catalog.database()); // first, so that a pending transfer cannot undo a REVOKE
     } catch (MeridianException failed) {
       SQLException error = SqlErrorTranslator.translated(failed, catalog);
       // Continue if the user lacks permission to finish the pending transfers. The servers
@@ -192,7 +193,9 @@ final class Privileges {
           + user
           + " may not use advisory locks or notifications: an administrator can GRANT ALL ON any table";
     }
-    return reads && (key.startsWith(SqlKeyLayout.catalog(catalog.database())) || key.startsWith(SqlKeyLayout.databases()))
+    return reads
+            && (key.startsWith(SqlKeyLayout.catalog(catalog.database()))
+                || key.startsWith(SqlKeyLayout.databases()))
         ? "user " + user + " may not read any table" + remedy + "a table"
         : "user "
             + user

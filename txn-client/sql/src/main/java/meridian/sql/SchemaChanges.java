@@ -81,7 +81,8 @@ final class SchemaChanges {
       long rows = (long) TRUNCATE_STEPS * engine.steps().rows();
       Optional<T> small = withinBudget(rows, Limits.TXN_READ_BYTES_MAX, plan, work, cost);
       if (small.isPresent()) {
-        GrantTransfers.tryToFinish(kv, engine.databaseId()); // finish the grant transfers of an interrupted TRUNCATE
+        GrantTransfers.tryToFinish(
+            kv, engine.databaseId()); // finish the grant transfers of an interrupted TRUNCATE
         return small.get();
       }
     } catch (PermanentException failed) {

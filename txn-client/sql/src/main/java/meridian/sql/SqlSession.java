@@ -1,5 +1,4 @@
 package meridian.sql;
-import meridian.sql.catalog.DatabaseId;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,6 +19,7 @@ import meridian.model.Timestamp;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogIndex;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SearchPath;

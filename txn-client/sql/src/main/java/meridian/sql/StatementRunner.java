@@ -1,6 +1,4 @@
 package meridian.sql;
-import org.h2.value.ValueNull;
-import meridian.sql.syntax.StatementText;
 
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -28,7 +26,9 @@ import meridian.sql.h2.Sequences;
 import meridian.sql.h2.SpeculativeRun;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.StatementText;
 import org.h2.api.ErrorCode;
+import org.h2.value.ValueNull;
 
 /// Runs one statement in one transaction. It reruns the statement until all speculative reads are
 /// confirmed, enough sequence values are reserved, and the catalog is current.
@@ -91,7 +91,12 @@ final class StatementRunner {
     if (engine.deferred().hasViolations()) {
       StatementText anyQuery = StatementText.of("SELECT 1", engine.environment().profile());
       ClassifiedStatement plan = engine.plan(anyQuery, number -> ValueNull.INSTANCE);
-      this.<Runnable>run(tx, Optional.of(tx), plan, () -> engine.deferred().recheck(isFinal), new StatementStats())
+      this.<Runnable>run(
+              tx,
+              Optional.of(tx),
+              plan,
+              () -> engine.deferred().recheck(isFinal),
+              new StatementStats())
           .run();
     }
   }

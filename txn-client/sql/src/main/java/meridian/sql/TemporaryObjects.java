@@ -28,8 +28,8 @@ import org.h2.value.ValueNull;
 /// A session's temporary tables, views and sequences. They are stored like others, in a schema that
 /// only this session searches, and that it drops as it ends.
 ///
-/// A note that belongs to a lease shows that the session is alive. If it dies, the next session that
-/// ends with a temporary schema drops that one too.
+/// A note that belongs to a lease shows that the session is alive. If it dies, the next session
+/// that ends with a temporary schema drops that one too.
 final class TemporaryObjects {
   private static final Duration LEASE_TTL = Duration.ofSeconds(60);
 
@@ -55,7 +55,9 @@ final class TemporaryObjects {
         && QualifiedName.namesTemporary(utility.subject())) {
       session.refresh(); // from now on all definitions are loaded, so no lookup misses these
       String schema =
-          QualifiedName.TEMPORARY + "_" + ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE >> 8);
+          QualifiedName.TEMPORARY
+              + "_"
+              + ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE >> 8);
       owner = Optional.of(new Owner(schema, announce(schema)));
       engine.setTemporarySchema(schema);
     }

@@ -27,7 +27,10 @@ public final class UserRights {
 
   /// Only administrators may ask about other users.
   public static UserRights read(Database kv, Catalog catalog, String user) throws SQLException {
-    var prefixes = new ArrayList<>(List.of(SqlKeyLayout.root(catalog.database()), SqlKeyLayout.catalog(catalog.database())));
+    var prefixes =
+        new ArrayList<>(
+            List.of(
+                SqlKeyLayout.root(catalog.database()), SqlKeyLayout.catalog(catalog.database())));
     catalog.all(Definition.Named.class).forEach(one -> prefixes.addAll(Privileges.prefixes(one)));
     var rights = new UserRights(catalog);
     try {

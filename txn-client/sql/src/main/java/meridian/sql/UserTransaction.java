@@ -209,7 +209,8 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void confirmSnapshot() throws SQLException {
-    if (held.isPresent() && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root(engine.databaseId())))) {
+    if (held.isPresent()
+        && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root(engine.databaseId())))) {
       for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
         confirmIfReadable(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
       }

@@ -1,6 +1,4 @@
 package meridian.cli.admin;
-import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.DatabaseId;
 
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -18,6 +16,8 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
@@ -63,7 +63,8 @@ final class RecoveredTablesCheck {
           check(sql, table);
         } catch (SQLException failure) {
           findings.add(
-              new RecoveryFinding("unchecked", table.name() + suffix, String.valueOf(failure.getMessage())));
+              new RecoveryFinding(
+                  "unchecked", table.name() + suffix, String.valueOf(failure.getMessage())));
         }
       }
     }

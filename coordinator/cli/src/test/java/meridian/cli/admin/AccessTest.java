@@ -62,6 +62,7 @@ import meridian.server.host.HostedNode;
 import meridian.server.http.HttpApi;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableReplacement;
 import meridian.sql.catalog.Truncation;
@@ -420,6 +421,48 @@ class AccessTest {
         refusedSql("42501", sam, "delete from town");
         assertEquals("town SELECT;", sql(root, "show grants for sam"));
       }
+    }
+  }
+
+  @Test
+  void aGrantAppliesToOneDatabase() throws Exception {
+    Path password = Files.writeString(folder.resolve("password"), "correct staple");
+    admin("root", "user add tester --password-file " + password).ok();
+    admin("root", "user add reader --password-file " + password).ok();
+    String url =
+        "jdbc:meridian://127.0.0.1:%d/%%s?ca=%s&cert=%s&key=%s"
+            .formatted(
+                node.server().port(),
+                folder.resolve("ca.crt"),
+                folder.resolve("app.crt"),
+                folder.resolve("app.key"));
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create database trial");
+      sql(root, "grant all privileges on database trial to tester");
+      try (Connection tester =
+              DriverManager.getConnection(url.replace("%s", "trial"), "tester", "correct staple");
+          Connection inTrial = MeridianDriver.connect(db, Databases.open(db, "trial", false))) {
+        sql(
+            tester,
+            "create table item(id serial primary key); create table other(a int); insert into item default values");
+        refusedSql("42501", tester, "create database mine");
+        sql(inTrial, "grant select on item to reader");
+      }
+      try (Connection reader =
+          DriverManager.getConnection(url.replace("%s", "trial"), "reader", "correct staple")) {
+        assertEquals("1;", sql(reader, "select * from item"));
+        refusedSql("42501 user reader may not read other", reader, "select * from other");
+      }
+      assertEquals(
+          "42501",
+          assertThrows(
+                  SQLException.class,
+                  () ->
+                      DriverManager.getConnection(
+                              url.replace("%s", "postgres"), "tester", "correct staple")
+                          .close())
+              .getSQLState());
     }
   }
 

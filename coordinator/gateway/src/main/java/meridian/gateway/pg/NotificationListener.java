@@ -1,5 +1,4 @@
 package meridian.gateway.pg;
-import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -14,6 +13,7 @@ import meridian.client.Revision;
 import meridian.client.Watch;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.sql.SqlErrorTranslator;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.Notification;
 

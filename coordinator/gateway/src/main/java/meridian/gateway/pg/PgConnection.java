@@ -1,8 +1,4 @@
 package meridian.gateway.pg;
-import meridian.sql.SqlErrorTranslator;
-import meridian.client.MeridianException;
-import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.DatabaseId;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,14 +8,18 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import meridian.client.MeridianException;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.activity.ActivityView;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.jdbc.MeridianDriver;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
 import meridian.sql.coordination.SharedSequences;
 
 /// Serves one connection, from its handshake to its last message.

@@ -1,5 +1,4 @@
 package meridian.gateway.pg;
-import java.util.Set;
 
 import java.sql.BatchUpdateException;
 import java.sql.Connection;
@@ -12,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import meridian.gateway.pg.catalog.CatalogQuery;
 import meridian.gateway.pg.catalog.PgCatalog;
@@ -220,11 +220,13 @@ final class Planner implements AutoCloseable {
         statement.readsSettings() ? Optional.of(session.facts()) : Optional.empty();
     Optional<TruncateOrder.Steps> truncation =
         statement.startsWith("TRUNCATE")
-            ? Optional.of(TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog())))
+            ? Optional.of(
+                TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog())))
             : Optional.empty();
     Optional<Script> script =
         truncation.isPresent()
-            ? Optional.of(Script.of(String.join("; ", truncation.get().statements()), Profile.GATEWAY))
+            ? Optional.of(
+                Script.of(String.join("; ", truncation.get().statements()), Profile.GATEWAY))
             : script(statement);
     ParameterBinding.Execution execution =
         decoded -> {
@@ -233,9 +235,14 @@ final class Planner implements AutoCloseable {
               statement,
               () -> execute(statement, prepare(script.orElseThrow()), decoded.subList(0, count)));
         };
-    SqlSession.Work<Result> work = () -> script.isEmpty() ? Result.of(statement.tag()) : binding.run(sql, execution);
+    SqlSession.Work<Result> work =
+        () -> script.isEmpty() ? Result.of(statement.tag()) : binding.run(sql, execution);
     // Tables that are emptied in one transaction may reference each other in a cycle.
-    Set<Long> emptied = truncation.filter(_ -> !sql.locking().allowsPieces()).map(TruncateOrder.Steps::tables).orElse(Set.of());
+    Set<Long> emptied =
+        truncation
+            .filter(_ -> !sql.locking().allowsPieces())
+            .map(TruncateOrder.Steps::tables)
+            .orElse(Set.of());
     return new ExecutableStatement(
         emptied.isEmpty() ? work : () -> sql.withoutForeignKeys(emptied, work),
         !statement.isData()

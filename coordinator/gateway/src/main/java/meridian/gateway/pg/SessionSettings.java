@@ -155,7 +155,8 @@ final class SessionSettings implements SessionValues {
     return new TextStyle(
         zone,
         get(Setting.INTERVALSTYLE).equals("iso_8601"),
-        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)), get(Setting.BYTEA_OUTPUT).equals("escape"));
+        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)),
+        get(Setting.BYTEA_OUTPUT).equals("escape"));
   }
 
   Duration duration(Setting setting) {

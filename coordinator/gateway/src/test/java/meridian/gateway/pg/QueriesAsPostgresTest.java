@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.TestServer;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
@@ -40,12 +41,25 @@ class QueriesAsPostgresTest {
         "results.sql"
       })
   void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
+    compare(file, TestGateway.inMemory());
+  }
+
+  /// Temporary tables need the leases of a real server.
+  @Test
+  void deferredConstraintsAndTemporaryTablesDoNotDiffer(@TempDir Path directory) throws Exception {
+    try (var server = new TestServer(directory)) {
+      compare("applications.sql", server.callers());
+    }
+  }
+
+  private static void compare(String file, CallerConnectionPool callers)
+      throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
     var wrong = new ArrayList<String>();
     try (var server = new Postgres(programs.get());
         Connection theirs = server.connect();
-        var gateway = new TestGateway();
+        var gateway = new TestGateway(callers);
         Connection ours = gateway.connect()) {
       for (String sql :
           Files.readAllLines(Path.of("src/test/resources/meridian/gateway/pg", file))) {
@@ -132,13 +146,14 @@ class QueriesAsPostgresTest {
   }
 
   @Test
-  void onlyADeferrableConstraintCausesAWarning() throws IOException, SQLException {
+  void onlyADeferrablePrimaryKeyCausesAWarning() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect();
         Statement statement = ours.createStatement()) {
-      statement.execute("create table t(a int unique deferrable initially deferred)");
+      statement.execute("create table t(a int primary key deferrable initially deferred)");
       assertTrue(String.valueOf(statement.getWarnings()).contains("DEFERRABLE has no effect"));
-      statement.execute("create table u(a int unique not deferrable)");
+      statement.execute(
+          "create table u(a int primary key not deferrable, b int unique deferrable)");
       assertNull(statement.getWarnings());
     }
   }

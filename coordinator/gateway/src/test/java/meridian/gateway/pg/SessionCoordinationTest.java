@@ -1,5 +1,4 @@
 package meridian.gateway.pg;
-import meridian.sql.catalog.DatabaseId;
 
 import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
@@ -28,6 +27,7 @@ import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.TestServer;
 import meridian.model.Lifetime;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -290,7 +290,10 @@ class SessionCoordinationTest {
         Connection holder = own.connect();
         var shared = callers.lease(CallerCredentials.ANONYMOUS, "127.0.0.1")) {
       each(holder, "select pg_advisory_lock(8)");
-      if (shared.database().lifetime(SqlKeyLayout.advisoryLock(DatabaseId.DEFAULT, List.of(8L))).orElseThrow()
+      if (shared
+              .database()
+              .lifetime(SqlKeyLayout.advisoryLock(DatabaseId.DEFAULT, List.of(8L)))
+              .orElseThrow()
           instanceof Lifetime.Leased(var lease)) {
         shared.database().leases().revoke(lease);
       }

@@ -1,5 +1,4 @@
 package meridian.backup.cli;
-import meridian.backup.format.SqlDatabase;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -24,6 +23,7 @@ import meridian.backup.feed.OutputProgress;
 import meridian.backup.feed.SyncPoints;
 import meridian.backup.feed.TableEventWriter;
 import meridian.backup.feed.TruncationMarker;
+import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.client.Database;
 import meridian.client.From;
@@ -85,7 +85,10 @@ public final class ChangesCommand implements Callable<Integer> {
       description = "The rows of this SQL table, in Debezium's envelope. Repeatable.")
   private List<String> tables = new ArrayList<>();
 
-  @Option(names = "--database", paramLabel = "NAME", description = "The SQL database of the --table, if not the default one.")
+  @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description = "The SQL database of the --table, if not the default one.")
   private Optional<String> databaseName = Optional.empty();
 
   @Option(
@@ -193,7 +196,8 @@ public final class ChangesCommand implements Callable<Integer> {
       Optional<WatchToken> first =
           start.or(() -> feed.map(named -> WatchToken.after(named.position())));
       if (file.isPresent()) {
-        String source = feedName.orElse("keys " + prefix.orElse("") + tables + databaseName.orElse(""));
+        String source =
+            feedName.orElse("keys " + prefix.orElse("") + tables + databaseName.orElse(""));
         progress = Optional.of(new OutputProgress(file.get(), source, err));
       }
       while (true) {
@@ -356,7 +360,12 @@ public final class ChangesCommand implements Callable<Integer> {
     try (EventFormat format =
         tables.isEmpty()
             ? new KeyEventWriter(out)
-            : new TableEventWriter(database, SqlDatabase.of(database, databaseName).id(), tables, expandsTruncation, out)) {
+            : new TableEventWriter(
+                database,
+                SqlDatabase.of(database, databaseName).id(),
+                tables,
+                expandsTruncation,
+                out)) {
       if (format instanceof TableEventWriter rows) {
         rows.start(watch.start(), writesSnapshot);
         out.endRevision(watch::token);

@@ -1,5 +1,4 @@
 package meridian.backup.cli;
-import meridian.backup.format.SqlDatabase;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
 import meridian.backup.format.LogReplay;
+import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.MetadataRestore;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
@@ -32,7 +32,6 @@ import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.terminal.FormatOption;
@@ -100,7 +99,10 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restore only this SQL table. Without --at, a dropped table returns as it was just before the drop.")
   private Optional<String> table = Optional.empty();
 
-  @Option(names = "--database", paramLabel = "NAME", description = "The SQL database of the --table, if not the default one.")
+  @Option(
+      names = "--database",
+      paramLabel = "NAME",
+      description = "The SQL database of the --table, if not the default one.")
   private Optional<String> databaseName = Optional.empty();
 
   @Option(
@@ -285,9 +287,11 @@ public final class RestoreCommand implements Callable<Integer> {
           at.isPresent()
               ? finder.at(at.get())
               : finder.newest(
-                  PinnedSnapshot.next(database), database.read(ReadOptions.STRICT, sql.id()::catalog));
+                  PinnedSnapshot.next(database),
+                  database.read(ReadOptions.STRICT, sql.id()::catalog));
       String name = newName.orElse(found.sighting().table().name());
-      long rows = new TableRestore(database, sql.id(), name, err).run(found.backup(), found.sighting());
+      long rows =
+          new TableRestore(database, sql.id(), name, err).run(found.backup(), found.sighting());
       if (rows == 0) {
         err.println(
             "warning: the table was empty at that time: for an earlier state, use --at and --as");

@@ -1,5 +1,4 @@
 package meridian.backup.feed;
-import meridian.sql.catalog.DatabaseId;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,6 +25,7 @@ import meridian.model.Change;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -73,7 +73,11 @@ public final class TableEventWriter implements EventFormat {
 
   /// @param expandsTruncation whether to write a deletion for each row instead of a truncation
   public TableEventWriter(
-      Database database, DatabaseId id, List<String> names, boolean expandsTruncation, EventOutput out) {
+      Database database,
+      DatabaseId id,
+      List<String> names,
+      boolean expandsTruncation,
+      EventOutput out) {
     this.id = id;
     this.definitions = SqlKeyLayout.definitions(id);
     this.expandsTruncation = expandsTruncation;

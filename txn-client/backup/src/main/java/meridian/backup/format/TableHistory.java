@@ -1,5 +1,4 @@
 package meridian.backup.format;
-import meridian.sql.catalog.Databases;
 
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -20,6 +19,7 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 
@@ -48,7 +48,8 @@ public final class TableHistory {
     this(backup, SqlDatabase.DEFAULT, name, end);
   }
 
-  public TableHistory(Backup backup, SqlDatabase database, String name, Timestamp end) throws IOException {
+  public TableHistory(Backup backup, SqlDatabase database, String name, Timestamp end)
+      throws IOException {
     this.database = database;
     this.name = name;
     this.isSameDatabase = database.id().isDefault();
@@ -61,7 +62,9 @@ public final class TableHistory {
     schema.verify(ProgressReporter.silent());
     for (KeyRange keys : ranges) {
       try (RowIterator rows = schema.rows(keys.start())) {
-        for (var row = rows.next(); row.isPresent() && keys.contains(row.get().key()); row = rows.next()) {
+        for (var row = rows.next();
+            row.isPresent() && keys.contains(row.get().key());
+            row = rows.next()) {
           apply(row.get());
         }
       }
@@ -75,7 +78,8 @@ public final class TableHistory {
       for (long number = 1; reached.isBefore(end); number++) {
         ChangeLogSegment segment = log.read(number, files.next());
         for (ChangeLogSegment.Version version : segment.versions()) {
-          if (ranges.stream().anyMatch(keys -> keys.contains(version.row().key())) && !version.at().isAfter(end)) {
+          if (ranges.stream().anyMatch(keys -> keys.contains(version.row().key()))
+              && !version.at().isAfter(end)) {
             if (version.at().isAfter(changed)) {
               changed = version.at();
               look(new Timestamp(changed.packed() - 1));

@@ -1,5 +1,4 @@
 package meridian.backup.job;
-import meridian.backup.format.SqlDatabase;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -16,6 +15,7 @@ import meridian.backup.Ticker;
 import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
+import meridian.backup.format.SqlDatabase;
 import meridian.backup.format.TableHistory;
 import meridian.backup.format.TableHistory.Sighting;
 import meridian.backup.store.BackupLocation;
@@ -26,7 +26,8 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 
 /// Chooses the backup and the time from which a table is restored.
-public record TableFinder(BackupLocation location, SqlDatabase database, String name, PrintWriter err) {
+public record TableFinder(
+    BackupLocation location, SqlDatabase database, String name, PrintWriter err) {
   /// A log that ends this recently is probably still growing.
   private static final Duration LIVE = Duration.ofMinutes(15);
 

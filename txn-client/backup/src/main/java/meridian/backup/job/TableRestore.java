@@ -1,5 +1,4 @@
 package meridian.backup.job;
-import meridian.sql.catalog.DatabaseId;
 
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,6 +30,7 @@ import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RestoredTable;
 import meridian.sql.catalog.SqlKeyLayout;

@@ -1,6 +1,4 @@
 package meridian.shell.sql;
-import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.DatabaseId;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -33,6 +31,8 @@ import meridian.shell.Listings;
 import meridian.shell.LocalCluster;
 import meridian.shell.ShellError;
 import meridian.shell.ShellRunner;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
 import meridian.sql.h2.Engine;
 import meridian.terminal.DurationConverter;
 import meridian.tls.TlsFiles;
@@ -254,7 +254,8 @@ public final class SqlCommand implements Callable<Integer> {
     }
     Thread.ofPlatform().daemon().name("meridian-sql-warm-up").start(SqlCommand::loadEngine);
     try (Database database = Meridian.connect(endpoints, options);
-        Connection connection = MeridianDriver.connect(database, Databases.open(database, databaseName, false));
+        Connection connection =
+            MeridianDriver.connect(database, Databases.open(database, databaseName, false));
         var shell =
             new SqlShell(
                 connection,

@@ -38,7 +38,8 @@ record TranslatedStatement(List<String> statements, Optional<String> notice) {
       MaskedStatement.pattern("(<name>)(?: \\w+_ops)?(?: ASC| DESC)?(?: NULLS FIRST| NULLS LAST)?");
 
   private static final Pattern DEFERRABLE =
-      MaskedStatement.pattern("(PRIMARY KEY \\([^)]*+\\)) DEFERRABLE(?: INITIALLY (?:DEFERRED|IMMEDIATE))?");
+      MaskedStatement.pattern(
+          "(PRIMARY KEY \\([^)]*+\\)) DEFERRABLE(?: INITIALLY (?:DEFERRED|IMMEDIATE))?");
 
   static TranslatedStatement run(String sql) {
     return new TranslatedStatement(List.of(sql), Optional.empty());

@@ -1,6 +1,4 @@
 package meridian.sql.bind;
-import meridian.sql.types.Kind;
-import meridian.sql.lower.Typed;
 
 import java.util.List;
 import java.util.stream.Stream;
@@ -9,10 +7,12 @@ import meridian.sql.lower.Field;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
+import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
+import meridian.sql.types.Kind;
 
 /// Binds the expressions of an index. They are lowered like those of a query, so that the planner
 /// recognizes them there.
@@ -30,7 +30,9 @@ record IndexBinder(Binder binder, Environment.Table table) {
         new Range(-1, name.substring(name.indexOf('.') + 1), scope.columns, List.of()));
     return new BoundKeys(
         written.keys().stream()
-            .map(key -> term(key, key(binder.expressions.bind(key.value(), scope), written.method())))
+            .map(
+                key ->
+                    term(key, key(binder.expressions.bind(key.value(), scope), written.method())))
             .toList(),
         written
             .predicate()

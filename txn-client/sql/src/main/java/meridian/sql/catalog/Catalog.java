@@ -206,7 +206,9 @@ public record Catalog(
 
   static Map<Key, Value> rows(ReadTransaction tx, DatabaseId database) {
     var rows = new TreeMap<Key, Value>();
-    tx.scan(SqlKeyLayout.definitions(database)).list().forEach(row -> rows.put(row.key(), row.value()));
+    tx.scan(SqlKeyLayout.definitions(database))
+        .list()
+        .forEach(row -> rows.put(row.key(), row.value()));
     return rows;
   }
 
@@ -416,7 +418,9 @@ public record Catalog(
 
   /// Writes this catalog's differences from `before` to the store.
   public void write(Transaction tx, Catalog before) {
-    tx.put(SqlKeyLayout.version(database()), versionValue(version, numberLast, allowsSecondFormat(tx)));
+    tx.put(
+        SqlKeyLayout.version(database()),
+        versionValue(version, numberLast, allowsSecondFormat(tx)));
     Set<Long> second = TableFormats.second(definitions.values());
     definitions.forEach(
         (number, definition) -> {

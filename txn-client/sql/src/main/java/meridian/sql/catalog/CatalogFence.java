@@ -1,5 +1,4 @@
 package meridian.sql.catalog;
-import meridian.client.ReadOptions;
 
 import java.math.BigInteger;
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.client.Database;
+import meridian.client.ReadOptions;
 import meridian.client.Transaction;
 import meridian.model.ClusterEpoch;
 import meridian.model.Key;
@@ -105,7 +105,10 @@ public final class CatalogFence {
   public static boolean raiseIfEmpty(Database kv, Transaction tx, DatabaseId database) {
     ClusterEpoch epoch = database.version(tx) == 0 ? kv.epoch() : ClusterEpoch.UNKNOWN;
     if (epoch.number() > 0) {
-      new Catalog(skippedVersions(epoch), database.base() + epoch.number() * NUMBER_STEP, new TreeMap<>())
+      new Catalog(
+              skippedVersions(epoch),
+              database.base() + epoch.number() * NUMBER_STEP,
+              new TreeMap<>())
           .write(tx, database.emptyCatalog());
     }
     return epoch.number() > 0;

@@ -108,13 +108,17 @@ public final class CatalogIndex {
     tx.readAhead(lookups);
     var numbers = new TreeSet<Long>();
     for (Wanted lookup : lookups) {
-      tx.scan(lookup.range()).list().forEach(row -> numbers.add(SqlKeyLayout.listed(database, row.key())));
+      tx.scan(lookup.range())
+          .list()
+          .forEach(row -> numbers.add(SqlKeyLayout.listed(database, row.key())));
     }
     return numbers;
   }
 
   private static List<Wanted> lookups(DatabaseId database, Set<String> terms) {
-    return terms.stream().map(term -> new Wanted(SqlKeyLayout.listings(database, term), 0, false)).toList();
+    return terms.stream()
+        .map(term -> new Wanted(SqlKeyLayout.listings(database, term), 0, false))
+        .toList();
   }
 
   private static <T extends Comparable<T>> Set<T> without(Collection<T> all, Set<T> some) {

@@ -1,7 +1,7 @@
 package meridian.sql.catalog;
-import meridian.sql.syntax.ConstraintTiming;
 
 import java.util.List;
+import meridian.sql.syntax.ConstraintTiming;
 
 /// The definition of a table constraint.
 public sealed interface ConstraintDefinition {
@@ -32,7 +32,8 @@ public sealed interface ConstraintDefinition {
               key.parentPlaces,
               key.key,
               key.onDelete,
-              key.onUpdate, timing);
+              key.onUpdate,
+              timing);
     };
   }
 
@@ -40,7 +41,8 @@ public sealed interface ConstraintDefinition {
   ///
   /// @param index the number of the index that enforces it
   /// @param isPrimary whether it is the primary key
-  record Unique(String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing)
+  record Unique(
+      String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing)
       implements ConstraintDefinition {
     public static final String IMPLIED_PREFIX = "implied#";
 
@@ -76,15 +78,33 @@ public sealed interface ConstraintDefinition {
       List<Integer> parentPlaces,
       String key,
       Action onDelete,
-      Action onUpdate, ConstraintTiming timing)
+      Action onUpdate,
+      ConstraintTiming timing)
       implements ConstraintDefinition {
     public ForeignKey {
       places = List.copyOf(places);
       parentPlaces = List.copyOf(parentPlaces);
     }
 
-    public ForeignKey(String name, List<Integer> places, int index, long parent, List<Integer> parentPlaces, String key, Action onDelete, Action onUpdate) {
-      this(name, places, index, parent, parentPlaces, key, onDelete, onUpdate, ConstraintTiming.NOT_DEFERRABLE);
+    public ForeignKey(
+        String name,
+        List<Integer> places,
+        int index,
+        long parent,
+        List<Integer> parentPlaces,
+        String key,
+        Action onDelete,
+        Action onUpdate) {
+      this(
+          name,
+          places,
+          index,
+          parent,
+          parentPlaces,
+          key,
+          onDelete,
+          onUpdate,
+          ConstraintTiming.NOT_DEFERRABLE);
     }
 
     /// Returns a copy with different index and parent table numbers.

@@ -13,12 +13,12 @@ import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
 import meridian.client.Wanted;
-import meridian.txn.Entry;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.txn.Entry;
 
 /// The stored list of a cluster's SQL databases.
 public final class Databases {

@@ -1,5 +1,4 @@
 package meridian.sql.catalog;
-import meridian.sql.syntax.ConstraintTiming;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -13,6 +12,7 @@ import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.ConstraintTiming;
 
 /// Encodes definitions as tuples: fields in order, each list preceded by its length. In every
 /// format, the first element is the format number and the second is the name.
@@ -127,8 +127,9 @@ final class DefinitionCodec {
     out.integer(DIALECT);
     // Earlier releases ignore the timings, and check every constraint at once.
     boolean hasTimings = table.constraints().stream().anyMatch(one -> one.timing().isDeferrable());
-    if (hasTimings || table.columns().stream()
-        .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
+    if (hasTimings
+        || table.columns().stream()
+            .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
       table.columns().forEach(column -> write(out, column.declared()));
     }
     if (hasTimings) {

@@ -93,7 +93,8 @@ public final class DistinctNames {
                     key.parentPlaces(),
                     unique.name(),
                     key.onDelete(),
-                    key.onUpdate(), key.timing()))
+                    key.onUpdate(),
+                    key.timing()))
         .orElse(key);
   }
 }

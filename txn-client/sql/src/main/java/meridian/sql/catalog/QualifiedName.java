@@ -1,4 +1,5 @@
 package meridian.sql.catalog;
+
 import java.util.List;
 
 /// The name of an object within its schema. The catalog and H2 have a single namespace, in which an

@@ -209,8 +209,7 @@ public final class RestoredTable {
     return switch (constraint) {
       case ConstraintDefinition.Check check ->
           new ConstraintDefinition.Check(free, check.expression());
-      case ConstraintDefinition.Unique key ->
-          key.named(free);
+      case ConstraintDefinition.Unique key -> key.named(free);
       case ForeignKey key ->
           new ForeignKey(
               free,
@@ -220,7 +219,8 @@ public final class RestoredTable {
               key.parentPlaces(),
               names.apply(key.key()),
               key.onDelete(),
-              key.onUpdate(), key.timing());
+              key.onUpdate(),
+              key.timing());
     };
   }
 

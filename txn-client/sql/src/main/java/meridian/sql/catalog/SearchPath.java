@@ -1,14 +1,15 @@
 package meridian.sql.catalog;
-import java.util.stream.Stream;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Resolves names, given as their dotted parts, to the stored names of a catalog.
 ///
 /// @param schemas the schemas in which to look for an unqualified name; they need not exist
 /// @param temporary the session's temporary schema, which precedes them
-public record SearchPath(Catalog catalog, List<String> schemas, LetterCase letterCase, Optional<String> temporary) {
+public record SearchPath(
+    Catalog catalog, List<String> schemas, LetterCase letterCase, Optional<String> temporary) {
   /// How the name of a relation matches one that differs only in letter case.
   public enum LetterCase {
     IGNORED,

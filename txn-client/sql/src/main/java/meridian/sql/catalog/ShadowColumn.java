@@ -127,7 +127,8 @@ final class ShadowColumn {
                             unique.name(),
                             moved.apply(unique.places()),
                             unique.index(),
-                            unique.isPrimary(), unique.timing())
+                            unique.isPrimary(),
+                            unique.timing())
                         : constraint)
             .toList());
   }

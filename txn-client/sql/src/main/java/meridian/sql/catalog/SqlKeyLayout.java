@@ -55,8 +55,8 @@ public final class SqlKeyLayout {
     return Key.wrap(in(database, 0).nullValue().toBytes());
   }
 
-  /// Returns the key of the catalog version for which the [CatalogIndex] is complete. The index lies
-  /// beyond [#definitions], where earlier releases do not look, but within the prefix of their
+  /// Returns the key of the catalog version for which the [CatalogIndex] is complete. The index
+  /// lies beyond [#definitions], where earlier releases do not look, but within the prefix of their
   /// grants.
   static Key indexedVersion(DatabaseId database) {
     return Key.wrap(in(database, 0).beyond().nullValue().toBytes());

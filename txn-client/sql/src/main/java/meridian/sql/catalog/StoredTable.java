@@ -25,7 +25,8 @@ public final class StoredTable {
     if (!SqlKeyLayout.definitions().contains(key) || key.equals(SqlKeyLayout.VERSION)) {
       return Optional.empty();
     }
-    return DefinitionCodec.decode(SqlKeyLayout.number(DatabaseId.DEFAULT, key), value) instanceof TableDefinition table
+    return DefinitionCodec.decode(SqlKeyLayout.number(DatabaseId.DEFAULT, key), value)
+                instanceof TableDefinition table
             && keyOf(table).equals(key)
         ? Optional.of(table)
         : Optional.empty();

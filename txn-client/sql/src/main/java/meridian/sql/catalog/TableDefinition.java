@@ -139,7 +139,12 @@ public record TableDefinition(
   private static ConstraintDefinition reindexed(ConstraintDefinition constraint, int from, int to) {
     return switch (constraint) {
       case ConstraintDefinition.Unique key ->
-          new ConstraintDefinition.Unique(key.name(), key.places(), key.index() == from ? to : key.index(), key.isPrimary(), key.timing());
+          new ConstraintDefinition.Unique(
+              key.name(),
+              key.places(),
+              key.index() == from ? to : key.index(),
+              key.isPrimary(),
+              key.timing());
       case ConstraintDefinition.ForeignKey key ->
           key.linking(key.index() == from ? to : key.index(), key.parent());
       case ConstraintDefinition.Check check -> check;

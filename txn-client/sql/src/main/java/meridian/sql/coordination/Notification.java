@@ -1,5 +1,4 @@
 package meridian.sql.coordination;
-import meridian.sql.catalog.DatabaseId;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -16,6 +15,7 @@ import meridian.model.Change;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;

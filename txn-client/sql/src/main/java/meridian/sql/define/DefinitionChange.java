@@ -100,7 +100,8 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     }
     var relations = new RelationEdits(this);
     var sequences = new SequenceEdits(this);
-    Catalog catalog = relations.declare(sequences.dropOrphans(new TemporaryEdits(this).withSchema(extracted)));
+    Catalog catalog =
+        relations.declare(sequences.dropOrphans(new TemporaryEdits(this).withSchema(extracted)));
     new TypeChanges(this).check(catalog);
     RelationEdits.checkAddressKeys(catalog);
     for (SchemaAction action : bound.statement().actions()) {

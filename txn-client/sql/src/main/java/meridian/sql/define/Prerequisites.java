@@ -116,7 +116,9 @@ final class Prerequisites {
                 Stream.concat(
                     drop.cascades() && drop.kind() == ObjectKind.SEQUENCE
                         ? dropDefaults(name)
-                        : drop.cascades() && drop.kind() == ObjectKind.INDEX ? dropReferences(name) : Stream.empty(),
+                        : drop.cascades() && drop.kind() == ObjectKind.INDEX
+                            ? dropReferences(name)
+                            : Stream.empty(),
                     Stream.of(
                         "DROP "
                             + drop.kind()
@@ -133,8 +135,12 @@ final class Prerequisites {
         .flatMap(
             table ->
                 table.constraints(ConstraintDefinition.Unique.class).stream()
-                    .filter(key -> key.isImplied() && key.index() == table.indexNamed(index).orElseThrow().number())
-                    .map(key -> alter(table, "DROP CONSTRAINT " + quoted(key.name()) + " CASCADE")));
+                    .filter(
+                        key ->
+                            key.isImplied()
+                                && key.index() == table.indexNamed(index).orElseThrow().number())
+                    .map(
+                        key -> alter(table, "DROP CONSTRAINT " + quoted(key.name()) + " CASCADE")));
   }
 
   private Stream<String> dropDefaults(String name) {

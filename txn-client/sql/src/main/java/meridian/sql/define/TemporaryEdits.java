@@ -15,7 +15,8 @@ record TemporaryEdits(DefinitionChange change) {
         .names()
         .path()
         .temporary()
-        .filter(schema -> change.subject().startsWith(schema + ".") && catalog.schema(schema).isEmpty())
+        .filter(
+            schema -> change.subject().startsWith(schema + ".") && catalog.schema(schema).isEmpty())
         .map(schema -> catalog.with(new Definition.Schema(catalog.numberLast() + 1, schema)))
         .orElse(catalog);
   }

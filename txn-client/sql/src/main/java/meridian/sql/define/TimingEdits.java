@@ -42,7 +42,10 @@ record TimingEdits(DefinitionChange change) {
                       defer.parent().isEmpty() && !key.isPrimary() && key.places().equals(places);
                   case ForeignKey key ->
                       key.places().equals(places)
-                          && defer.parent().filter(name -> isParent(name, key, catalog)).isPresent();
+                          && defer
+                              .parent()
+                              .filter(name -> isParent(name, key, catalog))
+                              .isPresent();
                   case ConstraintDefinition.Check check -> false;
                 })
         .findFirst();

@@ -11,7 +11,6 @@ import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.txn.Entry;
 
@@ -77,7 +76,8 @@ final class BackfillPass {
           engine.steps().advance(activity, done + rows);
           return true;
         }
-        case Step.Redefined() -> engine.install(kv.read(ReadOptions.STRICT, engine.databaseId()::catalog));
+        case Step.Redefined() ->
+            engine.install(kv.read(ReadOptions.STRICT, engine.databaseId()::catalog));
       }
     }
   }

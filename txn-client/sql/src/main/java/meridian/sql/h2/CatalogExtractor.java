@@ -1,5 +1,4 @@
 package meridian.sql.h2;
-import meridian.sql.syntax.ConstraintTiming;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -20,6 +19,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.ConstraintTiming;
 import org.h2.command.ddl.SequenceOptions;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintCheck;

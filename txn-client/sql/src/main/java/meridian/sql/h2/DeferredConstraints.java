@@ -19,12 +19,13 @@ import org.h2.message.DbException;
 /// The deferred constraints of a connection's transaction.
 ///
 /// A statement checks a deferred constraint like any other, but only records each [Violation]. The
-/// commit checks those again. So a transaction that keeps its constraints at all times costs nothing
-/// more, and its reads are validated as usual. Outside [#begin] and [#end], and within a schema
-/// change, every constraint is immediate.
+/// commit checks those again. So a transaction that keeps its constraints at all times costs
+/// nothing more, and its reads are validated as usual. Outside [#begin] and [#end], and within a
+/// schema change, every constraint is immediate.
 public final class DeferredConstraints {
   /// @param violations only grows, so that a savepoint need not copy it
-  /// @param duplicated the keys of unique indexes that may have [spare entries][Violation.Duplicate]
+  /// @param duplicated the keys of unique indexes that may have [spare
+  ///   entries][Violation.Duplicate]
   /// @param modes whether SET CONSTRAINTS has deferred a constraint, by its stored name
   /// @param modeOfAll the same for all others
   private record State(
@@ -58,7 +59,8 @@ public final class DeferredConstraints {
     };
   }
 
-  /// Applies SET CONSTRAINTS to the constraints with some stored names, or to all if there are none.
+  /// Applies SET CONSTRAINTS to the constraints with some stored names, or to all if there are
+  /// none.
   public void setMode(List<String> names, boolean defers) {
     State old = state.orElseThrow();
     var modes = new HashMap<>(names.isEmpty() ? Map.of() : old.modes);

@@ -1,5 +1,4 @@
 package meridian.sql.h2;
-import meridian.sql.syntax.ConstraintTiming;
 
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -21,6 +20,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.define.CatalogNames;
 import meridian.sql.define.DefinitionChange;
 import meridian.sql.lower.BoundKeys;
+import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -182,7 +182,12 @@ final class DefinitionRun {
   private static List<Definition.Named> knownToH2(Catalog catalog) {
     return catalog
         .mapTables(table -> table.mapColumns(column -> column.with(ColumnDeclaration.NONE)))
-        .mapTables(table -> table.constrained(table.constraints().stream().map(one -> one.timed(ConstraintTiming.NOT_DEFERRABLE)).toList()))
+        .mapTables(
+            table ->
+                table.constrained(
+                    table.constraints().stream()
+                        .map(one -> one.timed(ConstraintTiming.NOT_DEFERRABLE))
+                        .toList()))
         .all(Definition.Named.class);
   }
 

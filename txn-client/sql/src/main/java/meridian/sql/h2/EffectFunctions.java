@@ -53,7 +53,8 @@ public final class EffectFunctions {
     try {
       if (name.getString().equals("pg_notify")) {
         int sender = schema.engine().environment().session().map(SessionFacts::processId).orElse(0);
-        new Notification(sender, text(values[0]), text(values[1])).send(run.writer(), schema.engine().databaseId());
+        new Notification(sender, text(values[0]), text(values[1]))
+            .send(run.writer(), schema.engine().databaseId());
         return ValueVarchar.EMPTY;
       }
       if (List.of(values).contains(ValueNull.INSTANCE)) {
@@ -63,7 +64,8 @@ public final class EffectFunctions {
       return lock(
           schema.engine().advisoryLocks(),
           name.getString(),
-          SqlKeyLayout.advisoryLock(schema.engine().databaseId(), Stream.of(values).map(Value::getLong).toList()));
+          SqlKeyLayout.advisoryLock(
+              schema.engine().databaseId(), Stream.of(values).map(Value::getLong).toList()));
     } catch (SQLException failed) {
       throw new PassThroughException(failed);
     }

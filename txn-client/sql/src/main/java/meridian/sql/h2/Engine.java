@@ -1,5 +1,4 @@
 package meridian.sql.h2;
-import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -21,6 +20,7 @@ import meridian.sql.bind.BoundDefinition;
 import meridian.sql.bind.Environment;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;

@@ -1,5 +1,4 @@
 package meridian.sql.h2;
-import meridian.sql.syntax.Query;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import meridian.model.Loops;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.lower.Source;
+import meridian.sql.syntax.Query;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
@@ -53,7 +53,8 @@ final class ForUpdateClause {
     this.isShared = share >= 0;
     this.type =
         isShared
-            ? List.of(ForUpdate.Type.DEFAULT, ForUpdate.Type.NOWAIT, ForUpdate.Type.SKIP_LOCKED).get(share)
+            ? List.of(ForUpdate.Type.DEFAULT, ForUpdate.Type.NOWAIT, ForUpdate.Type.SKIP_LOCKED)
+                .get(share)
             : select.getForUpdate().getType();
   }
 
@@ -148,7 +149,9 @@ final class ForUpdateClause {
               selection = Optional.of(begun);
               // A read that claims its row on the way takes an exclusive lock.
               locks.select(
-                  begun, isShared ? List.of() : Loops.map(tables, table -> (KvTable) table.getTable()), readsView);
+                  begun,
+                  isShared ? List.of() : Loops.map(tables, table -> (KvTable) table.getTable()),
+                  readsView);
             });
   }
 
@@ -176,8 +179,7 @@ final class ForUpdateClause {
             || engine
                 .rowLocks()
                 .orElseThrow()
-                .admits(
-                    selection.get(), new RowSelection.Candidate(lockKeys(), sortValues()));
+                .admits(selection.get(), new RowSelection.Candidate(lockKeys(), sortValues()));
     if (isAdmitted && selection.isPresent() && viewLocks.isPresent()) {
       viewLocks.get().addMatch(orderByColumns().isPresent() ? sortValues() : Value.EMPTY_VALUES);
     }

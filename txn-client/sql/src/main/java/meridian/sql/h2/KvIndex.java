@@ -192,7 +192,8 @@ final class KvIndex extends Index {
     }
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
-    if (kv.deferred().mayHaveSpares(key) && !kv.run().own(Wanted.key(spare(key, suffix))).rows().isEmpty()) {
+    if (kv.deferred().mayHaveSpares(key)
+        && !kv.run().own(Wanted.key(spare(key, suffix))).rows().isEmpty()) {
       key = spare(key, suffix);
     }
     // Until a unique index is filled, duplicates may exist, and the entry may belong to another
@@ -286,7 +287,9 @@ final class KvIndex extends Index {
             && highs == lows
             && Arrays.equals(first, last)
             && needsUniqueCheck(from);
-    return isOneEntry && first.length <= Limits.KEY_BYTES_MAX && !kv.deferred().mayHaveSpares(Key.wrap(first))
+    return isOneEntry
+            && first.length <= Limits.KEY_BYTES_MAX
+            && !kv.deferred().mayHaveSpares(Key.wrap(first))
         ? KeyRange.point(Key.wrap(first))
         : between(first, last);
   }

@@ -1,6 +1,4 @@
 package meridian.sql.h2;
-import meridian.txn.Entry;
-import org.h2.constraint.ConstraintReferential;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,10 +12,12 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.correct.CancellableRangeOffset;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
+import meridian.txn.Entry;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.constraint.Constraint;
+import org.h2.constraint.ConstraintReferential;
 import org.h2.constraint.ConstraintUnique;
 import org.h2.engine.DbObject;
 import org.h2.engine.SessionLocal;
@@ -218,7 +218,9 @@ final class KvTable extends TableBase {
         entry ->
             footprint()
                 .ifPresent(
-                    run -> run.duplicates.put(key, index.isRows() ? key : format.key(entry.value().unsafeBytes()))));
+                    run ->
+                        run.duplicates.put(
+                            key, index.isRows() ? key : format.key(entry.value().unsafeBytes()))));
     return found.isPresent();
   }
 

@@ -24,7 +24,9 @@ final class ReferencingRowChecks {
   /// @throws DbException if another table that has rows references this one
   static void checkEmpty(KvTable table) {
     for (Constraint constraint : table.getConstraints()) {
-      if (constraint.getTable() instanceof KvTable child && !child.equals(table) && child.checksForeignKeys()) {
+      if (constraint.getTable() instanceof KvTable child
+          && !child.equals(table)
+          && child.checksForeignKeys()) {
         child.lock(table.session(), Table.READ_LOCK);
         var anyRow = new Wanted(SqlKeyLayout.under(child.scan().prefix()), 1, false);
         if (!child.run().rows(anyRow, true).rows().isEmpty()) {

@@ -1,5 +1,4 @@
 package meridian.sql.h2;
-import meridian.txn.Shares;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.txn.Shares;
 import meridian.txn.StatementReads;
 import meridian.txn.Turns;
 import org.h2.command.query.ForUpdate;
@@ -218,7 +218,9 @@ public final class RowLocks implements AutoCloseable {
     if ((hasFailed || policy.isFirm()) && footprint.duplicates.size() <= LOCKED_INSERTS_MAX) {
       footprint.duplicates.forEach(
           (entry, row) -> {
-            if (!awaited.contains(row) && !footprint.written.contains(row) && !locker.isSettled(row)) {
+            if (!awaited.contains(row)
+                && !footprint.written.contains(row)
+                && !locker.isSettled(row)) {
               duplicates.add(share(row));
               duplicates.add(share(entry)); // its claim notices that the entry is gone
             }
@@ -368,7 +370,9 @@ public final class RowLocks implements AutoCloseable {
   private void markRows() {
     boolean isExposed = policy.isReadCommitted() && !policy.isRepeatable();
     List<Key> unwritten =
-        Stream.concat(needed.stream().filter(lock -> !Shares.isShare(lock)), footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
+        Stream.concat(
+                needed.stream().filter(lock -> !Shares.isShare(lock)),
+                footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
             .filter(row -> !footprint.written.contains(row))
             .sorted()
             .toList();

@@ -380,7 +380,11 @@ public final class SchemaPrinter {
                     action(" ON UPDATE ", key.onUpdate()));
           }
         };
-    return (constraint.name().startsWith(NAMED_BY_H2) ? "" : "CONSTRAINT " + name(constraint.name()) + " ") + what + constraint.timing().clause();
+    return (constraint.name().startsWith(NAMED_BY_H2)
+            ? ""
+            : "CONSTRAINT " + name(constraint.name()) + " ")
+        + what
+        + constraint.timing().clause();
   }
 
   private static String unique(TableDefinition table, ConstraintDefinition.Unique constraint) {

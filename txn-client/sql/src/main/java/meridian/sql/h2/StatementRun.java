@@ -1,7 +1,7 @@
 package meridian.sql.h2;
-import java.util.Optional;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.client.Known;
 import meridian.client.Wanted;
 import meridian.model.Key;

@@ -82,7 +82,11 @@ sealed interface Violation {
       var index = (KvIndex) constraint(engine).getIndex();
       var table = (KvTable) index.getTable();
       List<Entry> spares =
-          table.run().own(new Wanted(SqlKeyLayout.under(key.unsafeBytes()), 0, false)).rows().stream()
+          table
+              .run()
+              .own(new Wanted(SqlKeyLayout.under(key.unsafeBytes()), 0, false))
+              .rows()
+              .stream()
               .filter(entry -> !entry.key().equals(key))
               .toList();
       if (spares.size() > 1 || (spares.size() == 1 && table.isTaken(index, key))) {

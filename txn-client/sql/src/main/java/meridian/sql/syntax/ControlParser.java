@@ -48,7 +48,12 @@ record ControlParser(Tokens in) {
       case "RELEASE" -> Optional.of(new Control.Release(savepoint()));
       case "GRANT", "REVOKE" ->
           whole(GrantParser.USAGE, new GrantParser(in, verb.equals("REVOKE"))::statement);
-      case "SET" -> in.take("READS") ? Optional.of(reads()) : in.take("CONSTRAINTS") ? whole("SET CONSTRAINTS ALL | name, ... DEFERRED | IMMEDIATE", this::constraints) : lockSetting();
+      case "SET" ->
+          in.take("READS")
+              ? Optional.of(reads())
+              : in.take("CONSTRAINTS")
+                  ? whole("SET CONSTRAINTS ALL | name, ... DEFERRED | IMMEDIATE", this::constraints)
+                  : lockSetting();
       case "SHOW" ->
           in.take("GRANTS")
               ? whole("SHOW GRANTS FOR name", this::showGrants)

@@ -46,7 +46,8 @@ record DatabaseParser(Tokens in) {
             case "CONNECTION LIMIT" -> "-1";
             case "ALLOW_CONNECTIONS" -> "true|on";
             case "IS_TEMPLATE" -> "false|off";
-            default -> throw new SqlError("42601", "CREATE DATABASE has no option " + option).at(at);
+            default ->
+                throw new SqlError("42601", "CREATE DATABASE has no option " + option).at(at);
           };
       if (!value.toLowerCase(Locale.ROOT).matches("default|" + accepted)) {
         throw SqlError.unsupported(

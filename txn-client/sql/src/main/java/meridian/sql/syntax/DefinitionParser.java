@@ -117,7 +117,8 @@ final class DefinitionParser {
     if (out.omitAny("TEMP", "TEMPORARY")) {
       if (!verb.equals("CREATE") || !in.peek().isAny(Set.of("TABLE", "VIEW", "SEQUENCE"))) {
         throw SqlError.unsupported(
-                verb + " TEMPORARY " + in.peek().key(), "only tables, views and sequences can be temporary")
+                verb + " TEMPORARY " + in.peek().key(),
+                "only tables, views and sequences can be temporary")
             .at(in.offset());
       }
       out.makeTemporary();

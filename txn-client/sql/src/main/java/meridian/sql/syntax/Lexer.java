@@ -24,7 +24,7 @@ public final class Lexer {
   private static final Pattern DOLLAR_TAG = Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\d_]*+)?\\$");
   private static final Pattern SIGN =
       Pattern.compile(
-          "->>?|#>>?|#-(?!-)|@[>@?]|\\^@|::|:=|=>|<>|<<=?|>>=?|[<>!]=|\\|\\|?/(?!\\*)|\\|\\||&&|!?~~?\\*?|\\?[|&]|//|<->|<@");
+          "->>?|#>>?|#-(?!-)|@[>@?]|\\^@|::|:=|=>|<>|<<=?|>>=?|[<>!]=|\\|\\|?/(?!\\*)|\\|\\||&&|~[<>]=?~|!?~~?\\*?|\\?[|&]|//|<->|<@");
   private static final Pattern UESCAPE = Pattern.compile("(?i)\\s*+UESCAPE\\s*+'([^'])'");
 
   private final String text;

@@ -51,9 +51,10 @@ public sealed interface Query {
   record Lock(String sql, List<String> tables, boolean isShared) {
     public static final Lock NONE = new Lock("", List.of(), false);
 
-    /// H2 has no FOR SHARE. These timeouts in milliseconds stand for it: plain, with NOWAIT, and with
-    /// SKIP LOCKED.
-    public static final List<Integer> SHARE_CODES = List.of(2_147_481_000, 2_147_482_000, 2_147_483_000);
+    /// H2 has no FOR SHARE. These timeouts in milliseconds stand for it: plain, with NOWAIT, and
+    /// with SKIP LOCKED.
+    public static final List<Integer> SHARE_CODES =
+        List.of(2_147_481_000, 2_147_482_000, 2_147_483_000);
 
     public Lock ofAllTables() {
       return new Lock(sql, List.of(), isShared);

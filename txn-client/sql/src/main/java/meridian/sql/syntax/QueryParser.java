@@ -234,7 +234,8 @@ final class QueryParser {
             () ->
                 new Query.Order(
                     expressions.expression(),
-                    (in.takeAny("ASC", "DESC", "USING <", "USING >", "USING ~<~", "USING ~>~").matches("DESC|USING ~?>~?")
+                    (in.takeAny("ASC", "DESC", "USING <", "USING >", "USING ~<~", "USING ~>~")
+                                .matches("DESC|USING ~?>~?")
                             ? " DESC"
                             : "")
                         + (in.take("NULLS") ? " NULLS " + in.expectAny("FIRST", "LAST") : "")))

@@ -60,7 +60,8 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
         "ENABLE TRIGGER",
         "DISABLE TRIGGER")) {
       case "ADD" -> add();
-      case "ALTER CONSTRAINT" -> own(new SchemaAction.AlterTiming(in.name(), ConstraintTiming.parse(in)));
+      case "ALTER CONSTRAINT" ->
+          own(new SchemaAction.AlterTiming(in.name(), ConstraintTiming.parse(in)));
       case "ALTER" -> {
         in.take("COLUMN");
         in.take("IF", "EXISTS");

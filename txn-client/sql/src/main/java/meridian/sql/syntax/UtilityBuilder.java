@@ -55,7 +55,8 @@ final class UtilityBuilder {
     boolean namesTemporary =
         subject.size() > 1 && subject.get(subject.size() - 2).equalsIgnoreCase(TEMPORARY_SCHEMA);
     if (isTemporary && subject.size() > 1 && !namesTemporary) {
-      throw new SqlError("42P16", "cannot create temporary relation in non-temporary schema").at(at);
+      throw new SqlError("42P16", "cannot create temporary relation in non-temporary schema")
+          .at(at);
     }
     isTemporary |= isNew && namesTemporary;
     subject = isTemporary ? List.of(TEMPORARY_SCHEMA, subject.getLast()) : subject;

@@ -31,6 +31,10 @@ public final class PostgresTimeZones {
   private static final Pattern WITHOUT_SECONDS =
       Pattern.compile("^(\\s*[-+\\d]++[ T]\\d\\d?:\\d\\d?)(?= ?[-+]\\d)");
 
+  /// Matches a time with an offset such as `+0530`, which H2 reads only with a colon.
+  private static final Pattern WITHOUT_COLON =
+      Pattern.compile("^(\\s*[-+\\d]++[ T][\\d:.]++) ?([-+]\\d\\d)(\\d\\d)\\s*$");
+
   private static final Pattern ZONED =
       Pattern.compile(
           "(\\s*[-+\\d]++[ T][\\d:.]++)(?:Z| ?[-+](?:0?\\d|1[0-5])(?::[0-5]\\d){0,2}| \\w+/[\\w/]+)\\s*");
@@ -58,7 +62,8 @@ public final class PostgresTimeZones {
 
   /// The text of a timestamp, with an offset in place of a zone that H2 would misread.
   public static String withOffset(String text) throws SQLException {
-    return WITHOUT_SECONDS.matcher(resolved(text)).replaceFirst("$1:00");
+    String separated = WITHOUT_COLON.matcher(resolved(text)).replaceFirst("$1$2:$3");
+    return WITHOUT_SECONDS.matcher(separated).replaceFirst("$1:00");
   }
 
   /// The text of a timestamp without its zone, which a TIMESTAMP ignores. H2 would convert it.

@@ -1,10 +1,4 @@
 package meridian.gateway.pg.catalog;
-import java.util.TreeMap;
-import meridian.client.ReadOptions;
-import meridian.sql.SqlErrorTranslator;
-import meridian.client.MeridianException;
-import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
@@ -12,10 +6,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import meridian.client.MeridianException;
+import meridian.client.ReadOptions;
 import meridian.gateway.pg.dialect.SessionValues;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
 
 /// The rows of the system catalogs for one version of the definitions. Connections share them.
 final class CatalogContents {
@@ -37,7 +37,10 @@ final class CatalogContents {
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Key key && names.equals(key.names) && databases.equals(key.databases) && database.equals(key.database);
+      return other instanceof Key key
+          && names.equals(key.names)
+          && databases.equals(key.databases)
+          && database.equals(key.database);
     }
   }
 

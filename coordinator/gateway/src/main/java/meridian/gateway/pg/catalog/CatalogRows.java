@@ -1,5 +1,4 @@
 package meridian.gateway.pg.catalog;
-import meridian.sql.catalog.DatabaseId;
 
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -18,6 +17,7 @@ import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
@@ -66,12 +66,15 @@ final class CatalogRows {
   }
 
   static long oid(Definition definition) {
-    return FIRST_USER_OID + (definition.number() - DatabaseId.of(definition.number()).base()) * OIDS_PER_DEFINITION;
+    return FIRST_USER_OID
+        + (definition.number() - DatabaseId.of(definition.number()).base()) * OIDS_PER_DEFINITION;
   }
 
   static Optional<Definition> definition(Catalog catalog, long oid) {
     return Optional.ofNullable(
-            catalog.definitions().get(catalog.database().base() + (oid - FIRST_USER_OID) / OIDS_PER_DEFINITION))
+            catalog
+                .definitions()
+                .get(catalog.database().base() + (oid - FIRST_USER_OID) / OIDS_PER_DEFINITION))
         .filter(found -> oid(found) == oid);
   }
 

@@ -1,5 +1,4 @@
 package meridian.gateway.pg.catalog;
-import meridian.sql.syntax.ConstraintTiming;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -23,6 +22,7 @@ import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.Identifiers;
 import org.h2.util.StringUtils;
 
@@ -89,7 +89,14 @@ record IndexAndConstraintRows(
         .map(
             term ->
                 table.columns().stream()
-                    .filter(column -> reads(text -> term.sql().equals(text) || term.sql().endsWith("SHA-256', MERIDIAN_JSON_KEY(" + text + "))"), column))
+                    .filter(
+                        column ->
+                            reads(
+                                text ->
+                                    term.sql().equals(text)
+                                        || term.sql()
+                                            .endsWith("SHA-256', MERIDIAN_JSON_KEY(" + text + "))"),
+                                column))
                     .findFirst()
                     .map(IndexAndConstraintRows::key)
                     .orElseGet(

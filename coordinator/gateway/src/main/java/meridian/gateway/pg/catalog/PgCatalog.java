@@ -143,7 +143,15 @@ public final class PgCatalog {
     var context =
         new CatalogContext(
             CatalogDatabase.of(textCast),
-            CatalogContents.of(session, values, SqlTree.any(statement, (level, i) -> level.get(i).isName() && level.get(i).text().contains("database") && !level.get(i).isName("current_database"))),
+            CatalogContents.of(
+                session,
+                values,
+                SqlTree.any(
+                    statement,
+                    (level, i) ->
+                        level.get(i).isName()
+                            && level.get(i).text().contains("database")
+                            && !level.get(i).isName("current_database"))),
             session,
             values,
             new HashMap<>());

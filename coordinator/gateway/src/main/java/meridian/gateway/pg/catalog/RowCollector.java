@@ -1,10 +1,10 @@
 package meridian.gateway.pg.catalog;
-import meridian.sql.catalog.QualifiedName;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import meridian.sql.catalog.QualifiedName;
 
 /// Collects rows for the system tables, and makes those that several kinds of objects need.
 final class RowCollector {
@@ -48,7 +48,14 @@ final class RowCollector {
         .set("relnamespace", schema)
         .set("relname", name)
         .set("relkind", kind)
-        .set("relpersistence", of("pg_namespace").stream().anyMatch(one -> one.oid() == schema && QualifiedName.isTemporary(one.text("nspname"))) ? "t" : "p")
+        .set(
+            "relpersistence",
+            of("pg_namespace").stream()
+                    .anyMatch(
+                        one ->
+                            one.oid() == schema && QualifiedName.isTemporary(one.text("nspname")))
+                ? "t"
+                : "p")
         .set("relnatts", columns);
   }
 

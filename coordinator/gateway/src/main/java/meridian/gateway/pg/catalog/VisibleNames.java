@@ -1,14 +1,14 @@
 package meridian.gateway.pg.catalog;
-import java.util.stream.Stream;
-import meridian.sql.catalog.Definition;
 
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.syntax.Identifiers;
 
@@ -26,7 +26,9 @@ record VisibleNames(Catalog catalog, List<String> path, boolean areForDump) {
     Catalog catalog = withoutTemporary(session.catalog(), own);
     List<String> path = isEmpty ? List.of() : session.searchPath().existing();
     return new VisibleNames(
-        catalog, Stream.concat(own.flatMap(catalog::schema).stream(), path.stream()).toList(), isEmpty);
+        catalog,
+        Stream.concat(own.flatMap(catalog::schema).stream(), path.stream()).toList(),
+        isEmpty);
   }
 
   /// Hides the temporary schemas of other sessions.

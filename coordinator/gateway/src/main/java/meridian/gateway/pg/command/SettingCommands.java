@@ -9,7 +9,6 @@ import java.util.StringJoiner;
 import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.SelectList;
-import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.SqlTree;
 import meridian.sql.syntax.Identifiers;
 

@@ -1,5 +1,4 @@
 package meridian.gateway.pg.dialect;
-import java.util.stream.Collectors;
 
 import static meridian.gateway.pg.dialect.SqlTree.at;
 import static meridian.gateway.pg.dialect.SqlTree.has;
@@ -9,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -64,7 +64,9 @@ public final class TruncateOrder {
       throw SqlStates.syntaxAt(nodes.get(end).text());
     }
     order.ordered.removeIf(table -> !cascades && !listed.contains(table.number()));
-    return new Steps(order.statements(restarts), order.ordered.stream().map(TableDefinition::number).collect(Collectors.toSet()));
+    return new Steps(
+        order.statements(restarts),
+        order.ordered.stream().map(TableDefinition::number).collect(Collectors.toSet()));
   }
 
   private List<String> statements(boolean restarts) {

@@ -44,7 +44,9 @@ final class TextOutput {
     return switch (value.getValueType()) {
       case Value.BOOLEAN -> value.getBoolean() ? "t" : "f";
       case Value.BINARY, Value.VARBINARY, Value.BLOB ->
-          style.escapesBytes() ? escaped(value.getBytesNoCopy()) : "\\x" + HexFormat.of().formatHex(value.getBytesNoCopy());
+          style.escapesBytes()
+              ? escaped(value.getBytesNoCopy())
+              : "\\x" + HexFormat.of().formatHex(value.getBytesNoCopy());
       case Value.REAL -> floating(value, 6, style.extraFloatDigits());
       case Value.DOUBLE -> floating(value, 15, style.extraFloatDigits());
       case Value.NUMERIC, Value.DECFLOAT ->

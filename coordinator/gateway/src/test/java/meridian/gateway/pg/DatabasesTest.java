@@ -1,0 +1,211 @@
+package meridian.gateway.pg;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.StringJoiner;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.ReadOptions;
+import meridian.gateway.access.TestServer;
+import meridian.model.ClusterEpoch;
+import meridian.model.KeyRange;
+import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.PGConnection;
+
+/// What separates databases and sessions from each other, on a real server.
+@Tag("slow")
+class DatabasesTest {
+  private TestServer server;
+  private TestGateway gateway;
+  private Database kv;
+  private Connection admin;
+
+  @BeforeEach
+  void start(@TempDir Path folder) throws Exception {
+    server = new TestServer(folder);
+    gateway = new TestGateway(server.callers());
+    kv = Meridian.connect(server.uri());
+    admin = open("postgres");
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    admin.close();
+    kv.close();
+    gateway.close();
+    server.close();
+  }
+
+  private Connection open(String name) throws SQLException {
+    return DriverManager.getConnection(
+        "jdbc:postgresql://127.0.0.1:" + gateway.port() + "/" + name + "?user=test");
+  }
+
+  /// Returns the first column, or the SQLSTATE.
+  private static String ask(Connection connection, String sql) {
+    try (Statement statement = connection.createStatement()) {
+      var column = new StringJoiner(" ");
+      if (statement.execute(sql)) {
+        for (ResultSet rows = statement.getResultSet(); rows.next(); ) {
+          column.add(rows.getString(1));
+        }
+      }
+      return column.toString();
+    } catch (SQLException failed) {
+      return failed.getSQLState();
+    }
+  }
+
+  private static void run(Connection connection, String... statements) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      for (String sql : statements) {
+        statement.execute(sql);
+      }
+    }
+  }
+
+  @Test
+  void anUnknownNameOpensTheDefaultDatabaseOnlyUntilAnotherIsCreated() throws Exception {
+    try (Connection early = open("shop")) {
+      run(early, "create table t(a int)", "insert into t values (1)");
+    }
+    run(admin, "create database test encoding 'UTF8' template template0", "drop database test");
+    assertEquals("3D000", assertThrows(SQLException.class, () -> open("shop")).getSQLState());
+    assertEquals("3D000", assertThrows(SQLException.class, () -> open("test")).getSQLState());
+    run(admin, "alter database postgres rename to shop", "create database a");
+    try (Connection shop = open("shop");
+        Connection other = open("a")) {
+      assertEquals("1", ask(shop, "table t"));
+      assertEquals("a shop", ask(other, "select datname from pg_database order by 1"));
+      assertEquals("55006", ask(other, "drop database a"));
+      assertEquals("55006", ask(other, "drop database shop"));
+    }
+    assertEquals("42P04", ask(admin, "create database a"));
+    assertEquals("3D000", ask(admin, "drop database b"));
+    assertEquals("", ask(admin, "drop database if exists b with (force)"));
+    assertEquals("0A000", ask(admin, "create database b template a"));
+    assertEquals("25001", ask(admin, "begin; create database b"));
+  }
+
+  @Test
+  void eachDatabaseHasItsOwnObjectsLocksAndNotifications() throws Exception {
+    run(admin, "create database a");
+    try (Connection other = open("a");
+        Connection jdbc = DriverManager.getConnection("jdbc:" + server.uri() + "/a")) {
+      for (Connection one : List.of(admin, other)) {
+        run(one, "create schema s", "create table s.t(id serial primary key, v text)", "listen c");
+        run(one, "insert into s.t(v) values (current_database())", "create index on s.t(v)");
+        assertEquals("t", ask(one, "select pg_try_advisory_lock(1)"));
+        assertEquals("t", ask(one, "select relname from pg_class where oid = 's.t'::regclass"));
+      }
+      assertEquals("a", ask(jdbc, "select v from s.t where id = 1"));
+      assertEquals("FALSE", ask(jdbc, "select pg_try_advisory_lock(1)"));
+      run(other, "notify c, 'other'", "drop table s.t");
+      run(admin, "notify c, 'own'");
+      assertEquals(
+          "own", admin.unwrap(PGConnection.class).getNotifications(5_000)[0].getParameter());
+      assertEquals("postgres", ask(admin, "select v from s.t"));
+    }
+  }
+
+  @Test
+  void aDroppedDatabaseLosesItsKeysAndFailsItsSessions() throws Exception {
+    run(admin, "create database a");
+    DatabaseId id = Databases.open(kv, "a", false);
+    try (Connection idle = open("a");
+        Connection writing = open("a")) {
+      run(
+          idle,
+          "create table t(a int primary key)",
+          "insert into t select generate_series(1, 3000)");
+      run(writing, "begin", "insert into t values (0)");
+      run(admin, "drop database a", "create database a");
+      assertEquals("40001", ask(writing, "commit"));
+      for (String sql : List.of("table t", "insert into t values (-1)", "create table u(a int)")) {
+        assertEquals("3D000", ask(idle, sql), sql);
+      }
+    }
+    assertEquals(1, kv.scan(KeyRange.prefix(SqlKeyLayout.root(id))).list().size());
+    try (Connection fresh = open("a")) {
+      assertEquals("42P01", ask(fresh, "table t"));
+    }
+  }
+
+  @Test
+  void aCreatedDatabaseHasRowExpiryLargeCatalogsAndRecoveryFences() throws Exception {
+    run(admin, "create database a");
+    DatabaseId id = Databases.open(kv, "a", false);
+    try (Connection other = open("a")) {
+      for (int i = 0; i < 70; i++) {
+        run(other, "create table t" + i + "(id serial, at timestamptz)");
+      }
+      run(
+          other,
+          "create index on t9(at)",
+          "alter table t9 set expiry (at)",
+          "insert into t9(at) values (now())");
+    }
+    try (Connection other = open("a")) {
+      assertEquals("1", ask(other, "insert into t5 default values returning id"));
+      long due = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+      while (!ask(other, "table t9").isEmpty() && System.nanoTime() - due < 0) {
+        Thread.sleep(100);
+      }
+      assertEquals("", ask(other, "table t9"));
+      var before = kv.read(ReadOptions.STRICT, id::catalog);
+      assertTrue(CatalogFence.raise(kv, new ClusterEpoch(1, 1, 1), List.of()).isEmpty());
+      assertTrue(kv.read(ReadOptions.STRICT, id::catalog).isOfOtherEpoch(before));
+      assertEquals("1", ask(other, "select id from t5"));
+    }
+  }
+
+  @Test
+  void aTemporaryTableIsPrivateAndEndsWithItsSession() throws Exception {
+    run(admin, "create schema kept");
+    try (Connection first = DriverManager.getConnection("jdbc:" + server.uri());
+        Connection second = DriverManager.getConnection("jdbc:" + server.uri())) {
+      run(first, "create temp table t as select 1 as a");
+      assertEquals("42P01", ask(admin, "table t"));
+      assertEquals("", ask(admin, "select nspname from pg_namespace where nspname ~ 'temp'"));
+      run(second, "create temp table t as select 2 as a");
+      assertEquals("1 2", ask(first, "table t") + " " + ask(second, "table t"));
+      try (Connection third = DriverManager.getConnection("jdbc:" + server.uri())) {
+        run(third, "create temp table t(a int)", "begin", "insert into t values (3)");
+        // Without its note, a schema counts as that of a dead session.
+        kv.delete(SqlKeyLayout.note(schemas().get(2)));
+      }
+      assertEquals(2, schemas().size());
+      assertEquals("1", ask(first, "table t"));
+    }
+    assertEquals(List.of("kept"), schemas());
+    assertEquals(1, kv.read(ReadOptions.STRICT, DatabaseId.DEFAULT::catalog).definitions().size());
+  }
+
+  private List<String> schemas() {
+    return kv
+        .read(ReadOptions.STRICT, DatabaseId.DEFAULT::catalog)
+        .all(Definition.Schema.class)
+        .stream()
+        .map(Definition.Schema::name)
+        .toList();
+  }
+}

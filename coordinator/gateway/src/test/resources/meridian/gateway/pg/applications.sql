@@ -1,0 +1,236 @@
+-- Deferred foreign keys
+create table team(id int primary key, lead int)
+create table person(id int primary key, team int references team deferrable initially deferred, boss int)
+alter table team add constraint led foreign key (lead) references person deferrable initially deferred
+alter table person add foreign key (boss) references person on update cascade deferrable
+select conname, condeferrable, condeferred, pg_get_constraintdef(oid) as d from pg_constraint where contype = 'f'
+select constraint_name, is_deferrable, initially_deferred from information_schema.table_constraints where constraint_type = 'FOREIGN KEY'
+begin
+insert into person values (1, 1)
+insert into team values (1, 1)
+commit
+insert into person values (2, 9)
+with t as (insert into team values (2, 2)) insert into person values (2, 2)
+begin
+insert into person values (3, 9)
+commit
+select * from person
+begin
+insert into person values (3, 9)
+update person set team = 1 where id = 3
+commit
+begin
+insert into person values (4, 9)
+delete from person where id = 4
+commit
+begin
+delete from team where id = 2
+commit
+begin
+delete from team where id = 2
+insert into team values (2, null)
+commit
+begin
+update team set id = 5 where id = 2
+update person set team = 5 where team = 2
+commit
+begin
+delete from person where id = 2
+delete from team where id = 5
+commit
+-- A savepoint brings back a violation that was checked, and undoes a mode
+begin
+insert into person values (6, 6)
+savepoint s
+insert into team values (6, 6)
+set constraints all immediate
+rollback to s
+insert into person values (7, 6)
+commit
+begin
+savepoint s
+insert into person values (6, 6)
+rollback to s
+commit
+begin
+insert into person values (6, 6)
+set constraints led immediate
+set constraints person_team_fkey immediate
+rollback
+begin
+set constraints all immediate
+insert into person values (6, 6)
+rollback
+begin
+insert into person values (6, null, 7)
+rollback
+begin
+set constraints public.person_boss_fkey deferred
+insert into person values (6, null, 7)
+insert into person values (7, null, 6)
+update person set id = 8, boss = 9 where id = 7
+insert into person values (9)
+commit
+select * from person
+begin
+insert into person values (10, null, 11)
+rollback
+begin
+set constraints team_pkey deferred
+rollback
+begin
+set constraints missing immediate
+rollback
+set constraints all deferred
+-- Only NO ACTION waits
+create table badge(person int references person on delete restrict deferrable initially deferred, team int references team on delete cascade deferrable initially deferred)
+insert into team values (20)
+insert into badge values (3, 20)
+begin
+delete from person where id = 3
+rollback
+begin
+delete from team where id = 20
+select * from badge
+rollback
+-- Schema changes keep the timing, and wait for violations
+begin
+insert into person values (30, 30)
+create table unrelated(a int)
+alter table person add note text
+rollback
+begin
+insert into person values (30, 30)
+create table unrelated(a int)
+commit
+alter table person add note text default 'x'
+alter table person alter team type bigint
+alter table person rename to member
+alter table team rename constraint led to headed
+alter table member add mentor int constraint mentored references member deferrable initially deferred
+alter table member alter constraint person_boss_fkey deferrable initially deferred
+alter table badge alter constraint badge_team_fkey not deferrable
+alter table team alter constraint team_pkey deferrable
+select conname, condeferrable, condeferred from pg_constraint where contype = 'f'
+begin
+insert into member(id, team, boss, mentor) values (30, 30, 31, 31)
+insert into team values (30, 31)
+insert into member(id) values (31)
+commit
+truncate team
+truncate team, member, badge
+select count(*) from member
+create table wrong(a int unique not deferrable initially deferred)
+-- Deferred unique constraints
+create table seat(id int primary key, place int unique deferrable initially deferred, a int, b int, constraint pair unique (a, b) deferrable)
+insert into seat values (1, 1, 1, 1), (2, 2, 1, 2), (3, 3, 1, 3)
+insert into seat values (4, 1)
+begin
+update seat set place = 2 where id = 1
+select id from seat where place = 2
+update seat set place = 2 where id = 3
+select id from seat where place = 2
+select count(*) from seat s join seat t on t.place = s.place
+update seat set place = 1 where id = 2
+update seat set place = 3 where id = 3
+select id from seat where place = 2
+commit
+select id, place from seat where place in (1, 2, 3)
+begin
+update seat set place = 2
+commit
+begin
+insert into seat values (4, 1), (5, 1)
+delete from seat where id = 2
+commit
+begin
+insert into seat values (4, 1)
+savepoint s
+delete from seat where id = 2
+set constraints all immediate
+rollback to s
+commit
+begin
+insert into seat values (4, 1)
+update seat set id = 5 where id = 4
+delete from seat where id = 2
+commit
+select id from seat where place = 1
+begin
+update seat set b = 3 where id = 1
+rollback
+begin
+set constraints pair deferred
+update seat set b = 3 where id = 1
+update seat set b = 1 where id = 3
+commit
+select * from seat
+insert into seat values (9, 1) on conflict (place) do nothing
+insert into seat values (1, 9) on conflict (id) do nothing
+create table ticket(place int references seat(place))
+select indexrelid::regclass::text as name, indimmediate from pg_index where indrelid = 'seat'::regclass
+-- Temporary tables
+create table note(id int, body text)
+insert into note values (1, 'permanent')
+create temp table note(id serial primary key, parent int references note, body text unique)
+insert into note(body) values ('temporary')
+select * from note
+select * from public.note
+select * from pg_temp.note
+create index on note(parent)
+alter table note add extra int
+create temporary view notes as select body from note
+select * from notes
+select relname, relpersistence from pg_class where relname like 'note%' and relkind in ('r', 'v')
+select relpersistence from pg_class where oid = 'note'::regclass
+select table_type from information_schema.tables where table_name = 'note'
+create table lasting(a int references note)
+create temp table public.misplaced(a int)
+create table lasting(a int) on commit drop
+create view lasting as select * from note -- differs: refused with 0A000
+create table beside(a int)
+select relpersistence, current_schema() from pg_class where relname = 'beside'
+drop table note cascade
+select * from note
+begin
+create local temporary table scratch on commit drop as select * from note
+select * from scratch
+commit
+select * from scratch
+create temp table scratch(a int) on commit drop
+select * from scratch
+create temp table scratch(a int) on commit preserve rows
+create temp table if not exists scratch(a int) on commit drop
+insert into scratch values (1)
+truncate scratch
+begin
+create temp table undone(a int)
+rollback
+select * from undone
+discard temp
+select * from scratch
+-- Indexes on JSONB
+create table zone(id int not null, name text, spec jsonb)
+insert into zone values (1, 'a', '{"a": 1, "b": [2]}'), (2, 'b', null), (3, 'c', null)
+create index on zone(spec)
+create index on zone(id, (spec -> 'b'))
+create unique index one_spec on zone(spec)
+create unique index on zone(md5(spec::text))
+insert into zone values (4, 'd', '{"b": [2], "a": 1.0}')
+insert into zone values (4, 'd', '{"b": [3], "a": 1}')
+select id from zone where spec = '{"a": 1, "b": [3]}'
+select id from zone where md5(spec::text) = md5('{"a": 1, "b": [2]}')
+select pg_get_indexdef('one_spec'::regclass)
+-- Single statements
+select name from zone where name ~>~ 'a' and name ~<=~ 'c'
+select name from zone order by name using ~>~ limit 1
+select timestamptz '2024-01-01 00:00:00 +0000' = '2024-01-01 01:00:00 +0100' as same
+set bytea_output = 'escape'
+select '\x005c41ff7f'::bytea as a, '\x0a'::bytea::text as b
+reset bytea_output
+create unique index zone_id on zone(id)
+create table record(zone int references zone(id))
+drop index zone_id
+drop index zone_id cascade
+insert into record values (77)
+insert into zone(id) values (1)
