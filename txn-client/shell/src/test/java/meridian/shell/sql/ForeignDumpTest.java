@@ -192,11 +192,11 @@ class ForeignDumpTest {
   }
 
   @Test
-  void aPgDumpIgnoresTheSessionsSearchPathAndSkipsAnIndexOnJson() throws IOException {
+  void aPgDumpIgnoresTheSessionsSearchPathAndSkipsAnUnsupportedIndex() throws IOException {
     sql.run(
         "create schema app; create table t(n int); create table app.t(n int); set search_path to app, public;\n"
             + POSTGRES
-            + "DROP TABLE public.t; CREATE TABLE public.u (j jsonb); CREATE INDEX b ON public.u USING btree (((j -> 'x'::text)));");
+            + "DROP TABLE public.t; CREATE TABLE public.u (j jsonb); CREATE INDEX b ON public.u USING spgist (((j ->> 'x'::text)));");
     assertTrue(sql.errors().contains("skipped CREATE INDEX b"));
     assertEquals("0\n", rows("select count(*) from app.t, public.u"));
   }
