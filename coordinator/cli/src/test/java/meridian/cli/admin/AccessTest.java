@@ -451,7 +451,7 @@ class AccessTest {
       }
       try (Connection reader =
           DriverManager.getConnection(url.replace("%s", "trial"), "reader", "correct staple")) {
-        assertEquals("1;", sql(reader, "select * from item"));
+        assertEquals("1 1;", sql(reader, "select id, id from item"));
         refusedSql("42501 user reader may not read other", reader, "select * from other");
       }
       assertEquals(
