@@ -37,13 +37,15 @@ public sealed interface Input {
   /// @param configurations each shard's configuration number, by which a rebuilt shard recognizes
   ///   an outdated map (rule N11)
   /// @param leaderless the shards whose policy asks for leaderless commits
+  /// @param preferredLeaders the members in the leader region that a shard's policy names
   record Mapped(
       ShardMap map,
       List<NodeId> directory,
       Optional<Leading> leading,
       Optional<Clocks> clocks,
       Map<ShardId, Integer> configurations,
-      List<ShardId> leaderless)
+      List<ShardId> leaderless,
+      Map<ShardId, List<NodeId>> preferredLeaders)
       implements Input {
     /// The operator's settings for leader placement.
     ///
@@ -61,6 +63,18 @@ public sealed interface Input {
       directory = List.copyOf(directory);
       configurations = Collections.unmodifiableSortedMap(new TreeMap<>(configurations));
       leaderless = List.copyOf(leaderless);
+      preferredLeaders = Collections.unmodifiableSortedMap(new TreeMap<>(preferredLeaders));
+    }
+
+    /// Creates the input for a map without leader regions.
+    public Mapped(
+        ShardMap map,
+        List<NodeId> directory,
+        Optional<Leading> leading,
+        Optional<Clocks> clocks,
+        Map<ShardId, Integer> configurations,
+        List<ShardId> leaderless) {
+      this(map, directory, leading, clocks, configurations, leaderless, Map.of());
     }
 
     /// Creates the input for a map without leaderless shards.

@@ -38,6 +38,7 @@ final class ClusterLayoutView {
   private final Set<NodeId> recordedWithKeys = new TreeSet<>();
 
   private Map<ShardId, Integer> configurations = new TreeMap<>();
+  private Map<ShardId, List<NodeId>> preferredLeaders = Map.of();
   private Settings closing;
   private Optional<Set<ShardId>> leaderless = Optional.empty();
 
@@ -103,6 +104,11 @@ final class ClusterLayoutView {
     return leaderless.map(shards -> shards.contains(shard));
   }
 
+  /// Returns a shard's members in its leader region; empty if all may lead.
+  List<NodeId> preferredLeaders(ShardId shard) {
+    return preferredLeaders.getOrDefault(shard, List.of());
+  }
+
   /// Merges a map and settings from the directory into this view.
   void learn(Input.Mapped mapped) {
     present = present.mergedWith(mapped.map(), mapped.directory());
@@ -112,6 +118,7 @@ final class ClusterLayoutView {
     settlements.heard().forgetDissolved(present.map());
     configurations = mapped.configurations();
     leading = mapped.leading();
+    preferredLeaders = mapped.preferredLeaders();
     leaderless = Optional.of(new TreeSet<>(mapped.leaderless()));
     mapped.clocks().ifPresent(now -> close(now.rule(), now.closedLagMillis(), now.closeMicros()));
   }

@@ -99,6 +99,7 @@ final class LeaderMover {
       placement = newPlacement();
       ordered.ifPresent(placement::pin);
     }
+    placement.prefer(layout.preferredLeaders(shard));
     placement.followLoadByDefault(layout.followsLoadByDefault());
     Optional<Leader> leading =
         replica

@@ -178,6 +178,34 @@ class DevAdminOperationsTest {
     }
   }
 
+  @Test
+  @Timeout(60)
+  void aPolicyLeadsItsShardsInItsRegionAlsoAfterASplit(@TempDir Path folder) throws Exception {
+    List<Cluster.Member> members =
+        LongStream.of(1, 2, 3)
+            .mapToObj(
+                id -> new Cluster.Member(new NodeId(id), new RegionId("r" + id), "127.0.0.1", 0))
+            .toList();
+    var plan =
+        new DevPlan(
+            ClusterFile.create("regions", members, 1, 3),
+            folder,
+            Optional.empty(),
+            FastPathSettings.OFF);
+    try (DevCluster cluster = DevCluster.start(plan, Throwable::printStackTrace)) {
+      assertEquals(List.of(), cluster.awaitLeaders(30_000));
+      says("misspelt", admin(cluster, ExitCode.USAGE, "policy  --leader-region r4"));
+      admin(cluster, 0, "policy  --leader-region r3");
+      says("r3", admin(cluster, 0, "policy"));
+      admin(cluster, 0, "split s1 m");
+      for (int shard = 1; shard <= 2; shard++) {
+        while (!cluster.leader(new ShardId(shard)).equals(Optional.of(new NodeId(3)))) {
+          DevShellCommands.pauseFor(50);
+        }
+      }
+    }
+  }
+
   private static void awaitText(String wanted, Supplier<String> source) {
     String said = source.get();
     for (int polls = 0; polls < 75 && !said.contains(wanted); polls++) {

@@ -53,7 +53,7 @@ public final class AutomationController {
   private final ShardStatsCollector survey;
   private final Duration retention;
   private final ClockBoundPlanner clockBoundPlanner = new ClockBoundPlanner();
-  private ReplicaMover mover = new ReplicaMover(ReplicaMover.Limits.DEFAULT);
+  private ReplicaMover mover;
   private AutoSplitter autoSplitter = new AutoSplitter();
   private Written<ClusterMeasurements> reported = UNKNOWN;
   private long nextWriteNanos;
@@ -73,6 +73,7 @@ public final class AutomationController {
       ShardLoadSampler traffic,
       Duration retention) {
     this.retention = retention;
+    this.mover = newMover(host);
     this.host = host;
     this.self = host.self().orElseThrow();
     this.local = local;
@@ -127,7 +128,7 @@ public final class AutomationController {
         .noneMatch(replica -> replica.shard().equals(ShardId.DIRECTORY) && replica.isSettled())) {
       // Discard past observations: servers may recover and loads change while another node leads
       // the directory.
-      mover = new ReplicaMover(ReplicaMover.Limits.DEFAULT);
+      mover = newMover(host);
       autoSplitter = new AutoSplitter();
       return;
     }
@@ -233,5 +234,9 @@ public final class AutomationController {
         && one.nodes().equals(other.nodes())
         && MapRecovery.generation(one) == MapRecovery.generation(other)
         && MapRecovery.awaitedServers(one).equals(MapRecovery.awaitedServers(other));
+  }
+
+  private static ReplicaMover newMover(ControlPlaneHost host) {
+    return new ReplicaMover(ReplicaMover.Limits.DEFAULT, host::pinnedLeaders);
   }
 }

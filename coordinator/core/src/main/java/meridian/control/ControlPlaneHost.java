@@ -16,6 +16,7 @@ import meridian.identity.Epoch;
 import meridian.identity.Gatekeeper;
 import meridian.model.Message;
 import meridian.model.NodeId;
+import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.node.ClockBound;
 import meridian.paxos.PaxosMessage;
@@ -35,6 +36,9 @@ public interface ControlPlaneHost {
   /// Returns the clock bound requested in `map`, or in the cluster file if `map` is the initial
   /// one.
   ClockBound wantedClocks(ClusterMap map);
+
+  /// Returns the members that the settings in `map`, or the cluster file, pin as leaders.
+  SortedMap<ShardId, NodeId> pinnedLeaders(ClusterMap map);
 
   /// A client of the directory's keys.
   Database directory();

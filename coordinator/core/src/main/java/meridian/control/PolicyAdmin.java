@@ -26,6 +26,11 @@ public final class PolicyAdmin {
   public void set(PolicyChange change, boolean isDry) throws ChangeRefusedException {
     Policy expected = change.policyIn(local.map());
     checkCommitMode(expected);
+    if (expected.leaderRegion().isPresent() && !host.isInUse(Feature.VERSION_5)) {
+      // A server of the previous release would drop the field when it rewrites the policy.
+      throw new ChangeRefusedException(
+          "a policy can name a leader region" + Feature.ONLY_ONCE_ENABLED);
+    }
     // Check placement only if it is new or changed, so that the commit mode can change while
     // servers are down.
     if (change.placement().isPresent()

@@ -140,6 +140,26 @@ public record ClusterMap(
         .toList();
   }
 
+  /// Returns the members in the leader region, for each shard that also has members elsewhere.
+  public Map<ShardId, List<NodeId>> preferredLeaders() {
+    Map<ShardId, List<NodeId>> preferred = new TreeMap<>();
+    if (wishes.policies().values().stream().allMatch(policy -> policy.leaderRegion().isEmpty())) {
+      return preferred;
+    }
+    for (Shard shard : shards.values()) {
+      Optional<RegionId> region =
+          wishes.policy(shard.shard().range()).flatMap(Policy::leaderRegion);
+      List<NodeId> there =
+          shard.members().stream()
+              .filter(member -> region.isPresent() && node(member).map(Node::region).equals(region))
+              .toList();
+      if (!there.isEmpty() && there.size() < shard.members().size()) {
+        preferred.put(shard.shard().id(), there);
+      }
+    }
+    return preferred;
+  }
+
   /// Returns the members of the directory shard.
   public List<NodeId> directory() {
     return Invariant.present(shards.get(ShardId.DIRECTORY), "there is no directory").members();

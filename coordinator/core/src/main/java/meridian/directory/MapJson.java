@@ -65,6 +65,7 @@ public final class MapJson {
             policy.replicas(),
             "survivesRegion",
             policy.survivesRegion());
+    policy.leaderRegion().ifPresent(region -> json.put("leaderRegion", region.name()));
     // Coordinators of earlier releases ignore this field, and commit through the leaders.
     return policy.isLeaderless() ? json.put("leaderless", true) : json;
   }
@@ -75,7 +76,8 @@ public final class MapJson {
         json.getJsonArray("regions").stream().map(name -> new RegionId((String) name)).toList(),
         json.getInteger("replicas"),
         json.getBoolean("survivesRegion"),
-        json.getBoolean("leaderless", false));
+        json.getBoolean("leaderless", false),
+        Optional.ofNullable(json.getString("leaderRegion")).map(RegionId::new));
   }
 
   /// Encodes the shards and their key ranges as a `ShardMap` of `model.proto`, together with the

@@ -19,10 +19,17 @@ final class PlanningRound {
   private final ReplicaPlanner unrestricted;
   private final Map<NodeId, List<Shard>> shardsByNode;
   private final List<NodeId> lost;
+  private final Map<ShardId, NodeId> pins;
 
   /// @param lost the nodes that are due for replacement
+  /// @param pins the members that are pinned as leaders
   PlanningRound(
-      ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports, List<NodeId> lost) {
+      ClusterMap map,
+      Predicate<NodeId> isUp,
+      ClusterMeasurements reports,
+      List<NodeId> lost,
+      Map<ShardId, NodeId> pins) {
+    this.pins = pins;
     this.map = map;
     this.unrestricted = new ReplicaPlanner(map, isUp, reports);
     this.shardsByNode = map.shardsByNode();
@@ -60,10 +67,19 @@ final class PlanningRound {
       case BALANCE ->
           map.automation().balances()
               ? Stream.concat(
-                  search.acrossRegions(),
-                  Stream.concat(search.withinRegions(), search.withinServers()))
+                      search.acrossRegions(),
+                      Stream.concat(search.withinRegions(), search.withinServers()))
+                  .filter(step -> keepsPin(step.order()))
               : Stream.empty();
     };
+  }
+
+  /// A pin names a server, so its replica may still move between that server's nodes.
+  private boolean keepsPin(MembershipOrder order) {
+    NodeId pinned = pins.getOrDefault(order.shard(), NodeId.NONE);
+    return !map.shard(order.shard()).orElseThrow().members().contains(pinned)
+        || order.members().stream()
+            .anyMatch(node -> map.serverOf(node).equals(map.serverOf(pinned)));
   }
 
   private record Replica(NodeId node, Shard shard) {}

@@ -14,17 +14,29 @@ import meridian.model.RegionId;
 /// @param regions the regions that may hold replicas; empty for any
 /// @param survivesRegion whether the loss of any one region must leave a majority
 /// @param isLeaderless whether its shards commit without their leaders
+/// @param leaderRegion the region that holds a replica of each shard, and leads while it can
 public record Policy(
     Key prefix,
     List<RegionId> regions,
     int replicas,
     boolean survivesRegion,
-    boolean isLeaderless) {
+    boolean isLeaderless,
+    Optional<RegionId> leaderRegion) {
   public static final String LEADER = "leader";
   public static final String LEADERLESS = "leaderless";
 
   public Policy {
     regions = List.copyOf(regions);
+  }
+
+  /// A policy without a leader region.
+  public Policy(
+      Key prefix,
+      List<RegionId> regions,
+      int replicas,
+      boolean survivesRegion,
+      boolean isLeaderless) {
+    this(prefix, regions, replicas, survivesRegion, isLeaderless, Optional.empty());
   }
 
   /// A policy for leader-based shards.
@@ -34,6 +46,10 @@ public record Policy(
 
   public String commitMode() {
     return isLeaderless ? LEADERLESS : LEADER;
+  }
+
+  Policy withoutLeaderRegion() {
+    return new Policy(prefix, regions, replicas, survivesRegion, isLeaderless);
   }
 
   KeyRange keys() {
@@ -57,6 +73,9 @@ public record Policy(
     }
     if (placed.size() != replicas) {
       return Optional.of("requires %d replicas, not %d".formatted(replicas, placed.size()));
+    }
+    if (leaderRegion.isPresent() && !placed.contains(leaderRegion.get())) {
+      return Optional.of("requires a replica in its leader region " + leaderRegion.get());
     }
     return survivesRegion && !survivesRegion(placed)
         ? Optional.of(

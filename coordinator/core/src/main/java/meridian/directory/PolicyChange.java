@@ -11,7 +11,15 @@ import meridian.model.RegionId;
 public record PolicyChange(
     Key prefix, Optional<Placement> placement, Optional<Boolean> isLeaderless) {
   /// The replica placement fields of a [Policy].
-  public record Placement(List<RegionId> regions, int replicas, boolean survivesRegion) {}
+  public record Placement(
+      List<RegionId> regions,
+      int replicas,
+      boolean survivesRegion,
+      Optional<RegionId> leaderRegion) {
+    public Placement(List<RegionId> regions, int replicas, boolean survivesRegion) {
+      this(regions, replicas, survivesRegion, Optional.empty());
+    }
+  }
 
   /// Whether a commit mode's name means leaderless.
   public static boolean parseCommitMode(String name) {
@@ -29,13 +37,18 @@ public record PolicyChange(
     Policy present = map.wishes().policy(KeyRange.prefix(prefix)).orElseGet(() -> implicit(map));
     Placement next =
         placement.orElse(
-            new Placement(present.regions(), present.replicas(), present.survivesRegion()));
+            new Placement(
+                present.regions(),
+                present.replicas(),
+                present.survivesRegion(),
+                present.leaderRegion()));
     return new Policy(
         prefix,
         next.regions(),
         next.replicas(),
         next.survivesRegion(),
-        isLeaderless.orElse(present.isLeaderless()));
+        isLeaderless.orElse(present.isLeaderless()),
+        next.leaderRegion());
   }
 
   /// Returns the default for a prefix without a policy. Its replica count is high enough that no

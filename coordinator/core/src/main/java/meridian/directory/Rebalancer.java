@@ -36,7 +36,7 @@ public final class Rebalancer {
   public Optional<Step> next(
       ClusterMap map, Predicate<NodeId> isUp, ClusterMeasurements reports, long nowMillis) {
 
-    var round = new PlanningRound(map, isUp, reports, lost(map, isUp, nowMillis));
+    var round = new PlanningRound(map, isUp, reports, lost(map, isUp, nowMillis), Map.of());
     return Stream.of(Cause.values())
         .flatMap(
             cause ->

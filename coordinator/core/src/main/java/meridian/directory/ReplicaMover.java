@@ -73,6 +73,7 @@ public final class ReplicaMover {
       Map<ShardId, ForeignCopies.Copy> foreign) {}
 
   private final Limits limits;
+  private final Function<ClusterMap, Map<ShardId, NodeId>> pins;
   private final Rebalancer rebalancer = new Rebalancer();
   private final ForeignCopies foreignCopies = new ForeignCopies();
   private final Map<ShardId, List<Failure>> failures = new TreeMap<>();
@@ -80,6 +81,12 @@ public final class ReplicaMover {
   private Optional<Inputs> lastPlanned = Optional.empty();
 
   public ReplicaMover(Limits limits) {
+    this(limits, _ -> Map.of());
+  }
+
+  /// @param pins finds the pinned leaders, whose replicas balancing leaves in place
+  public ReplicaMover(Limits limits, Function<ClusterMap, Map<ShardId, NodeId>> pins) {
+    this.pins = pins;
     this.limits = limits;
   }
 
@@ -119,7 +126,9 @@ public final class ReplicaMover {
                 foreign.running()));
     if (actions.isEmpty() && !(failures.isEmpty() && inputs.equals(lastPlanned))) {
       lastPlanned = inputs;
-      var round = new PlanningRound(allowingBalance(map, isUp, reports), isUp, reports, lost);
+      var round =
+          new PlanningRound(
+              allowingBalance(map, isUp, reports), isUp, reports, lost, pins.apply(map));
       actions.addAll(plan(round, foreign, map, isUp, nowMillis));
     }
     if (!actions.isEmpty()) {

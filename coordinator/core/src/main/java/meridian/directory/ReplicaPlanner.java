@@ -106,7 +106,8 @@ public final class ReplicaPlanner {
     for (Shard shard : map.shards().values()) {
       NodeId member = SiblingMapOperations.memberOf(map, shard.shard().id(), gone);
       if (shard.members().contains(member)) {
-        orders.add(checked(shard, replaced(shard.members(), member, newcomer(shard, by))));
+        List<NodeId> next = replaced(shard.members(), member, newcomer(shard, by));
+        orders.add(checked(shard, next, SiblingMapOperations.namedBy(map, gone)));
       }
     }
     return orders;
@@ -132,7 +133,7 @@ public final class ReplicaPlanner {
         }
       }
       if (!next.equals(shard.members())) {
-        MembershipOrder order = checked(shard, next);
+        MembershipOrder order = checked(shard, next, nodes);
         planned.assume(order);
         orders.add(order);
       }
@@ -144,11 +145,11 @@ public final class ReplicaPlanner {
       TargetSelector planned, Shard shard, List<NodeId> members, List<NodeId> leaving)
       throws ChangeRefusedException {
     List<NodeId> staying = members.stream().filter(any -> !leaving.contains(any)).toList();
+    Predicate<NodeId> may =
+        allowed(shard).and(any -> !leaving.contains(any) && !members.contains(any));
     return planned
-        .best(
-            staying,
-            allowed(shard).and(any -> !leaving.contains(any) && !members.contains(any)),
-            isBusy)
+        .best(staying, may.and(inLackingLeaderRegion(shard, staying)), isBusy)
+        .or(() -> planned.best(staying, may, isBusy))
         .orElseThrow(
             () ->
                 ChangeRefusedException.temporary(
@@ -162,10 +163,21 @@ public final class ReplicaPlanner {
     Predicate<NodeId> other = allowed(shard).and(any -> !any.equals(node));
     NodeId holder = ServerReplacement.latestReplacement(map, map.serverOf(node));
     Predicate<NodeId> isOnHolder = any -> map.serverOf(any).equals(holder);
-    return (isUp.test(holder) ? Stream.of(isOnHolder.and(other), other) : Stream.of(other))
+    Predicate<NodeId> isLeading = inLackingLeaderRegion(shard, others(shard, node));
+    return Stream.of(isOnHolder.and(_ -> isUp.test(holder)), isLeading, _ -> true)
+        .map(preferred -> preferred.and(other))
         .flatMap(may -> best(others(shard, node), may).stream())
         .flatMap(next -> possible(shard, replaced(shard.members(), node, next)).stream())
         .findFirst();
+  }
+
+  /// Selects the nodes of a shard's leader region, unless one of the staying members is there.
+  private Predicate<NodeId> inLackingLeaderRegion(Shard shard, List<NodeId> staying) {
+    Optional<RegionId> lacking =
+        policy(shard)
+            .flatMap(Policy::leaderRegion)
+            .filter(region -> inRegion(staying, region) == 0);
+    return node -> lacking.isPresent() && lacking.get().equals(region(node));
   }
 
   /// Plans moves out of an over-represented region, if they make the shard survive the loss of any
@@ -292,10 +304,16 @@ public final class ReplicaPlanner {
             .map(Node::region)
             .distinct()
             .toList();
-    for (RegionId region : policy.regions()) {
+    for (RegionId region :
+        Stream.concat(policy.regions().stream(), policy.leaderRegion().stream()).toList()) {
       if (!there.contains(region)) {
         throw new ChangeRefusedException(
             "no server is in '%s', only in %s: is it misspelt?".formatted(region, there));
+      }
+      if (!policy.allows(region)) {
+        throw new ChangeRefusedException(
+            "the leader region %s is not among the regions %s: add it to them"
+                .formatted(region, policy.regions()));
       }
     }
     Optional<String> complaint =
@@ -316,7 +334,7 @@ public final class ReplicaPlanner {
   }
 
   private Optional<MembershipOrder> conform(Shard shard, List<NodeId> mayStay) {
-    return policy(shard)
+    return attainablePolicy(shard, List.of())
         .filter(policy -> complaint(policy, shard.members()).isPresent())
         .flatMap(policy -> meeting(policy, mayStay, allowed(shard)))
         .flatMap(next -> possible(shard, next));
@@ -344,9 +362,10 @@ public final class ReplicaPlanner {
   /// @param bytes the size of the data to copy. When a policy applies, servers with enough space
   ///   for it are preferred
   List<NodeId> founders(Shard from, KeyRange keys, long bytes) throws ChangeRefusedException {
+    Shard target = new Shard(new ShardMap.Shard(from.shard().id(), keys, 0, from.members()), 0);
+    Predicate<NodeId> isLeading = inLackingLeaderRegion(target, List.of());
     List<NodeId> members =
-        map.wishes()
-            .policy(keys)
+        attainablePolicy(target, List.of())
             .flatMap(
                 policy ->
                     meeting(policy, from.members(), node -> spareBytes(node) > bytes)
@@ -364,6 +383,7 @@ public final class ReplicaPlanner {
     return withoutDraining(from.shard().id(), keys, members).stream()
         .sorted(
             Comparator.<NodeId, Boolean>comparing(node -> !isUp.test(node))
+                .thenComparing(node -> !isLeading.test(node))
                 .thenComparingLong(this::firstOf))
         .toList();
   }
@@ -432,8 +452,18 @@ public final class ReplicaPlanner {
   /// Returns the members that best approximate a policy, keeping as many current ones as it allows.
   private List<NodeId> closestPlacement(
       Policy policy, List<NodeId> present, Predicate<NodeId> mayAdd) {
+    Predicate<NodeId> isLeading = node -> policy.leaderRegion().equals(Optional.of(region(node)));
+    Optional<NodeId> leader =
+        policy
+            .leaderRegion()
+            .flatMap(
+                _ ->
+                    present.stream()
+                        .filter(isLeading)
+                        .findFirst()
+                        .or(() -> best(present, mayAdd.and(isLeading))));
     List<NodeId> members = new ArrayList<>();
-    for (NodeId node : present) {
+    for (NodeId node : Stream.concat(leader.stream(), present.stream()).distinct().toList()) {
       boolean isCrowded =
           policy.survivesRegion() && inRegion(members, region(node)) >= policy.replicas() / 2;
       if (policy.allows(region(node)) && !isCrowded) {
@@ -441,7 +471,7 @@ public final class ReplicaPlanner {
       }
     }
     while (members.size() > policy.replicas()) {
-      members.remove(memberToRemove(members));
+      members.remove(memberToRemove(members, node -> !leader.equals(Optional.of(node))));
     }
     for (int lacking = policy.replicas() - members.size(); lacking > 0; lacking--) {
       best(members, mayAdd.and(node -> policy.allows(region(node)))).ifPresent(members::add);
@@ -451,6 +481,23 @@ public final class ReplicaPlanner {
 
   private Optional<Policy> policy(Shard shard) {
     return map.wishes().policy(shard.shard().range());
+  }
+
+  /// Returns a shard's policy, without its leader region if no server there can hold a replica.
+  /// Otherwise the loss of that region would prevent the replacement of its replicas.
+  private Optional<Policy> attainablePolicy(Shard shard, List<NodeId> leaving) {
+    Predicate<Node> canLead =
+        node ->
+            node.state() == State.IN
+                && isUp.test(node.id())
+                && !leaving.contains(node.id())
+                && allowed(shard).and(inLackingLeaderRegion(shard, List.of())).test(node.id());
+    return policy(shard)
+        .map(
+            policy ->
+                policy.leaderRegion().isEmpty() || map.nodes().values().stream().anyMatch(canLead)
+                    ? policy
+                    : policy.withoutLeaderRegion());
   }
 
   private Predicate<NodeId> allowed(Shard shard) {
@@ -536,7 +583,12 @@ public final class ReplicaPlanner {
   /// Chooses the member to remove. Prefers a dead one, then one in the region with the most
   /// members, then one with a full disk.
   private NodeId memberToRemove(List<NodeId> members) {
+    return memberToRemove(members, _ -> true);
+  }
+
+  private NodeId memberToRemove(List<NodeId> members, Predicate<NodeId> mayLeave) {
     return members.stream()
+        .filter(mayLeave)
         .max(
             Comparator.<NodeId>comparingInt(node -> isUp.test(node) ? 0 : 1)
                 .thenComparingLong(node -> inRegion(members, region(node)))
@@ -600,18 +652,26 @@ public final class ReplicaPlanner {
   }
 
   private MembershipOrder checked(Shard shard, List<NodeId> next) throws ChangeRefusedException {
+    return checked(shard, next, List.of());
+  }
+
+  /// @param leaving the nodes that are about to leave the cluster
+  private MembershipOrder checked(Shard shard, List<NodeId> next, List<NodeId> leaving)
+      throws ChangeRefusedException {
     ShardId id = shard.shard().id();
     checkMajority(id, shard.members());
     checkMajority(id, next);
     checkServers(shard, next);
-    Optional<String> broken = policy(shard).flatMap(policy -> complaint(policy, next));
-    if (broken.isPresent() && unmet(shard).isEmpty()) {
+    Optional<Policy> policy = attainablePolicy(shard, leaving);
+    Optional<String> broken = policy.flatMap(one -> complaint(one, next));
+    boolean wasMet = policy.flatMap(one -> complaint(one, shard.members())).isEmpty();
+    if (broken.isPresent() && wasMet) {
       throw new ChangeRefusedException(
           "the policy of %s %s: change that with `meridian admin policy`"
               .formatted(id, broken.get()));
     }
     // A shard may lose its tolerance of a region failure only in order to meet its policy.
-    boolean isConforming = unmet(shard).isPresent() && broken.isEmpty();
+    boolean isConforming = !wasMet && broken.isEmpty();
     if (!isConforming && survivesRegions(shard.members()) && !survivesRegions(next)) {
       throw new ChangeRefusedException(
           "%s survives the loss of any region, and would not with %s: it needs one in another region"

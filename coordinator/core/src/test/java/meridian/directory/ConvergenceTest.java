@@ -69,7 +69,15 @@ class ConvergenceTest {
       map = map.with(new Automation(Duration.ofSeconds(random.nextBoolean() ? 60 : 0), true));
       var regions = REGIONS.stream().filter(_ -> random.nextInt(4) > 0).toList();
       policy =
-          possible(new Policy(Key.EMPTY, regions, 1 + 2 * random.nextInt(3), random.nextBoolean()));
+          possible(
+              new Policy(
+                  Key.EMPTY,
+                  regions,
+                  1 + 2 * random.nextInt(3),
+                  random.nextBoolean(),
+                  false,
+                  Optional.of(REGIONS.get(random.nextInt(REGIONS.size())))
+                      .filter(_ -> seed % 3 == 0)));
       map = map.with(map.wishes().with(Key.EMPTY, policy));
     }
 

@@ -135,15 +135,29 @@ public sealed interface ClusterRequest extends Request {
   /// placement. A placement requires `replicas` and `survivesRegion`.
   ///
   /// @param commit the commit mode: `leader` or `leaderless`
+  /// @param leaderRegion the region whose replica leads; part of the placement
   record SetPolicy(
       String prefix,
       @WireName("region") List<String> regions,
       Optional<Integer> replicas,
       Optional<Boolean> survivesRegion,
       Optional<String> commit,
+      Optional<String> leaderRegion,
       @QueryParameters.Flag boolean remove,
       @QueryParameters.Flag boolean dry)
       implements ClusterRequest {
+    /// Creates a request without a leader region.
+    public SetPolicy(
+        String prefix,
+        List<String> regions,
+        Optional<Integer> replicas,
+        Optional<Boolean> survivesRegion,
+        Optional<String> commit,
+        boolean remove,
+        boolean dry) {
+      this(prefix, regions, replicas, survivesRegion, commit, Optional.empty(), remove, dry);
+    }
+
     /// Creates a request that leaves the commit mode unchanged.
     public SetPolicy(
         String prefix,

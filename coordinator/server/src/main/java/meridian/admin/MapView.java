@@ -72,7 +72,17 @@ public record MapView(
       List<String> regions,
       int replicas,
       boolean survivesRegion,
-      Optional<String> commit) {
+      Optional<String> commit,
+      Optional<String> leaderRegion) {
+    public Placement(
+        String prefix,
+        List<String> regions,
+        int replicas,
+        boolean survivesRegion,
+        Optional<String> commit) {
+      this(prefix, regions, replicas, survivesRegion, commit, Optional.empty());
+    }
+
     public Placement(String prefix, List<String> regions, int replicas, boolean survivesRegion) {
       this(prefix, regions, replicas, survivesRegion, Optional.empty());
     }

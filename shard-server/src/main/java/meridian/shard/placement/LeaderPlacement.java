@@ -71,6 +71,9 @@ public final class LeaderPlacement {
   private boolean led;
   private boolean followsByDefault;
 
+  /// The members in the leader region of the shard's policy; empty if all may lead.
+  private List<NodeId> preferred = List.of();
+
   /// The time of the last handover for lack of disk space, and the number of such handovers.
   private long lowSpaceHandoverMicros = -PIN_MICROS;
 
@@ -135,6 +138,17 @@ public final class LeaderPlacement {
     return operatorPin.or(() -> policy.pin(shard)).filter(replicas::contains);
   }
 
+  /// Keeps the leader among some members while one of them is ready (rule B16).
+  public void prefer(List<NodeId> members) {
+    preferred = members.stream().filter(replicas::contains).toList();
+  }
+
+  private Optional<NodeId> preferredLeader(NodeId self, Predicate<NodeId> isReady) {
+    return preferred.contains(self)
+        ? Optional.of(self)
+        : preferred.stream().filter(isReady).findFirst();
+  }
+
   public void followLoadByDefault(boolean isDefault) {
     followsByDefault = isDefault;
   }
@@ -152,9 +166,9 @@ public final class LeaderPlacement {
             from -> replicas.stream().anyMatch(to -> from.getOrDefault(to, 0L) > REGION_MICROS));
   }
 
-  /// Whether neither a pin nor the origin of the load decides who leads.
+  /// Whether neither a pin, a leader region nor the origin of the load decides who leads.
   public boolean isUnconstrained() {
-    return !followsLoad() && pinned().isEmpty();
+    return !followsLoad() && pinned().isEmpty() && preferred.isEmpty();
   }
 
   /// Returns whether leadership should return to the shard's preferred leader (its first replica),
@@ -218,7 +232,7 @@ public final class LeaderPlacement {
       return lowSpaceHandover(isReady, nowMicros);
     }
     long rested = nowMicros - restSinceMicros;
-    Optional<NodeId> pin = pinned();
+    Optional<NodeId> pin = pinned().or(() -> preferredLeader(self, isReady));
     Optional<Move> move = Optional.empty();
     if (pin.isPresent() && !pin.get().equals(self)) {
       if (rested >= PIN_MICROS && isReady.test(pin.get())) {

@@ -77,6 +77,22 @@ class LeaderPlacementTest {
     throw new AssertionError("nothing moved");
   }
 
+  @Test
+  void aLeaderOutsideTheLeaderRegionHandsOverToAReadyMemberThere() {
+    placement.prefer(List.of(B, C));
+    assertEquals(Optional.empty(), second(Electorate.EMPTY, A::equals, Map.of()));
+    micros += LeaderPlacement.PIN_MICROS;
+    assertEquals(Optional.empty(), second(Electorate.EMPTY, A::equals, Map.of()));
+    assertEquals(
+        Optional.of(new LeaderPlacement.Move.To(C)), second(Electorate.EMPTY, C::equals, Map.of()));
+  }
+
+  @Test
+  void aLeaderInTheLeaderRegionIgnoresDistantLoad() {
+    placement.prefer(List.of(A));
+    staysFor(60, Map.of(C, 100L));
+  }
+
   private void staysFor(int seconds, Map<NodeId, Long> requests) {
     for (int i = 0; i < seconds; i++) {
       assertEquals(Optional.empty(), second(requests), "after s: " + i);

@@ -199,6 +199,9 @@ final class ShardCommands {
         description = "The failure to survive. Default: node.")
     private Optional<String> survive = Optional.empty();
 
+    @Option(names = "--leader-region", paramLabel = "NAME", description = "Default: any.")
+    private Optional<String> leaderRegion = Optional.empty();
+
     @Option(
         names = "--commit",
         paramLabel = "leader|leaderless",
@@ -211,7 +214,11 @@ final class ShardCommands {
 
     @Override
     void run() throws AdminException, InterruptedException {
-      boolean places = !regions.isEmpty() || replicas.isPresent() || survive.isPresent();
+      boolean places =
+          !regions.isEmpty()
+              || replicas.isPresent()
+              || survive.isPresent()
+              || leaderRegion.isPresent();
       boolean sets = places || commit.isPresent();
       boolean isLeaderless = commit.map(PolicyChange::parseCommitMode).orElse(false);
       if (prefix.isEmpty() && !sets && !removes) {
@@ -220,7 +227,7 @@ final class ShardCommands {
       }
       if (prefix.isEmpty() || sets == removes) {
         throw new IllegalArgumentException(
-            "expected a prefix, and either --remove or some of --regions, --replicas, --survive and --commit");
+            "expected a prefix, and either --remove or some of --regions, --replicas, --survive, --leader-region and --commit");
       }
       if (!List.of(NODE, REGION).contains(survive.orElse(NODE))) {
         throw new IllegalArgumentException("--survive expects node or region");
@@ -234,11 +241,18 @@ final class ShardCommands {
               places ? Optional.of(replicas.orElse(3)) : Optional.empty(),
               places ? Optional.of(survive.equals(Optional.of(REGION))) : Optional.empty(),
               commit,
+              leaderRegion,
               removes,
               isDry));
       if (isLeaderless && map().policies().stream().anyMatch(policy -> policy.commit().isEmpty())) {
         throw new IllegalArgumentException(
             "this server's release ignores --commit, and sets only the placement: upgrade all servers");
+      }
+      if (leaderRegion.isPresent()
+          && !isDry
+          && map().policies().stream().allMatch(policy -> policy.leaderRegion().isEmpty())) {
+        throw new IllegalArgumentException(
+            "this server's release ignores --leader-region, and sets only the replicas: upgrade all servers");
       }
       String what = "the policy for " + (key.size() == 0 ? "all keys" : key);
       boolean isMet = sets && await(what, map -> !map.unmetPolicies().contains(MapJson.hex(key)));
@@ -252,7 +266,8 @@ final class ShardCommands {
       MapView map = map();
       List<List<String>> table =
           new ArrayList<>(
-              List.of(List.of("prefix", "regions", "replicas", "survives", "met", "commit")));
+              List.of(
+                  List.of("prefix", "regions", "replicas", "survives", "met", "commit", "leader")));
       JsonArray json = new JsonArray();
       for (MapView.Placement policy : map.policies()) {
         boolean isMet = !map.unmetPolicies().contains(policy.prefix());
@@ -264,7 +279,8 @@ final class ShardCommands {
                 String.valueOf(policy.replicas()),
                 policy.survivesRegion() ? REGION : NODE,
                 isMet ? "yes" : "not yet",
-                policy.commit().orElse(Policy.LEADER)));
+                policy.commit().orElse(Policy.LEADER),
+                policy.leaderRegion().orElse("any")));
       }
       show(json.encodePrettily(), table);
     }

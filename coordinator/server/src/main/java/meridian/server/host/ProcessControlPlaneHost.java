@@ -246,7 +246,14 @@ final class ProcessControlPlaneHost implements ControlPlaneHost {
                 new Input.Mapped.Leading(leaders.followLoad(), pinnedMembers(leaders, now))),
             clocksOf(now),
             now.configurations(),
-            now.leaderlessShards()));
+            now.leaderlessShards(),
+            now.preferredLeaders()));
+  }
+
+  @Override
+  public SortedMap<ShardId, NodeId> pinnedLeaders(ClusterMap map) {
+    return pinnedMembers(
+        LiveSettings.leaders(config.cluster().leaders(), map.wishes().settings()), map);
   }
 
   /// Resolves each leader pin that names a server to the node on it that holds the replica.

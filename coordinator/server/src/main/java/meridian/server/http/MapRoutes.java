@@ -113,6 +113,7 @@ final class MapRoutes {
         policy.regions().stream().map(RegionId::name).toList(),
         policy.replicas(),
         policy.survivesRegion(),
-        Optional.of(policy.commitMode()));
+        Optional.of(policy.commitMode()),
+        policy.leaderRegion().map(RegionId::name));
   }
 }

@@ -101,9 +101,10 @@ final class ShardRoutes {
         && (!request.regions().isEmpty()
             || request.replicas().isPresent()
             || request.commit().isPresent()
+            || request.leaderRegion().isPresent()
             || request.survivesRegion().isPresent())) {
       throw new ChangeRefusedException(
-          "'remove' removes the whole policy: omit 'region', 'replicas', 'survivesRegion' and 'commit'");
+          "'remove' removes the whole policy: omit 'region', 'replicas', 'survivesRegion', 'leaderRegion' and 'commit'");
     }
     if (request.remove()) {
       change(request, map -> map.with(map.wishes().with(prefix, Optional.empty())));
@@ -124,6 +125,7 @@ final class ShardRoutes {
     if (request.commit().isPresent()
         && request.regions().isEmpty()
         && request.replicas().isEmpty()
+        && request.leaderRegion().isEmpty()
         && request.survivesRegion().isEmpty()) {
       return Optional.empty();
     }
@@ -131,7 +133,8 @@ final class ShardRoutes {
         new PolicyChange.Placement(
             request.regions().stream().map(RegionId::new).toList(),
             request.replicas().orElseThrow(() -> Request.missing("replicas")),
-            request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion"))));
+            request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion")),
+            request.leaderRegion().map(RegionId::new)));
   }
 
   private SortedMap<String, String> settings(ClusterRequest.Settings request)

@@ -78,7 +78,8 @@ public interface InitialClusterConfig {
         Optional.empty(),
         Optional.of(clocks).filter(any -> rule.isChanged()),
         map.configurations(),
-        map.leaderlessShards());
+        map.leaderlessShards(),
+        map.preferredLeaders());
   }
 
   static HostPort address(long machine) {

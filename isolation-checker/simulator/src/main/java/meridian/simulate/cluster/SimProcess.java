@@ -481,6 +481,11 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   }
 
   @Override
+  public SortedMap<ShardId, NodeId> pinnedLeaders(ClusterMap map) {
+    return cluster.plan().tuning().placement().pins();
+  }
+
+  @Override
   public ClockBound wantedClocks(ClusterMap map) {
     return cluster.plan().clocksWantedBy(map);
   }
@@ -583,7 +588,8 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             mapped.leading(),
             mapped.clocks(),
             mapped.configurations(),
-            leaderless.orElse(mapped.leaderless())));
+            leaderless.orElse(mapped.leaderless()),
+            mapped.preferredLeaders()));
   }
 
   @Override

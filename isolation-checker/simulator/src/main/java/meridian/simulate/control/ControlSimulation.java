@@ -165,6 +165,8 @@ public final class ControlSimulation {
       policies.ifPresent(CommitPolicyEpisode::change);
       operator.pause(chance.skewed(6 * SECONDS));
     }
+    var leaderRegion = new LeaderRegionEpisode(cluster, operator);
+    leaderRegion.playSometimes();
     SeededRandom disasters = chance.split("disaster");
     for (int percent = 30; !hasWatchers && disasters.percent(percent); percent /= 3) {
       episodes.play(Kind.DISASTER);
@@ -174,6 +176,7 @@ public final class ControlSimulation {
     }
     faults.stop();
     leaderless.ifPresent(LeaderlessSwitcher::stopSwitching);
+    operator.awaitResolved(leaderRegion::misplacedLeader);
     verifyRun(cluster, operator);
     if (ledger.isPresent()) {
       operator.awaitResolved(ledger.get()::unsettled);
