@@ -112,7 +112,8 @@ public final class Merge {
       boolean isClean =
           switch (job.purpose()) {
             case COMBINE -> true;
-            case COLLECT -> slice.table().deletions() == 0 && slice.table().historyBytes() == 0;
+            case COLLECT, COLLECT_PART ->
+                slice.table().deletions() == 0 && slice.table().historyBytes() == 0;
             case SETTLE -> false;
           };
       if (isAlone && isClean && !policy.isSmall(slice)) {

@@ -19,9 +19,15 @@ record MergeJob(Purpose purpose, List<Long> runs, RowSpan rest, long bytes) {
 
     /// Drops old versions and deletions.
     COLLECT,
+    /// The same without the largest runs, whose rows some deletions must go on hiding.
+    COLLECT_PART,
 
     /// Drops settled outcomes.
-    SETTLE
+    SETTLE;
+
+    boolean collects() {
+      return this == COLLECT || this == COLLECT_PART;
+    }
   }
 
   /// Creates a job whose destination is the largest of the runs.

@@ -77,8 +77,10 @@ final class MergeQueue {
     boolean mayCollect =
         debtBytes == 0
             && settlement.isEmpty()
-            && jobs.stream().noneMatch(job -> job.purpose() == MergeJob.Purpose.COLLECT);
-    (mayCollect ? policy.collection(idle, horizonSlot) : Optional.<MergeJob>empty())
+            && jobs.stream().noneMatch(job -> job.purpose().collects());
+    (mayCollect
+            ? policy.collection(rows.runs(), horizonSlot, idle::contains)
+            : Optional.<MergeJob>empty())
         .or(() -> policy.combination(idle))
         .ifPresent(jobs::add);
     return jobs.stream().min(Comparator.comparingLong(MergeJob::bytes));
@@ -109,7 +111,9 @@ final class MergeQueue {
       jobs.add(rest);
     }
     if (job.purpose() != MergeJob.Purpose.COMBINE) {
-      debtBytes += keptBytes + (rest.rest().isEmpty() ? 1 : 0);
+      // What a partial collection keeps starts no other, and must not delay the whole one.
+      boolean mayRepeat = job.purpose() != MergeJob.Purpose.COLLECT_PART;
+      debtBytes += (mayRepeat ? keptBytes : 0) + (rest.rest().isEmpty() ? 1 : 0);
     }
   }
 }

@@ -1,0 +1,72 @@
+package meridian.storage.tables;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.storage.RowPosition;
+import meridian.storage.RowSpan;
+import org.junit.jupiter.api.Test;
+
+/// A collection that has to keep deletions must not postpone one that can drop them.
+class MergeQueueTest {
+  private static final long HORIZON = 100;
+  private static final long LARGE = 100 << 20;
+
+  private final MergeQueue queue = new MergeQueue(new MergePolicy(TableOptions.DEFAULT));
+  private final List<Run> runs = new ArrayList<>();
+
+  private void add(long bytes, long rows, long deletions, long slot) {
+    var tree = new Table.Tree(new BlockRef(0, 1, 0), 0);
+    long id = runs.size() + 1;
+    var table =
+        new Table(
+            id,
+            tree,
+            Optional.empty(),
+            bytes,
+            0,
+            rows,
+            deletions,
+            slot,
+            slot,
+            slot,
+            false,
+            false,
+            Optional.empty());
+    runs.add(new Run(id, List.of(new Slice(table, RowSpan.ALL, bytes))));
+  }
+
+  private Optional<MergeJob> next(long horizonSlot) {
+    return queue.next(new RowSet(runs, List.of()), horizonSlot);
+  }
+
+  private void finish(MergeJob job, long keptBytes) {
+    queue.advanced(job, RowPosition.END, keptBytes);
+    queue.flushed(Optional.empty());
+  }
+
+  @Test
+  void aCollectionWaitsForOldRunsThatAreBeingCombined() {
+    for (int i = 0; i < 4; i++) {
+      add(LARGE, 1_000, 0, 1);
+    }
+    MergeJob combination = next(0).orElseThrow();
+    add(LARGE + 1, 1_000, 1_000, 2);
+    assertEquals(Optional.of(combination), next(HORIZON));
+    finish(combination, 0);
+    assertEquals(MergeJob.Purpose.COLLECT, next(HORIZON).orElseThrow().purpose());
+  }
+
+  @Test
+  void deletionsThatAPartialCollectionKeepsDoNotDelayTheWholeOne() {
+    add(LARGE, 1_000_000, 0, 1);
+    add(LARGE / 10, 1_000, 1_000, 2);
+    MergeJob partial = next(HORIZON).orElseThrow();
+    assertEquals(List.of(2L), partial.runs());
+    finish(partial, LARGE / 10);
+    add(LARGE / 2, 500_000, 500_000, 3);
+    assertEquals(3, next(HORIZON).orElseThrow().runs().size());
+  }
+}
