@@ -221,6 +221,13 @@ insert into zone values (4, 'd', '{"b": [3], "a": 1}')
 select id from zone where spec = '{"a": 1, "b": [3]}'
 select id from zone where md5(spec::text) = md5('{"a": 1, "b": [2]}')
 select pg_get_indexdef('one_spec'::regclass)
+create table doc(id int, body jsonb)
+create unique index on doc(id, body)
+insert into doc values (1, '{}')
+alter table doc rename body to content
+alter table doc alter content type text using content::text
+insert into doc values (1, '{}')
+select id from doc where id = 1 and content = '{}'
 -- Single statements
 select name from zone where name ~>~ 'a' and name ~<=~ 'c'
 select name from zone order by name using ~>~ limit 1
@@ -234,3 +241,13 @@ drop index zone_id
 drop index zone_id cascade
 insert into record values (77)
 insert into zone(id) values (1)
+-- New JSONB columns sort their keys
+set meridian.conventions = postgres
+create table event(id int, data jsonb default '{"zz": 1, "y": 2}', text text generated always as (data::text) stored)
+insert into event values (1, '{"b": 1, "aa": [{"d": 1.50, "c": null}], "a": 2, "b": 3}'), (2, '{"a": 2, "b": 3, "aa": [{"c": null, "d": 1.50}]}'), (3, '"s"'), (4, null)
+insert into event(id) values (5)
+select count(distinct data::text) from event
+update event set data = data || '{"B": true}' where id = 1
+select id, data, data::text as again from event
+select text from event where id < 5
+select format_type(atttypid, atttypmod) from pg_attribute where attrelid = 'event'::regclass and attname = 'data'

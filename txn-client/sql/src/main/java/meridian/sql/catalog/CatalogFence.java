@@ -53,7 +53,10 @@ public final class CatalogFence {
     kv.read(ReadOptions.STRICT, Databases::all)
         .forEach(
             (name, database) -> {
-              if (!database.isDefault() && isAvailable(SqlKeyLayout.version(database), lost)) {
+              if (lost.stream().anyMatch(SqlKeyLayout.definitions(database)::overlaps)) {
+                damage.put(
+                    "database " + name, "its definitions are lost: restore it from a backup");
+              } else if (!database.isDefault()) {
                 raise(kv, database, epoch, lost)
                     .forEach((table, what) -> damage.put(table + " of database " + name, what));
               }

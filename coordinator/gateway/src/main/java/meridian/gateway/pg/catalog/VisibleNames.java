@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.syntax.Identifiers;
 
@@ -23,30 +22,12 @@ record VisibleNames(Catalog catalog, List<String> path, boolean areForDump) {
     boolean isEmpty =
         values.settings().getOrDefault("search_path", "public").matches("[\" ]*|pg_catalog");
     Optional<String> own = session.searchPath().temporary();
-    Catalog catalog = withoutTemporary(session.catalog(), own);
+    Catalog catalog = session.catalog().withoutTemporary(own);
     List<String> path = isEmpty ? List.of() : session.searchPath().existing();
     return new VisibleNames(
         catalog,
         Stream.concat(own.flatMap(catalog::schema).stream(), path.stream()).toList(),
         isEmpty);
-  }
-
-  /// Hides the temporary schemas of other sessions.
-  private static Catalog withoutTemporary(Catalog catalog, Optional<String> own) {
-    Catalog shown = catalog;
-    for (Definition.Schema schema : catalog.all(Definition.Schema.class)) {
-      if (QualifiedName.isTemporary(schema.name()) && !own.equals(Optional.of(schema.name()))) {
-        shown =
-            shown.without(
-                Stream.concat(
-                        Stream.of(schema),
-                        catalog.all(Definition.Named.class).stream()
-                            .filter(one -> one.name().startsWith(schema.name() + ".")))
-                    .map(Definition::number)
-                    .toList());
-      }
-    }
-    return shown;
   }
 
   String relation(String stored) {
