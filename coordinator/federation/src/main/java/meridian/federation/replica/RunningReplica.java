@@ -23,6 +23,7 @@ import meridian.federation.validate.Validator;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.Now;
+import meridian.storage.CorruptRecord;
 import meridian.storage.records.BufferedRecords;
 
 /// The volatile parts of a replica. They are built from the disk at each start, and after each
@@ -151,6 +152,10 @@ final class RunningReplica {
     if (own.submit(new Request.Retain(issued, Timestamp.ZERO, true), now).isEmpty()) {
       keeper.awaitCheckpoint(issued);
     }
+  }
+
+  Optional<CorruptRecord> damageFoundByPeers() {
+    return server.damage();
   }
 
   Optional<StateFlusher.Frozen> flushAtCheckpoint() {

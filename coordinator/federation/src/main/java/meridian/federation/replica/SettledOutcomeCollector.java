@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.federation.validate.SettlementProgress;
 import meridian.model.TxnId;
 import meridian.state.VersionStore;
+import meridian.storage.CorruptRecord;
 import meridian.storage.TxnRecord;
 
 /// Incrementally deletes the outcomes of settled transactions: those that all participants have
@@ -29,7 +30,13 @@ final class SettledOutcomeCollector {
       }
       lastPass = Optional.of(settlement);
     }
-    List<TxnRecord> outcomes = versions.outcomes(cursor, settlement.watermark(), ROWS_PER_STEP);
+    List<TxnRecord> outcomes;
+    try {
+      outcomes = versions.outcomes(cursor, settlement.watermark(), ROWS_PER_STEP);
+    } catch (CorruptRecord damaged) {
+      // End the pass instead of erasing the state. The scrub has the range repaired (rule D15).
+      outcomes = List.of();
+    }
     outcomes.stream()
         .filter(outcome -> settlement.covers(outcome.txn(), outcome.participants()))
         .forEach(outcome -> versions.forget(outcome.txn()));

@@ -2,6 +2,7 @@ package meridian.federation.transfer;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.federation.membership.Committee;
 import meridian.federation.transfer.StateTransfer.Progress;
 import meridian.model.NodeId;
@@ -21,7 +22,7 @@ import meridian.storage.StateReader;
 /// Replaces damaged extents with the pieces of a checkpoint (rule D15). The stored state must be of
 /// exactly that checkpoint's block. Each piece then equals what it replaces, so the state stays
 /// complete, and an interrupted repair loses nothing.
-public final class RangeRepair implements StateRecovery {
+public final class RangeRepair extends StateRecovery {
   /// @param from the start of the part that remains
   private record Rest(StateExtent extent, Cursor from) {
     static Rest of(StateExtent extent) {
@@ -34,8 +35,8 @@ public final class RangeRepair implements StateRecovery {
   private final ShardMetadata metadata;
   private final StateReader reader;
   private final StateTransfer.Environment environment;
-  private final PieceFetcher fetcher;
-  private Optional<Rest> rest;
+  private Optional<StateExtent> found;
+  private Optional<Rest> rest = Optional.empty();
 
   /// @param metadata the stored metadata, which is that of the checkpoint
   /// @param found damage that a read has met, and that the store may not know of
@@ -47,31 +48,18 @@ public final class RangeRepair implements StateRecovery {
       Optional<StateExtent> found,
       StateReader reader,
       StateTransfer.Environment environment) {
+    super(new PieceFetcher(committee, self, environment));
     this.shard = committee.shard();
     this.checkpoint = checkpoint;
     this.metadata = metadata;
     this.reader = reader;
     this.environment = environment;
-    this.fetcher = new PieceFetcher(committee, self, environment);
-    this.rest = found.map(Rest::of);
-  }
-
-  @Override
-  public void receive(NodeId from, PieceReply reply) {
-    fetcher.receive(from, reply);
-  }
-
-  @Override
-  public void forget(NodeId peer) {
-    fetcher.forget(peer);
+    this.found = found;
   }
 
   @Override
   public Progress advance(Now now) {
-    rest =
-        rest.or(
-            () ->
-                reader.damage(shard).stream().findFirst().map(CorruptRecord::extent).map(Rest::of));
+    rest = rest.or(this::takeLast);
     if (rest.isEmpty()) {
       return Progress.FINISHED;
     }
@@ -91,6 +79,17 @@ public final class RangeRepair implements StateRecovery {
             .filter(next -> next.isWithin(wanted.extent()))
             .map(next -> new Rest(wanted.extent(), next));
     return Progress.RUNNING;
+  }
+
+  /// Chooses the last damage. A piece extends beyond it, and a peer that is damaged there cannot
+  /// confirm it. Replicas that began with their first damage could all wait for each other.
+  private Optional<Rest> takeLast() {
+    Optional<Rest> last =
+        Stream.concat(found.stream(), reader.damage(shard).stream().map(CorruptRecord::extent))
+            .map(Rest::of)
+            .reduce((a, b) -> a.from().isBefore(b.from()) ? b : a);
+    found = found.filter(extent -> !extent.equals(last.orElseThrow().extent()));
+    return last;
   }
 
   /// Replaces all that lies between a piece's query and the next, and returns that extent.

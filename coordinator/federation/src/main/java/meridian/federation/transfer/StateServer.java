@@ -16,6 +16,7 @@ import meridian.model.Value;
 import meridian.node.Now;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 import meridian.storage.records.BufferedRecords;
 import meridian.validation.ScanBudget;
@@ -38,6 +39,7 @@ public final class StateServer {
   private final Map<NodeId, CheckpointReader.Scan> scans = new TreeMap<>();
 
   private long serveAtMicros;
+  private Optional<CorruptRecord> damage = Optional.empty();
 
   public StateServer(Validator validator, BufferedRecords records, TransferMemoryBudget budget) {
     this.budget = budget;
@@ -78,7 +80,17 @@ public final class StateServer {
         waiting.remove(peer);
         continue;
       }
-      Optional<StatePiece> piece = read(peer, asked.query);
+      Optional<StatePiece> piece;
+      try {
+        piece = read(peer, asked.query);
+      } catch (CorruptRecord damaged) {
+        // Only this query fails. If it made this replica erase its state, too few might remain to
+        // confirm a piece (rule D15).
+        damage = Optional.of(damaged);
+        endScan(peer);
+        waiting.remove(peer);
+        continue;
+      }
       piece.ifPresent(whole -> replies.accept(peer, reply(asked, whole)));
       // An unanswered checkpoint query stays pending: it may need more steps, or its block may be
       // about to be applied.
@@ -86,6 +98,11 @@ public final class StateServer {
         waiting.remove(peer);
       }
     }
+  }
+
+  /// Returns the last damage that a query has met.
+  public Optional<CorruptRecord> damage() {
+    return damage;
   }
 
   private boolean isLost(NodeId peer, Timestamp checkpoint) {

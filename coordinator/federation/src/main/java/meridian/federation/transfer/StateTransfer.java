@@ -24,7 +24,7 @@ import meridian.storage.records.BufferedRecords;
 
 /// Asks the shard to log a checkpoint, and replaces the stored state with it. The old state is
 /// erased only after peers have confirmed the manifest.
-public final class StateTransfer implements StateRecovery {
+public final class StateTransfer extends StateRecovery {
   /// The access to the network and the state store that a transfer needs.
   public interface Environment {
     void ask(NodeId peer, Query query, boolean wantsBody);
@@ -55,7 +55,6 @@ public final class StateTransfer implements StateRecovery {
   private final StateReader reader;
   private final BufferedRecords records;
   private final Environment environment;
-  private final PieceFetcher fetcher;
   private final ViewChangeResponder viewChanges;
   private final Encoder manifestBytes = new Encoder();
   private final Timestamp issued;
@@ -85,12 +84,12 @@ public final class StateTransfer implements StateRecovery {
       BufferedRecords records,
       Environment environment,
       Now now) {
+    super(new PieceFetcher(committee, handover, self, environment));
     this.committee = committee;
     this.votingSince = votingSince;
     this.reader = reader;
     this.records = records;
     this.environment = environment;
-    this.fetcher = new PieceFetcher(committee, handover, self, environment);
     this.viewChanges = new ViewChangeResponder(committee);
     this.issued = Timestamp.ofMicros(now.wallMicros());
     this.next = Optional.of(new Query.ManifestBytes(issued, 0));
@@ -127,16 +126,6 @@ public final class StateTransfer implements StateRecovery {
     if (halted >= committee.weakQuorum()) {
       next = Optional.of(new Query.ManifestBytes(CheckpointReader.unloggedId(height), 0));
     }
-  }
-
-  @Override
-  public void receive(NodeId from, PieceReply reply) {
-    fetcher.receive(from, reply);
-  }
-
-  @Override
-  public void forget(NodeId peer) {
-    fetcher.forget(peer);
   }
 
   @Override

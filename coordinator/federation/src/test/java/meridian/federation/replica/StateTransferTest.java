@@ -259,6 +259,53 @@ class StateTransferTest {
     assertEquals(List.of(), site.disk.findDamage());
   }
 
+  /// One piece covers all the keys, so each replica's repair meets the damage of the others.
+  @Test
+  void replicasWithDamageInDifferentRangesRepairEachOther() {
+    for (char key = 'b'; key <= 'l'; key++) {
+      write(new Write.Put(Key.utf8("a" + key), Value.utf8("cold")));
+    }
+    net.skip(6_000);
+    List<String> damaged = List.of("ab", "ad", "af", "ah", "aj", "al");
+    for (int i = 0; i < damaged.size(); i++) {
+      Key key = Key.utf8(damaged.get(i));
+      assertTrue(net.site(1 + (i % 3), S1).disk.corruptVersion(S1, key, new Random(1)));
+    }
+    for (int second = 0; second < 600 && hasDamage(); second++) {
+      net.skip(500);
+    }
+    assertFalse(hasDamage());
+    net.skip(2_000);
+    countFor(3_000);
+    assertRestored();
+    assertFalse(hasFetchedManifest());
+  }
+
+  @Test
+  void damageInTheOldestOutcomeErasesNothing() {
+    site.restart(); // The next collection now precedes the next search for damage.
+    net.run(100);
+    assertTrue(site.disk.corruptOutcome(new Random(1)));
+    countFor(5_000);
+    net.skip(6_000);
+    countFor(3_000);
+    assertRestored();
+    assertFalse(hasFetchedManifest());
+  }
+
+  private boolean hasFetchedManifest() {
+    return net.delivered.stream()
+        .anyMatch(
+            packet ->
+                packet.message() instanceof ReplicaMessage.FetchState fetch
+                    && fetch.query() instanceof Query.ManifestBytes);
+  }
+
+  private boolean hasDamage() {
+    return IntStream.rangeClosed(1, 4)
+        .anyMatch(member -> !net.site(member, S1).disk.findDamage().isEmpty());
+  }
+
   private static boolean asksForVersions(Packet packet) {
     return packet.message() instanceof ReplicaMessage.FetchState fetch
         && fetch.query() instanceof Query.VersionRows;
