@@ -154,6 +154,7 @@ final class ChainArchive implements ChainReader {
 
   /// Returns requests for the highest missing block and for a damaged block, where these exist.
   List<BlocksRequest> missing() {
+    damaged = damaged.filter(this::isLost).map(this::lastLostFrom);
     return Stream.concat(Stream.of(current.from() - 1), damaged.stream())
         .filter(this::isMissing)
         .flatMap(
@@ -162,8 +163,21 @@ final class ChainArchive implements ChainReader {
   }
 
   private boolean isMissing(long height) {
-    return height >= pruning.to()
-        && (height == current.from() - 1 || damaged.equals(Optional.of(height)));
+    return height >= pruning.to() && (height == current.from() - 1 || isLost(height));
+  }
+
+  private boolean isLost(long height) {
+    return height >= firstHeight() && height < current.to() && load(height).isEmpty();
+  }
+
+  /// Returns the end of a series of lost blocks, the only one whose hash is known. Readers go
+  /// upwards, and so report its start again and again.
+  private long lastLostFrom(long height) {
+    long last = height;
+    for (long step = 1; isLost(last + 1); last += step) {
+      step = isLost(last + 2 * step) ? 2 * step : 1;
+    }
+    return last;
   }
 
   private Optional<Hash> hashAt(long height) {
@@ -176,13 +190,13 @@ final class ChainArchive implements ChainReader {
     if (!isMissing(height) || hashAt(height).filter(block::matches).isEmpty()) {
       return false;
     }
-    if (height < current.from()) {
+    boolean wasLost = height >= current.from();
+    if (!wasLost) {
       boolean joinsEarlier = earlier.contains(height) && load(height).equals(Optional.of(block));
       current = new Heights(joinsEarlier ? earlier.from() : height, current.to());
     }
     put(block);
-    if (damaged.equals(Optional.of(height))) {
-      damaged = Optional.empty();
+    if (wasLost) {
       // Damage rarely ends at a block's boundary, and the reply has the parent too.
       var _ = block(height - 1);
     }

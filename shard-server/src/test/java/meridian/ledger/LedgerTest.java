@@ -193,6 +193,22 @@ class LedgerTest {
   }
 
   @Test
+  void aReaderThatRetriesTheFirstDamagedBlockDoesNotPreventItsRepair() {
+    List.of("a", "b", "c", "d", "e", "f").forEach(fixture::seal);
+    fixture.run(1);
+    second.flush();
+    var random = new SplittableRandom(1);
+    while (second.disk.damage(MemoryDisk.Fault.MISSING_FILE, random)) {
+      // Each call empties another file.
+    }
+    assertEquals(Optional.empty(), second.chain().block(0));
+    LedgerMessage.BlocksRequest request = second.chain().missing().getFirst();
+    assertEquals(Optional.empty(), second.chain().block(0));
+    fixture.server(1).chain().ancestors(request).forEach(second.chain()::fill);
+    assertVerifies(second, 6);
+  }
+
+  @Test
   void theDirectoryKeepsTheChainOfADissolvedShard() {
     fixture.seal("a");
     fixture.run(1);

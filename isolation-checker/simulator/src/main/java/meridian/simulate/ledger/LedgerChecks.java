@@ -120,7 +120,7 @@ public final class LedgerChecks implements Observer {
       return Optional.of("its first blocks");
     }
     if (cluster.map().shardMap().isDissolved(shard)) {
-      return Optional.empty();
+      return lostBlocks(chain.orElseThrow());
     }
     List<SignerSet.Member> members = keepers.stream().sorted().map(this::signer).toList();
     if (!head.get().signers().members().equals(members)) {
@@ -131,8 +131,14 @@ public final class LedgerChecks implements Observer {
             .flatMap(block -> block.records().stream())
             .anyMatch(ChainRecord.BaseComplete.class::isInstance);
     return hasBase && !head.get().header().closed().isBefore(cluster.oracles().versions().newest())
-        ? Optional.empty()
+        ? lostBlocks(chain.orElseThrow())
         : Optional.of("its base or the last commits");
+  }
+
+  /// A verification would take a block that is still being fetched for a broken chain.
+  private static Optional<String> lostBlocks(ChainReader chain) {
+    return Optional.of("the repair of damaged blocks")
+        .filter(_ -> blocks(chain).count() <= chain.head().orElseThrow().header().height());
   }
 
   /// Verifies and replays all chains of a settled cluster, and fails the run on an error.

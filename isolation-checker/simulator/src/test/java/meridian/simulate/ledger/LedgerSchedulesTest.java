@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.LongStream;
 import meridian.directory.Automation;
 import meridian.directory.ClusterMap.State;
 import meridian.directory.ReplicaPlanner;
@@ -18,6 +20,8 @@ import meridian.simulate.control.ControlFaults;
 import meridian.simulate.control.ControlPlan;
 import meridian.simulate.control.SimOperator;
 import meridian.simulate.kernel.Trace;
+import meridian.storage.StoredChains;
+import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +84,34 @@ class LedgerSchedulesTest {
     operator.stopClients();
     operator.awaitResolved(ledger::unsettled);
     ledger.verifyChains();
+  }
+
+  @Test
+  void aVerificationWaitsForTheRepairOfABlock() {
+    var ledger = new LedgerChecks(cluster);
+    operator.await("the learner's first snapshot", ledger::hasLearnerSnapshot);
+    operator.stopClients();
+    MemoryDisk disk = cluster.machine(cluster.servers().getFirst()).volume().stores().disk();
+    for (int seed = 0, faults = 0; faults < 5; seed++) {
+      operator.awaitResolved(ledger::unsettled);
+      MemoryDisk trial = disk.copy();
+      trial.damage(MemoryDisk.Fault.FLIPPED_BIT, new Random(seed));
+      if (trial.findDamage().isEmpty() && lacksBlock(trial.openState().chains())) {
+        disk.damage(MemoryDisk.Fault.FLIPPED_BIT, new Random(seed));
+        faults++;
+        operator.awaitResolved(ledger::unsettled);
+        ledger.verifyChains();
+        operator.await("the flush", () -> !lacksBlock(disk.copy().openState().chains()));
+      }
+    }
+  }
+
+  private static boolean lacksBlock(StoredChains chains) {
+    return chains.indexes().entrySet().stream()
+        .anyMatch(
+            chain ->
+                LongStream.range(0, chain.getValue().current().to())
+                    .anyMatch(height -> chains.block(chain.getKey(), height).isEmpty()));
   }
 
   @Test
