@@ -249,6 +249,11 @@ final class DiskTableFiles implements TableFiles {
   }
 
   @Override
+  public long reserveBytes() {
+    return reserve.sizeBytes();
+  }
+
+  @Override
   public void growReserve(long bytes) {
     reserve.grow(bytes);
   }

@@ -20,6 +20,10 @@ final class ReserveFile {
     this.file = folder.resolve("RESERVE");
   }
 
+  long sizeBytes() {
+    return file.toFile().length();
+  }
+
   /// Appends whole steps, each synced by itself so that the log's syncs do not queue behind all.
   synchronized void grow(long bytes) {
     long missing = bytes - file.toFile().length();

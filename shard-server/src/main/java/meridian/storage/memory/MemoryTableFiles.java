@@ -63,6 +63,11 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
   }
 
   @Override
+  public long reserveBytes() {
+    return reserveBytes;
+  }
+
+  @Override
   public void growReserve(long bytes) {
     if (bytes > reserveBytes && freeBytes() >= 2 * (bytes - reserveBytes)) {
       reserveBytes = bytes;

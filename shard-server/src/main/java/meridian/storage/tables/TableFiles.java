@@ -40,6 +40,8 @@ public interface TableFiles extends AutoCloseable {
 
   void delete(long file);
 
+  long reserveBytes();
+
   /// Enlarges the reserve, which only occupies space, if twice the added size is free.
   void growReserve(long bytes);
 

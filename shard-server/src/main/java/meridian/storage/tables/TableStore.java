@@ -51,6 +51,9 @@ public class TableStore extends TableReader implements StateStore {
   /// The last number that was given to a file.
   private long lastFile;
 
+  /// The largest reserve that a failed flush has found. It may never have reached its full size.
+  private long reservePeakBytes;
+
   /// Opens a store.
   ///
   /// @throws StoreUnusable if the catalog is damaged
@@ -102,7 +105,8 @@ public class TableStore extends TableReader implements StateStore {
       commit(shard, next);
     } catch (LogStore.NoSpace full) {
       files.delete(file);
-      long reserve = reserveBytes();
+      reservePeakBytes = Math.max(reservePeakBytes, files.reserveBytes());
+      long reserve = Math.min(reserveBytes(), reservePeakBytes);
       files.shrinkReserve(reserve - reserve / RESERVE_SHARES);
       throw full;
     }

@@ -138,6 +138,11 @@ class MergeStepTest {
     }
 
     @Override
+    public long reserveBytes() {
+      return stored.reserveBytes();
+    }
+
+    @Override
     public void growReserve(long bytes) {
       stored.growReserve(bytes);
     }

@@ -215,6 +215,25 @@ class TableDamageTest {
     assertTrue(disk.freeBytes() > KEYS / 2 * 500, disk.freeBytes() + " bytes are free");
   }
 
+  /// The reserve grows only every few seconds, and only while twice the difference is free.
+  @Test
+  void aReserveBelowItsFullSizeStillLetsDeletionsThrough() {
+    MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(new TableOptions(4_096, 24_000, 1.0 / 3), () -> false);
+    disk.openState().flush(versions(1, 1, Optional.of(Value.wrap(new byte[500]))));
+    disk.fillUp();
+    disk.configure(new TableOptions(4_096, 64_000, 1.0 / 3), () -> false);
+    TableStore store = disk.openState();
+    StateFlush deletions = versions(2, 2, Optional.empty());
+    assertThrows(LogStore.NoSpace.class, () -> store.flush(deletions));
+    long released = disk.freeBytes();
+    assertThrows(
+        LogStore.NoSpace.class,
+        () -> store.flush(versions(2, 1, Optional.of(Value.wrap(new byte[500])))));
+    assertEquals(released, disk.freeBytes());
+    store.flush(deletions);
+  }
+
   private static StateFlush versions(long slot, int keyStep, Optional<Value> value) {
     List<SnapshotRow> rows = new ArrayList<>();
     for (int number = 0; number < KEYS; number += keyStep) {
