@@ -172,7 +172,8 @@ final class MemberChange {
       machine.requestLoggedVoting(now);
     }
     boolean removes = !next.containsAll(newest.members());
-    if (isReady && (!machine.mayChangeMembers() || (removes && !machine.mayRemoveMembers()))) {
+    if (isReady
+        && (!machine.mayChangeMembers() || (removes && !machine.mayRemoveMembers(next, now)))) {
       return;
     }
     if (isReady && replica.mayPropose() && !configuredIn.equals(leader.ballot())) {

@@ -70,7 +70,7 @@ public interface StateMachine {
 
   /// Returns whether a new configuration may omit a member. It may not while one could hold the
   /// last copy of some rows (rule M32).
-  default boolean mayRemoveMembers() {
+  default boolean mayRemoveMembers(List<NodeId> next, Now now) {
     return true;
   }
 

@@ -582,8 +582,13 @@ public final class ShardReplica implements StateMachine {
   }
 
   @Override
-  public boolean mayRemoveMembers() {
-    return !hasGaps();
+  public boolean mayRemoveMembers(List<NodeId> next, Now now) {
+    // A new member has copied this leader's state. Without one, the leader must be intact.
+    boolean keepsCopy =
+        next.contains(group.self())
+            ? !group.configuration().members().containsAll(next) || state.damage(id()).isEmpty()
+            : !synchronizer.isPeerRepairing(now);
+    return keepsCopy && !hasGaps();
   }
 
   /// Whether an absent member may hold the last copy of some rows (rule M32).

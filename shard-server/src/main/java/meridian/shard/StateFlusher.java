@@ -186,7 +186,7 @@ final class StateFlusher {
   /// stored state by the ballot of its last applied barrier, which would be older than the ballot
   /// that chose the flushed entries. The rebuild could then prefer another replica's outdated log
   /// (rule N13).
-  private boolean mayBeStalledBeforeBarrier() {
+  boolean mayBeStalledBeforeBarrier() {
     return replica().applied() < replica().acceptor().chosenThrough()
         && shardState().barrier().isBelow(replica().ballot());
   }

@@ -26,6 +26,9 @@ import meridian.storage.StateFlush;
 /// Exchanges stored state with other replicas: snapshots for those that lag, and repairs for
 /// damaged records. It orders the resulting writes with the regular flushes of the [StateFlusher].
 final class StateSynchronizer {
+  /// A damaged replica asks all members for a repair more often than this.
+  private static final long REPAIRING_MICROS = 5_000_000;
+
   private final ShardReplica owner;
   private final StateFlusher flusher;
   private final SnapshotSender sender;
@@ -38,6 +41,9 @@ final class StateSynchronizer {
 
   /// The damage to declare as a gap once the flush in progress has ended.
   private Optional<StateExtent> pendingGap = Optional.empty();
+
+  /// Until when some peer counts as damaged, because it has asked for a repair.
+  private long peerRepairsUntilMicros = Long.MIN_VALUE;
 
   StateSynchronizer(
       ShardReplica owner,
@@ -94,7 +100,8 @@ final class StateSynchronizer {
   /// limit (rule M7). The sender might also need one of those versions to repair its own state, and
   /// repairs are served only from disk.
   ///
-  /// If damage prevents the flush, the replica waits until that is repaired.
+  /// If damage prevents the flush, the replica waits until that is repaired. If a missing parcel
+  /// does, it accepts the offer, since no peer may be able to send those keys (rule H18).
   ///
   /// A replica whose log reaches the bound of a gap first stores the state of that slot, since the
   /// transfer discards the log, and the gap could then never be filled (rule M32).
@@ -105,7 +112,8 @@ final class StateSynchronizer {
     long chosen = replica().acceptor().chosenThrough();
     long stored = flusher.flushedMetadata().slot();
     boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
-    if (flusher.bufferedBytes() == 0 && !mayFillGap) {
+    boolean isStuck = repairer.isFetching() && flusher.mayBeStalledBeforeBarrier();
+    if ((flusher.bufferedBytes() == 0 && !mayFillGap) || isStuck) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {
       flusher.flush(now, out);
@@ -120,6 +128,9 @@ final class StateSynchronizer {
         .leader()
         .filter(leader -> leader.ballot().equals(m.ballot()))
         .ifPresent(leader -> leader.shown(m.slot()));
+    if (m.isRepair()) {
+      peerRepairsUntilMicros = now.monotonicMicros() + REPAIRING_MICROS;
+    }
     ShardMetadata flushed = flusher.flushedMetadata();
     boolean isTooOld = flushed.slot() < m.slot() || !flushed.isComplete();
     if (m.isRepair() && isTooOld && shardState().slot() >= m.slot() && shardState().isComplete()) {
@@ -132,11 +143,27 @@ final class StateSynchronizer {
         sender.onFetch(m, from, replica().slotFirstToSend(), now, out);
       } catch (CorruptRecord damaged) {
         repairer.found(damaged);
-        if (m.acceptsGaps() && mayDeclareGap(damaged.extent(), from)) {
-          passOver(damaged.extent(), from, now, out);
-        }
+        onDamagedChunk(m, damaged.extent(), from, now, out);
       }
     }
+  }
+
+  private void onDamagedChunk(
+      StateMessage.SnapshotFetch m, StateExtent damaged, NodeId from, Now now, Effects out) {
+    boolean mayPass = m.acceptsGaps() && mayDeclareGap(damaged, from);
+    if (m.isRepair()) {
+      sender.refuseRepair(m, damaged, from, out);
+      if (mayPass) {
+        // The peer lacks a parcel, and only a transfer can pass over the damage (rule H18).
+        owner.offerSnapshot(from, replica().ballot(), out);
+      }
+    } else if (mayPass) {
+      passOver(damaged, from, now, out);
+    }
+  }
+
+  boolean isPeerRepairing(Now now) {
+    return now.monotonicMicros() < peerRepairsUntilMicros;
   }
 
   /// Declares a gap as a last resort. The receiver may have the last copy that fills an earlier
@@ -249,6 +276,10 @@ final class StateSynchronizer {
   void repairIfDue(Now now, Effects out) {
     if (receiver.isReceiving()) {
       repairer.abandon();
+      if (repairer.isFetching()) {
+        // A replica that lacks only a parcel has the log, so a new leader offers it nothing.
+        receiver.follow(replica().acceptor().logBallot());
+      }
     } else if (!flusher.isFlushing()) {
       repairer.requestIfDue(flusher.flushedMetadata(), replica().ballot(), now, out);
     }

@@ -81,7 +81,7 @@ public sealed interface StateMessage extends Message {
   ///
   /// @param piecesAhead how many further chunks may be sent without a request
   /// @param acceptsGaps whether the receiver knows [SnapshotChunk#gap]. Any other would take the
-  ///   missing rows for deleted
+  ///   missing rows for deleted. A repair gets no gap, but may get the offer of a snapshot
   record SnapshotFetch(
       ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead, boolean acceptsGaps)
       implements StateMessage {
@@ -93,6 +93,10 @@ public sealed interface StateMessage extends Message {
     /// Returns a request for a single chunk, from any state that is no older than `slot`.
     public static SnapshotFetch ofRepair(ShardId shard, Ballot ballot, long slot, Cursor after) {
       return new SnapshotFetch(shard, ballot, slot, after, 0);
+    }
+
+    public SnapshotFetch acceptingGaps(boolean accepts) {
+      return new SnapshotFetch(shard, ballot, slot, after, piecesAhead, accepts);
     }
 
     /// Whether this is no part of a transfer, so that the asker needs no log from the sender.
@@ -108,7 +112,8 @@ public sealed interface StateMessage extends Message {
   /// @param after the requested cursor
   /// @param sentAtSlot the slot that these rows reflect; 0 if there are none because the snapshot
   ///   is no longer available
-  /// @param next the cursor of the next chunk, or empty if this is the last
+  /// @param next the cursor of the next chunk, or empty if this is the last. In a refusal, the end
+  ///   of the sender's damage
   /// @param horizon the horizon of the sender's stored state: the rows may lack versions that were
   ///   overwritten before it. Zero from a release that does not send it
   /// @param gap present if the chunk lies in a gap of the sender's state, and so lacks rows

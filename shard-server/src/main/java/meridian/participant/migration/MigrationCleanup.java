@@ -15,6 +15,7 @@ import meridian.participant.group.Group;
 import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Version;
 
 /// Deletes a shard's copies of keys that it has handed off, or that it received for a withdrawn
@@ -81,13 +82,22 @@ final class MigrationCleanup {
   /// entries may start a ledger.
   private void trim(Group group, Voter voter, Effects out) {
     if (group.barrierChosen()) {
-      if (shardState.hasAnyKeyIn(rest)
+      if (mayHaveKeys()
           || shardState.versions().tombstones().stream()
               .anyMatch(
                   one -> shardState.ownership().isIncoming(one) && rest.covers(one.range()))) {
         voter.append(new Command.Trim(rest), out);
       }
       rest = KeyRange.NONE;
+    }
+  }
+
+  /// Damage is discarded too. No peer may be able to repair it, and it would stop transfers.
+  private boolean mayHaveKeys() {
+    try {
+      return shardState.hasAnyKeyIn(rest);
+    } catch (CorruptRecord damaged) {
+      return true;
     }
   }
 

@@ -73,7 +73,8 @@ record ChunkReader(ShardId shard, StateReader state, long chunkBytes) {
     }
   }
 
-  private Content readUpToDamage(Cursor begin, Optional<TxnId> outcomeLast) {
+  /// Like [#read], but ends a chunk at the start of damage even if no row precedes that.
+  Content readUpToDamage(Cursor begin, Optional<TxnId> outcomeLast) {
     try {
       return read(begin, outcomeLast);
     } catch (CorruptRecord damaged) {

@@ -141,6 +141,17 @@ public final class SnapshotReceiver {
     }
   }
 
+  /// Turns to a later leader, as if it had repeated the offer.
+  public void follow(Ballot leading) {
+    incoming
+        .filter(running -> running.ballot.isBelow(leading))
+        .ifPresent(
+            running -> {
+              running.ballot = leading;
+              running.offeredBy = leading.leader();
+            });
+  }
+
   private void ask(Incoming running, StateMessage.Cursor from, Now now, Effects out) {
     running.askedMicros = now.monotonicMicros();
     running.retryMicros = running.askedMicros + RETRY_MICROS;
@@ -156,7 +167,8 @@ public final class SnapshotReceiver {
             running.tables.slot(),
             from,
             CHUNKS_AHEAD,
-            acceptsGaps.getAsBoolean()));
+            // The leader may have the rows that a nearby replica lacks (rule M32).
+            acceptsGaps.getAsBoolean() && running.source.equals(running.offeredBy)));
   }
 
   /// Postpones the retry while a large message from the source is arriving. It may be the awaited

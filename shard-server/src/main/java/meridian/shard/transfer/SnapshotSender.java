@@ -129,7 +129,7 @@ public final class SnapshotSender {
     }
     if (m.slot() > tables.get().slot() || (slotFirst > m.slot() + 1 && !m.isRepair())) {
       // This replica cannot serve a snapshot of that slot.
-      out.send(from, refusal(m, m.after()));
+      out.send(from, refusal(m, m.after(), Optional.empty()));
       return;
     }
     if (m.isRepair()) {
@@ -174,16 +174,26 @@ public final class SnapshotSender {
       NodeId to,
       Effects out) {
     ConsistentStateRead<ChunkReader.Content> read =
-        ConsistentStateRead.of(
-            state,
-            shard,
-            () ->
-                m.acceptsGaps()
-                    ? chunks.readPastGaps(begin, outcomeLast)
-                    : chunks.read(begin, outcomeLast));
+        ConsistentStateRead.of(state, shard, () -> read(m, begin, outcomeLast));
     StateMessage.SnapshotChunk chunk = chunk(m, begin, read.tables(), read.result());
     out.send(to, chunk);
     return chunk.next();
+  }
+
+  private ChunkReader.Content read(
+      StateMessage.SnapshotFetch m, StateMessage.Cursor begin, Optional<TxnId> outcomeLast) {
+    if (m.isRepair()) {
+      return chunks.readUpToDamage(begin, outcomeLast);
+    }
+    return m.acceptsGaps()
+        ? chunks.readPastGaps(begin, outcomeLast)
+        : chunks.read(begin, outcomeLast);
+  }
+
+  /// Tells a peer that its repair starts within this replica's damage, and where that ends.
+  public void refuseRepair(
+      StateMessage.SnapshotFetch m, StateExtent damaged, NodeId to, Effects out) {
+    out.send(to, refusal(m, m.after(), StateMessage.Cursor.after(damaged)));
   }
 
   /// Builds a chunk message, or a refusal if the stored state is partial.
@@ -196,7 +206,7 @@ public final class SnapshotSender {
       ShardMetadata tables,
       ChunkReader.Content content) {
     if (!tables.isComplete()) {
-      return refusal(m, begin);
+      return refusal(m, begin, Optional.empty());
     }
     return new StateMessage.SnapshotChunk(
         shard,
@@ -212,15 +222,8 @@ public final class SnapshotSender {
   }
 
   private StateMessage.SnapshotChunk refusal(
-      StateMessage.SnapshotFetch m, StateMessage.Cursor begin) {
+      StateMessage.SnapshotFetch m, StateMessage.Cursor begin, Optional<StateMessage.Cursor> next) {
     return new StateMessage.SnapshotChunk(
-        shard,
-        m.ballot(),
-        m.slot(),
-        begin,
-        UNAVAILABLE_SLOT,
-        List.of(),
-        List.of(),
-        Optional.empty());
+        shard, m.ballot(), m.slot(), begin, UNAVAILABLE_SLOT, List.of(), List.of(), next);
   }
 }

@@ -75,6 +75,9 @@ public final class StateRepairer {
   /// may not know of it.
   private Optional<StateExtent> wanted = Optional.empty();
 
+  /// The nearest position at which a peer's own damage ends, if one has refused the request.
+  private Optional<Cursor> pastRefusal = Optional.empty();
+
   /// The number of chunks that the unfinished repair has received.
   private int chunks;
 
@@ -127,6 +130,14 @@ public final class StateRepairer {
     }
   }
 
+  public boolean isFetching() {
+    return fetch.isPresent();
+  }
+
+  private boolean isOfFetch() {
+    return repair.equals(fetch.flatMap(Fetch::rest));
+  }
+
   public void cancelFetch() {
     fetch = Optional.empty();
     abandon();
@@ -166,6 +177,7 @@ public final class StateRepairer {
   public void abandon() {
     repair = Optional.empty();
     request = Optional.empty();
+    pastRefusal = Optional.empty();
   }
 
   /// Asks all peers for the next chunk of a repair. No flush may be in progress.
@@ -178,7 +190,13 @@ public final class StateRepairer {
     if (tries == triesMax) {
       // Giving up lets a flush through, and other damage have its turn.
       triesMax = triesMax < TRIES_MAX ? 2 * triesMax : 1;
+      // Peers may have the rest of the extent, although none has its start (rule M33).
+      Optional<Repair> rest =
+          pastRefusal
+              .filter(_ -> !isOfFetch() && urgent().isEmpty())
+              .map(from -> new Repair(repair.orElseThrow().extent(), from));
       abandon();
+      repair = rest;
       return;
     }
     repair = repair.or(() -> fetch.flatMap(Fetch::rest));
@@ -193,7 +211,8 @@ public final class StateRepairer {
               new Request(slotShown(flushed), now.monotonicMicros() + RETRY_MICROS, tries + 1));
       var asking =
           StateMessage.SnapshotFetch.ofRepair(
-              shard, ballot, slotShown(flushed), repair.get().from());
+                  shard, ballot, slotShown(flushed), repair.get().from())
+              .acceptingGaps(isOfFetch());
       peers.get().forEach(peer -> out.send(peer, asking));
     } else {
       abandon();
@@ -241,15 +260,20 @@ public final class StateRepairer {
   ///
   /// @param slotMax the highest slot that the repaired state may reflect
   public Optional<StateFlush> onChunk(SnapshotChunk m, ShardMetadata flushed, long slotMax) {
-    // An older state lacks rows that this replica has flushed, and would never replay.
-    if (m.slot() < slotShown(flushed)
-        || m.sentAtSlot() == SnapshotSender.UNAVAILABLE_SLOT
-        || m.sentAtSlot() > slotMax) {
+    StateExtent damaged = repair.orElseThrow().extent();
+    if (m.sentAtSlot() == SnapshotSender.UNAVAILABLE_SLOT) {
+      m.next()
+          .filter(end -> m.after().isBefore(end) && end.isWithin(damaged))
+          .filter(end -> pastRefusal.map(end::isBefore).orElse(true))
+          .ifPresent(end -> pastRefusal = Optional.of(end));
       return Optional.empty();
     }
-    StateExtent damaged = repair.orElseThrow().extent();
-    boolean isOfFetch = repair.equals(fetch.flatMap(Fetch::rest));
-    request = Optional.empty();
+    // An older state lacks rows that this replica has flushed, and would never replay.
+    if (m.slot() < slotShown(flushed) || m.gap().isPresent() || m.sentAtSlot() > slotMax) {
+      return Optional.empty();
+    }
+    boolean isOfFetch = isOfFetch();
+    abandon();
     repair = m.next().filter(next -> next.isWithin(damaged)).map(next -> new Repair(damaged, next));
     fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
     pollAtMicros = 0;

@@ -241,8 +241,7 @@ class GapTest {
       tell(A, A, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, C, D)));
       fixture.run(1_000_000, A, C, D);
     }
-    assertEquals(
-        List.of(A, B, C), fixture.machines.get(A).replica().group().configuration().members());
+    assertEquals(List.of(A, B, C), members(A));
   }
 
   /// Otherwise the sole survivor of a rebuild would never get a second replica.
@@ -343,6 +342,82 @@ class GapTest {
     loseAllFiles();
     fixture.run(5_000_000, A, B);
     assertTrue(fixture.leads(B));
+  }
+
+  /// B has healed itself and leads, but A and C have not received the rows yet.
+  @Test
+  void aLeaderWithTheLastCopyLeavesOnlyAfterItHasRepairedTheOthers() {
+    leadWithTheLastCopy();
+    for (int second = 0; second < 10; second++) {
+      tell(B, B, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, C)));
+      fixture.run(1_000_000, A, B, C);
+    }
+    fixture.lost = _ -> false;
+    fixture.run(30_000_000, A, B, C);
+    assertEquals(Optional.of(2), size(A, 7));
+    assertEquals(List.of(A, C), members(A));
+  }
+
+  @Test
+  void aTransferTakesNoGapFromANearbyReplicaIfTheLeaderIsIntact() {
+    leadWithTheLastCopy();
+    fixture.machines.put(D, fixture.new Machine(D, fixture.now()));
+    fixture.step(D, new Input.Measured(C, 100));
+    // The first request to a nearby replica fails if that has not stored the snapshot's slot yet.
+    fixture.machines.get(B).isStuck = true;
+    fixture.run(500_000, A, B, C);
+    for (int second = 0; second < 10; second++) {
+      tell(B, B, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A, B, C, D)));
+      fixture.run(1_000_000, A, B, C, D);
+    }
+    assertEquals(Optional.of(2), size(D, 7));
+  }
+
+  private void leadWithTheLastCopy() {
+    damage(7);
+    continueWithoutB();
+    loseRepairs();
+    fixture.run(10_000_000, A, B, C);
+    tell(A, A, new PaxosMessage.TransferLeader(SHARD, B));
+    fixture.run(2_000_000, A, B, C);
+    assertTrue(fixture.leads(B));
+  }
+
+  /// Drops the answers to repair requests, as if the repairs took long.
+  private void loseRepairs() {
+    fixture.lost =
+        letter ->
+            letter.message() instanceof StateMessage.SnapshotChunk chunk
+                && fixture.machines.get(letter.to()).replica().damage().awaits(chunk);
+  }
+
+  @Test
+  void aDamagedLeaderDoesNotBecomeTheOnlyMember() {
+    damage(7);
+    loseRepairs();
+    for (int second = 0; second < 10; second++) {
+      tell(A, A, new PaxosMessage.ChangeMembers(SHARD, 0, List.of(A)));
+      fixture.run(1_000_000, A, B);
+    }
+    fixture.lost = _ -> false;
+    fixture.run(30_000_000, A, B);
+    assertEquals(Optional.of(2), size(A, 7));
+    assertEquals(List.of(A), members(A));
+  }
+
+  @Test
+  void aRepairContinuesBeyondKeysThatNoPeerHas() {
+    loseAllFiles();
+    assertTrue(fixture.machines.get(B).disk.corruptVersion(SHARD, key(3), new Random(1)));
+    fixture.run(60_000_000, A, B);
+    for (int key = 5; key < KEYS; key++) {
+      assertEquals(Optional.of(2), size(A, key));
+    }
+    assertThrows(CorruptRecord.class, () -> size(A, 3));
+  }
+
+  private List<NodeId> members(NodeId node) {
+    return fixture.machines.get(node).replica().group().configuration().members();
   }
 
   private static String name(int key) {
