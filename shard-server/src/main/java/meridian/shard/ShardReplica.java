@@ -506,6 +506,7 @@ public final class ShardReplica implements StateMachine {
       return;
     }
     flusher.restored();
+    repairer.blockedBy(Optional.empty());
     repairer.cancelFetch();
     participant = newParticipant(new VersionStore(owned.id(), state), metadata);
     changes.close();
@@ -532,6 +533,7 @@ public final class ShardReplica implements StateMachine {
       if (shardState().chain().isPresent()) {
         shardState().chain().get().drainTo(chains::append);
       }
+      repairer.blockedBy(Optional.empty());
       flusher.applied(entry);
       parcels.applied(entry, out);
       if (entry.command() instanceof Command.Remap) {
@@ -540,6 +542,7 @@ public final class ShardReplica implements StateMachine {
       return true;
     } catch (CorruptRecord damaged) {
       repairer.found(damaged);
+      repairer.blockedBy(Optional.of(damaged.extent()));
       return false;
     }
   }

@@ -100,8 +100,8 @@ final class StateSynchronizer {
   /// limit (rule M7). The sender might also need one of those versions to repair its own state, and
   /// repairs are served only from disk.
   ///
-  /// If damage prevents the flush, the replica waits until that is repaired. If a missing parcel
-  /// does, it accepts the offer, since no peer may be able to send those keys (rule H18).
+  /// If damage prevents the flush, the replica waits until that is repaired, unless no peer may be
+  /// able to send the rows (rules H18, M33).
   ///
   /// A replica whose log reaches the bound of a gap first stores the state of that slot, since the
   /// transfer discards the log, and the gap could then never be filled (rule M32).
@@ -112,7 +112,7 @@ final class StateSynchronizer {
     long chosen = replica().acceptor().chosenThrough();
     long stored = flusher.flushedMetadata().slot();
     boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
-    boolean isStuck = repairer.isFetching() && flusher.mayBeStalledBeforeBarrier();
+    boolean isStuck = repairer.mayNeedSnapshot() && flusher.mayBeStalledBeforeBarrier();
     if ((flusher.bufferedBytes() == 0 && !mayFillGap) || isStuck) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {
@@ -154,7 +154,7 @@ final class StateSynchronizer {
     if (m.isRepair()) {
       sender.refuseRepair(m, damaged, from, out);
       if (mayPass) {
-        // The peer lacks a parcel, and only a transfer can pass over the damage (rule H18).
+        // The peer cannot apply its log, and only a transfer passes damage (rules H18, M33).
         owner.offerSnapshot(from, replica().ballot(), out);
       }
     } else if (mayPass) {
@@ -236,6 +236,7 @@ final class StateSynchronizer {
 
   private void onRepairChunk(StateMessage.SnapshotChunk m, NodeId from, Now now, Effects out) {
     replica().leader().ifPresent(leading -> leading.shown(m.sentAtSlot()));
+    repairer.noteRefusal(m, from, replica().membership().others());
     if (!flusher.isFlushing() && !receiver.isReceiving()) {
       repairer
           .onChunk(m, flusher.flushedMetadata(), repairSlotMax(m))
@@ -276,8 +277,8 @@ final class StateSynchronizer {
   void repairIfDue(Now now, Effects out) {
     if (receiver.isReceiving()) {
       repairer.abandon();
-      if (repairer.isFetching()) {
-        // A replica that lacks only a parcel has the log, so a new leader offers it nothing.
+      if (repairer.mayNeedSnapshot()) {
+        // This replica has the whole log, so a new leader offers it nothing.
         receiver.follow(replica().acceptor().logBallot());
       }
     } else if (!flusher.isFlushing()) {

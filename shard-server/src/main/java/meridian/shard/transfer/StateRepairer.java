@@ -4,6 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -78,6 +80,14 @@ public final class StateRepairer {
   /// The nearest position at which a peer's own damage ends, if one has refused the request.
   private Optional<Cursor> pastRefusal = Optional.empty();
 
+  /// The damage at which applying has stopped, and the peers that have lost its end too.
+  private Optional<StateExtent> blocking = Optional.empty();
+
+  private final SortedSet<NodeId> refusers = new TreeSet<>();
+
+  /// Whether all other members have. A silent one may still have the rows (rule M33).
+  private boolean isBlockedByLoss;
+
   /// The number of chunks that the unfinished repair has received.
   private int chunks;
 
@@ -130,8 +140,18 @@ public final class StateRepairer {
     }
   }
 
-  public boolean isFetching() {
-    return fetch.isPresent();
+  /// Records the damage that the next entry has met, or that it has met none.
+  public void blockedBy(Optional<StateExtent> damaged) {
+    if (!damaged.equals(blocking)) {
+      blocking = damaged;
+      refusers.clear();
+      isBlockedByLoss = false;
+    }
+  }
+
+  /// Whether the next entry waits for rows that only a snapshot may be able to pass.
+  public boolean mayNeedSnapshot() {
+    return fetch.isPresent() || isBlockedByLoss;
   }
 
   private boolean isOfFetch() {
@@ -212,7 +232,7 @@ public final class StateRepairer {
       var asking =
           StateMessage.SnapshotFetch.ofRepair(
                   shard, ballot, slotShown(flushed), repair.get().from())
-              .acceptingGaps(isOfFetch());
+              .acceptingGaps(isOfFetch() || isBlockedByLoss);
       peers.get().forEach(peer -> out.send(peer, asking));
     } else {
       abandon();
@@ -256,22 +276,35 @@ public final class StateRepairer {
         && repair.filter(running -> running.from().equals(m.after())).isPresent();
   }
 
+  /// Notes where a peer's own damage ends, if an awaited chunk is a refusal that names it.
+  public void noteRefusal(SnapshotChunk m, NodeId from, List<NodeId> otherMembers) {
+    if (m.sentAtSlot() != SnapshotSender.UNAVAILABLE_SLOT || m.next().isEmpty()) {
+      return;
+    }
+    Cursor end = m.next().get();
+    StateExtent damaged = repair.orElseThrow().extent();
+    if (end.isWithin(damaged)) {
+      if (m.after().isBefore(end) && pastRefusal.map(end::isBefore).orElse(true)) {
+        pastRefusal = Optional.of(end);
+      }
+    } else if (blocking.equals(Optional.of(damaged))) {
+      refusers.add(from);
+      isBlockedByLoss = refusers.containsAll(otherMembers);
+    }
+  }
+
   /// Returns the flush that stores an awaited chunk; empty if it is a refusal, too old or too new.
   ///
   /// @param slotMax the highest slot that the repaired state may reflect
   public Optional<StateFlush> onChunk(SnapshotChunk m, ShardMetadata flushed, long slotMax) {
-    StateExtent damaged = repair.orElseThrow().extent();
-    if (m.sentAtSlot() == SnapshotSender.UNAVAILABLE_SLOT) {
-      m.next()
-          .filter(end -> m.after().isBefore(end) && end.isWithin(damaged))
-          .filter(end -> pastRefusal.map(end::isBefore).orElse(true))
-          .ifPresent(end -> pastRefusal = Optional.of(end));
-      return Optional.empty();
-    }
     // An older state lacks rows that this replica has flushed, and would never replay.
-    if (m.slot() < slotShown(flushed) || m.gap().isPresent() || m.sentAtSlot() > slotMax) {
+    if (m.slot() < slotShown(flushed)
+        || m.sentAtSlot() == SnapshotSender.UNAVAILABLE_SLOT
+        || m.gap().isPresent()
+        || m.sentAtSlot() > slotMax) {
       return Optional.empty();
     }
+    StateExtent damaged = repair.orElseThrow().extent();
     boolean isOfFetch = isOfFetch();
     abandon();
     repair = m.next().filter(next -> next.isWithin(damaged)).map(next -> new Repair(damaged, next));

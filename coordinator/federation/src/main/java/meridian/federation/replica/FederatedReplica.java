@@ -261,17 +261,9 @@ public final class FederatedReplica {
       foundByRead = Optional.empty();
       budget.receivedPieces().release(host.shard());
       recovery = Optional.empty();
-      pollDamageAtMicros = now.monotonicMicros() + pauseMicros(progress);
+      pollDamageAtMicros = now.monotonicMicros() + POLL_DAMAGE_MICROS;
       running = load();
     }
-  }
-
-  /// A replica serves no peer during its repair. After a stall, each therefore pauses for another
-  /// time, or they would always stop together (rule D15).
-  private long pauseMicros(StateTransfer.Progress ended) {
-    List<NodeId> replicas = new Committee(domain, knownConfiguration(), host.shard()).replicas();
-    int rank = ended == StateTransfer.Progress.STALLED ? replicas.indexOf(host.self()) : 0;
-    return POLL_DAMAGE_MICROS * (1 + Math.max(0, rank));
   }
 
   private StateRecovery repair(StateFlusher.Frozen at) {

@@ -22,14 +22,15 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
+import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Splits and merges whose keys have unrepairable damage (rules H18, M32).
+/// Splits, merges and additions whose keys have unrepairable damage (rules H18, M32, M33).
 @Tag("slow")
-class DamagedMigrationTest {
+class LostKeysTest {
   private static final ShardId TARGET = new ShardId(2);
   private static final KeyRange MOVED = KeyRange.from(Key.utf8("m"));
   private static final List<NodeId> ALL = List.of(A, B, C);
@@ -37,7 +38,7 @@ class DamagedMigrationTest {
 
   private final TransferFixture fixture = new TransferFixture(Tuning.DEFAULT);
 
-  DamagedMigrationTest() {
+  LostKeysTest() {
     fixture.run(1_000_000, A, B, C);
     for (String key : List.of("a", "b", "c", "d", "m", "n", "o", "p")) {
       put(SHARD, key);
@@ -89,6 +90,35 @@ class DamagedMigrationTest {
     for (String key : List.of("d", "q")) {
       assertTrue(target(C).shardState().latest(Key.utf8(key)).isPresent());
     }
+  }
+
+  @Test
+  void aFollowerPassesAnAdditionToAKeyThatAllHaveLost() {
+    addWithoutC();
+    damage("b", A, B, C);
+    put(SHARD, "e");
+    fixture.run(60_000_000, A, B, C);
+    assertTrue(source(C).latest(Key.utf8("e")).isPresent());
+  }
+
+  @Test
+  void aFollowerWaitsWithAnAdditionForAnAbsentPeer() {
+    addWithoutC();
+    damage("b", A, C);
+    fixture.run(20_000_000, A, C);
+    assertEquals(List.of(), fixture.machines.get(A).state.gaps(SHARD));
+    fixture.run(20_000_000, A, B, C);
+    assertEquals(
+        Optional.of(Value.number(2)), source(C).latest(Key.utf8("b")).orElseThrow().value());
+  }
+
+  private void addWithoutC() {
+    fixture.write(A, new Write.Add(Key.utf8("b"), 1), A, B);
+    fixture.run(11_000_000, A, B);
+  }
+
+  private ShardState source(NodeId node) {
+    return fixture.machines.get(node).replica().shardState();
   }
 
   private void put(ShardId shard, String key) {
