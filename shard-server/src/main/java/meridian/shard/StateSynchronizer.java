@@ -140,12 +140,25 @@ final class StateSynchronizer {
       }
     } else {
       try {
-        sender.onFetch(m, from, replica().slotFirstToSend(), now, out);
+        sender.onFetch(m, from, slotFirstFor(from), now, out);
       } catch (CorruptRecord damaged) {
         repairer.found(damaged);
         onDamagedChunk(m, damaged.extent(), from, now, out);
       }
     }
+  }
+
+  /// Returns the first slot that a receiver can get. One that follows the log, and only cannot
+  /// apply it, has the truncated entries itself.
+  private long slotFirstFor(NodeId receiving) {
+    long slotFirst = replica().slotFirstToSend();
+    long slotLast = owner.group().log().slotLast();
+    boolean hasLog =
+        replica()
+            .leader()
+            .filter(led -> slotLast - led.lagOf(receiving) + 1 >= slotFirst)
+            .isPresent();
+    return hasLog ? 0 : slotFirst;
   }
 
   private void onDamagedChunk(

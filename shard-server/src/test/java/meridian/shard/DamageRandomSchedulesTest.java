@@ -98,6 +98,9 @@ class DamageRandomSchedulesTest {
     if (keepsCopies) {
       assertTrue(isHealed(), this::describe);
     }
+    if (members().stream().filter(this::isCurrent).anyMatch(this::isStoppedAtAddition)) {
+      return; // No replica can apply it, so the others cannot become complete.
+    }
     for (int key = 0; key < KEYS; key++) {
       Key wanted = key(key);
       long readers = members().stream().filter(node -> canRead(node, wanted)).count();
@@ -318,6 +321,16 @@ class DamageRandomSchedulesTest {
             .allMatch(
                 node ->
                     isCurrent(node) && fixture.machines.get(node).state.damage(SHARD).isEmpty());
+  }
+
+  private boolean isStoppedAtAddition(NodeId node) {
+    ShardReplica replica = replica(node).orElseThrow();
+    return replica.lag() > 0
+        && replica.unapplied().stream()
+            .limit(1)
+            .flatMap(entry -> replica.shardState().settledBy(entry.command()).stream())
+            .flatMap(part -> part.writes().stream())
+            .anyMatch(write -> write instanceof Write.Add && !canRead(node, write.key()));
   }
 
   private boolean isCurrent(NodeId node) {

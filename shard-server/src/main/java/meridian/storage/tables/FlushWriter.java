@@ -120,10 +120,12 @@ final class FlushWriter {
   }
 
   /// Isolates an extent's damage, which the scrub may not have reached yet, and turns it into gaps.
+  /// So it does with all overlapping damage, which could not be declared at a later slot.
   private RowSet withGaps(RowSet stored, StateExtent extent) {
     RowSpan span = RowKeys.spanOf(extent);
     RowSet rows = stored;
-    for (RowSet before = RowSet.EMPTY; !rows.equals(before); ) {
+    RowSpan searched = span;
+    for (RowSet before = RowSet.EMPTY; !rows.equals(before) || !span.equals(searched); ) {
       before = rows;
       try {
         RowCursor cursor = runs.uncached().allRows(rows.runs(), span);
@@ -133,6 +135,8 @@ final class FlushWriter {
       } catch (DamagedBlock damage) {
         rows = rows.isolating(damage, runs::clip);
       }
+      searched = span;
+      span = rows.withOverlappingDamage(span);
     }
     ShardMetadata metadata = flush.tables();
     // The timestamps of other rows than versions differ between replicas.

@@ -119,12 +119,23 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
                     : slice));
   }
 
+  /// Extends a span by the keys of the damaged slices that overlap it.
+  RowSpan withOverlappingDamage(RowSpan span) {
+    return damaged.stream()
+        .filter(slice -> !slice.isGap() && slice.span().overlaps(span))
+        .map(slice -> RowSpan.of(slice.span().keys()))
+        .reduce(
+            span,
+            (a, b) ->
+                new RowSpan(RowPosition.min(a.from(), b.from()), RowPosition.max(a.to(), b.to())));
+  }
+
   RowSet withoutGaps() {
     return new RowSet(runs, damaged.stream().filter(slice -> !slice.isGap()).toList());
   }
 
   RowSet withDamaged(Slice slice) {
-    return new RowSet(runs, Stream.concat(damaged.stream(), Stream.of(slice)).toList());
+    return new RowSet(runs, Stream.concat(damaged.stream(), Stream.of(slice)).distinct().toList());
   }
 
   static RowSet read(Decoder in) {

@@ -416,6 +416,31 @@ class GapTest {
     assertThrows(CorruptRecord.class, () -> size(A, 3));
   }
 
+  /// C has all entries, so the leader archives none for it.
+  @Test
+  void aFollowerThatCannotApplyItsLogCompletesASlowTransfer() {
+    writeAll(100, A, B);
+    fixture.write(A, new Write.Put(key(7), Value.number(1)), A, B);
+    fixture.run(5_000_000, A, B, C);
+    loseRepairs();
+    assertTrue(fixture.machines.get(C).disk.corruptVersion(SHARD, key(7), new Random(1)));
+    fixture.write(A, new Write.Add(key(7), 1), A, B, C);
+    fixture.run(3_000_000, A, B, C);
+    damage(7);
+    assertTrue(fixture.machines.get(B).disk.corruptVersion(SHARD, key(7), new Random(1)));
+    fixture.lost = _ -> false;
+    fixture.machines.get(C).isSlow = true;
+    fixture.machines.get(C).isStuck = true;
+    long stuck = fixture.slot(C);
+    assertTrue(stuck + 5 < fixture.slot(A));
+    for (int step = 0; step < 600 && fixture.slot(C) == stuck; step++) {
+      fixture.write(fixture.leads(A) ? A : B, "a", 1_000, A, B, C);
+      fixture.run(100_000, A, B, C);
+      fixture.endFlush(C);
+    }
+    assertTrue(fixture.slot(C) > stuck);
+  }
+
   private List<NodeId> members(NodeId node) {
     return fixture.machines.get(node).replica().group().configuration().members();
   }

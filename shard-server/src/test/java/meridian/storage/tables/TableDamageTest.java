@@ -25,6 +25,7 @@ import meridian.storage.Samples;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;
+import meridian.storage.StateGap;
 import meridian.storage.StateReader;
 import meridian.storage.StateStoreContract;
 import meridian.storage.StoredRows;
@@ -193,6 +194,23 @@ class TableDamageTest {
     assertEquals(
         Optional.of(4L),
         reopened.ignoringGaps().version(SHARD, key(2), Timestamp.MAX).map(Version::slot));
+  }
+
+  @Test
+  void aGapIncludesAllOverlappingDamageOnce() {
+    TableStore store = new MemoryDisk(new WireRecordFormat()).openState();
+    for (int first : List.of(0, 2, 4, 4, 8)) {
+      store.markDamaged(SHARD, extent(first, first + 3));
+    }
+    var declaration = new StateFlush.Effect.DeclaresGaps(extent(0, 1));
+    store.flush(StateFlush.of(SHARD, Samples.tables(1, 0), declaration));
+    assertEquals(
+        List.of(extent(0, 3), extent(2, 5), extent(4, 7)),
+        store.gaps(SHARD).stream().map(StateGap::extent).toList());
+  }
+
+  private static StateExtent extent(int from, int to) {
+    return new StateExtent.Versions(RowSpan.of(KeyRange.of(key(from), key(to))));
   }
 
   /// Rule M34.
