@@ -18,8 +18,15 @@ final class MergeQueue {
   /// Each flush repays this fraction of a table's size of the debt.
   private static final int FLUSHES_PER_TABLE = 32;
 
+  /// One of this many steps goes to the job that has waited longest.
+  private static final int STEPS_PER_FAIR_STEP = 3;
+
   private final MergePolicy policy;
+
+  /// In the order of their last steps.
   private final List<MergeJob> jobs = new ArrayList<>();
+
+  private long steps;
 
   /// The size of what collections expected to drop, but had to keep. No further one starts until
   /// flushes have repaid it, so that such rows are not rewritten in a loop.
@@ -61,8 +68,9 @@ final class MergeQueue {
     return settlement;
   }
 
-  /// Starts the merges that are due, and returns the one to advance: the smallest, so that a large
-  /// one does not let runs accumulate.
+  /// Starts the merges that are due, and returns the one to advance. That is mostly the smallest,
+  /// so that a large one does not let runs accumulate. Were it always, a steady supply of small
+  /// ones would starve the others, and their runs could never be collected.
   Optional<MergeJob> next(RowSet rows, long horizonSlot) {
     List<Run> idle =
         rows.runs().stream()
@@ -83,7 +91,9 @@ final class MergeQueue {
             : Optional.<MergeJob>empty())
         .or(() -> policy.combination(idle))
         .ifPresent(jobs::add);
-    return jobs.stream().min(Comparator.comparingLong(MergeJob::bytes));
+    return steps % STEPS_PER_FAIR_STEP == STEPS_PER_FAIR_STEP - 1
+        ? jobs.stream().findFirst()
+        : jobs.stream().min(Comparator.comparingLong(MergeJob::bytes));
   }
 
   private Optional<MergeJob> settling(RowSet rows, Settlement settled) {
@@ -105,6 +115,7 @@ final class MergeQueue {
   ///
   /// @param keptBytes the size of the garbage that the step has kept
   void advanced(MergeJob job, RowPosition next, long keptBytes) {
+    steps++;
     jobs.remove(job);
     MergeJob rest = job.from(next);
     if (!rest.rest().isEmpty()) {

@@ -9,7 +9,7 @@ import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 import org.junit.jupiter.api.Test;
 
-/// A collection that has to keep deletions must not postpone one that can drop them.
+/// No order of merges postpones the collection of garbage for long.
 class MergeQueueTest {
   private static final long HORIZON = 100;
   private static final long LARGE = 100 << 20;
@@ -38,6 +38,12 @@ class MergeQueueTest {
     runs.add(new Run(id, List.of(new Slice(table, RowSpan.ALL, bytes))));
   }
 
+  private void addFourRuns(long bytes) {
+    for (int i = 0; i < 4; i++) {
+      add(bytes, 1_000, 0, 1);
+    }
+  }
+
   private Optional<MergeJob> next(long horizonSlot) {
     return queue.next(new RowSet(runs, List.of()), horizonSlot);
   }
@@ -49,14 +55,25 @@ class MergeQueueTest {
 
   @Test
   void aCollectionWaitsForOldRunsThatAreBeingCombined() {
-    for (int i = 0; i < 4; i++) {
-      add(LARGE, 1_000, 0, 1);
-    }
+    addFourRuns(LARGE);
     MergeJob combination = next(0).orElseThrow();
     add(LARGE + 1, 1_000, 1_000, 2);
     assertEquals(Optional.of(combination), next(HORIZON));
     finish(combination, 0);
     assertEquals(MergeJob.Purpose.COLLECT, next(HORIZON).orElseThrow().purpose());
+  }
+
+  @Test
+  void smallMergesDoNotStarveALargeOne() {
+    addFourRuns(LARGE);
+    MergeJob large = next(0).orElseThrow();
+    addFourRuns(1);
+    List<MergeJob> advanced = new ArrayList<>();
+    for (int step = 0; step < 3; step++) {
+      advanced.add(next(0).orElseThrow());
+      finish(advanced.getLast(), 0); // its runs remain, like those of further flushes
+    }
+    assertEquals(2, advanced.indexOf(large));
   }
 
   @Test
