@@ -83,6 +83,10 @@ final class H2Statement implements AutoCloseable {
     return all;
   }
 
+  Statement settings() {
+    return settings;
+  }
+
   String sql() {
     return source.sql();
   }
@@ -144,7 +148,9 @@ final class H2Statement implements AutoCloseable {
     boolean wantsKeys = !request.keys().equals(Statement.NO_GENERATED_KEYS);
     return new Outcome(
         Optional.empty(),
-        current.createsTable() ? session.rowsAdded() : h2.getLargeUpdateCount(),
+        current.createsTable()
+            ? session.rowsAdded()
+            : h2.getLargeUpdateCount() - session.routines().rowsSkipped(),
         wantsKeys ? Optional.of(h2.getGeneratedKeys()) : Optional.empty());
   }
 

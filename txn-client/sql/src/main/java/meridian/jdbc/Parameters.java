@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Calendar;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TimeZone;
 import meridian.model.Limits;
@@ -54,6 +55,10 @@ final class Parameters {
 
   private Parameters(@Nullable Value[] values) {
     this.values = values;
+  }
+
+  static Parameters of(List<Value> values) {
+    return new Parameters(values.toArray(Value[]::new));
   }
 
   Parameters copy() {

@@ -13,7 +13,12 @@ import meridian.jdbc.H2Statement.Request;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.routine.SessionCall;
+import meridian.sql.syntax.Control;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.StatementText;
 import org.h2.jdbc.JdbcConnection;
+import org.h2.value.Value;
 
 /// One call of an `execute` method: it runs statements through the session.
 ///
@@ -72,6 +77,24 @@ record StatementExecution(
   }
 
   Result one(H2Statement statement, Parameters values, boolean mayStream) throws SQLException {
+    try {
+      return run(statement, values, mayStream);
+    } catch (SessionCall call) {
+      if (session.profile() == Profile.GATEWAY) {
+        throw call; // a gateway runs more kinds of statements
+      }
+      var program = new SessionProgram(this, statement.settings());
+      Value value = program.atomically(() -> call.run(session.routines().stack(), program));
+      StatementText query = StatementText.of(call.result(), Profile.GATEWAY);
+      return run(
+          new H2Statement(session, query, statement.settings()),
+          Parameters.of(List.of(value)),
+          false);
+    }
+  }
+
+  private Result run(H2Statement statement, Parameters values, boolean mayStream)
+      throws SQLException {
     if (!statement.actions().isEmpty()) {
       return atomically(statement.actions(), values);
     }
@@ -157,6 +180,7 @@ record StatementExecution(
               keys.add((JdbcConnection) session.h2(), outcome.keys().get());
             }
           }
+          session.routines().endBatch();
           return new Counts(counts, keys.all());
         });
   }
@@ -193,6 +217,15 @@ record StatementExecution(
   }
 
   private Outcome control(H2Statement statement, ClassifiedStatement plan) throws SQLException {
+    if (plan.control().orElseThrow() instanceof Control.Do(String body)
+        && request.expected() != Expected.ROWS) {
+      var program = new SessionProgram(this, statement.settings());
+      return program.atomically(
+          () -> {
+            session.routines().stack().block(program, body);
+            return Outcome.NOTHING;
+          });
+    }
     Optional<String> query = session.control(plan);
     if (query.isEmpty() && request.expected() == Expected.ROWS) {
       throw noRows();

@@ -35,7 +35,7 @@ record ControlStatements(
       case Control.OnDatabase statement -> new DatabaseStatements(session, warnings).run(statement);
       case Grant grant -> grant(grant);
       case Control.VacuousGrant() ->
-          warnings.accept("no privileges were changed: a schema has none of its own");
+          warnings.accept("no privileges were changed: a schema or a function has none of its own");
       case Control.ShowGrants(String grantee) -> {
         return Optional.of(privileges().show(grantee));
       }
@@ -54,6 +54,8 @@ record ControlStatements(
       case Control.SetReads(String level) -> session.setReads(level);
       case Control.Restart restart -> restartSequence(plan, restart);
       case Control.Begin begin -> begin(begin);
+      case Control.Do block ->
+          throw new SQLException("DO runs only through a JDBC statement or a gateway", "0A000");
       case Control.Commit() -> session.commit();
       case Control.Rollback() -> session.rollback();
       case Control.Savepoint(String name) -> session.savepoint(name);

@@ -9,6 +9,7 @@ import meridian.client.PermanentException;
 import meridian.client.StatementScope;
 import meridian.client.Transaction;
 import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.AlterTableSplitter;
@@ -86,6 +87,10 @@ public final class LargeChanges {
         sql,
         () ->
             alteredTable(sql)
+                // The UPDATE would fire them.
+                .filter(
+                    table ->
+                        new RoutineCatalog(engine.catalog()).triggersOf(table.name()).isEmpty())
                 .map(
                     table ->
                         table.columns().stream()

@@ -14,6 +14,7 @@ import meridian.client.RetriableException;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.routine.Report;
 import meridian.txn.LegacyErrorMessages;
 import org.h2.jdbc.JdbcException;
 
@@ -162,8 +163,9 @@ public final class SqlErrorTranslator {
   /// concern the connection, the statement's text, the transaction's state, limits and
   /// cancellation.
   static boolean mayDependOnRows(SQLException error) {
-    return Stream.of("08", "0A", "25", "28", "40", "42", "53", "54", "55", "57")
-        .noneMatch(String.valueOf(error.getSQLState())::startsWith);
+    return error instanceof Report.Raised
+        || Stream.of("08", "0A", "25", "28", "40", "42", "53", "54", "55", "57")
+            .noneMatch(String.valueOf(error.getSQLState())::startsWith);
   }
 
   /// Returns the error for a write in a read-only transaction.

@@ -28,6 +28,7 @@ import meridian.sql.coordination.SharedSequences;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.Routines;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
@@ -117,6 +118,10 @@ public final class SqlSession implements AutoCloseable {
     return new LargeChanges(engine, transaction, locking, planner);
   }
 
+  public Routines routines() {
+    return engine.routines();
+  }
+
   public AdvisoryLocks advisoryLocks() {
     return engine.advisoryLocks();
   }
@@ -163,13 +168,18 @@ public final class SqlSession implements AutoCloseable {
   ///
   /// @return whether the catalog may have changed
   public boolean refresh() throws SQLException {
+    if (routines().isNested()) {
+      return false; // the running statement has all definitions, and checks their version
+    }
     boolean wasPartial = planner.load(Extent.WHOLE);
     return transaction.refreshCatalog() || wasPartial;
   }
 
   /// Loads the changes of other sessions to the [#knownCatalog].
   public void refreshKnown() throws SQLException {
-    transaction.refreshCatalog();
+    if (!routines().isNested()) {
+      transaction.refreshCatalog();
+    }
   }
 
   /// Adds the relation with a name to the [#knownCatalog], and returns it.

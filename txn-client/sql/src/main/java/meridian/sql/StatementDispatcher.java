@@ -88,6 +88,10 @@ final class StatementDispatcher {
       return result;
     } catch (MeridianException failed) {
       throw known.translated(failed);
+    } finally {
+      if (!transaction.isReplaying()) {
+        engine.routines().sendNotices();
+      }
     }
   }
 

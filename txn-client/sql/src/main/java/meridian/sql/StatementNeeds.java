@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Identifiers;
@@ -107,7 +108,10 @@ final class StatementNeeds {
         // An index lies in its table's schema, which its own name need not repeat.
         path.catalog().schema(qualifier).ifPresent(schemas::add);
       }
-      if (name.equalsIgnoreCase("information_schema")) {
+      // A user's function may use any table.
+      if (name.equalsIgnoreCase("information_schema")
+          || name.equalsIgnoreCase(RoutineCatalog.CALL)
+          || (tokens.get(i + 1).is("(") && new RoutineCatalog(path.catalog()).hasShortName(name))) {
         return Extent.WHOLE;
       }
       if (SEQUENCE_CALLS.contains(name.toLowerCase(Locale.ROOT))) {

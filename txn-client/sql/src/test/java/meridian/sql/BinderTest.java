@@ -41,12 +41,12 @@ class BinderTest extends Cases {
   @Test
   void missingFeaturesAreNamed() {
     Map.of(
-            "create trigger g after insert on t execute function f()",
-            "CREATE TRIGGER",
-            "create or replace function f() returns int as $$ select 1; $$ language sql",
-            "CREATE FUNCTION",
-            "do $$ begin end $$",
-            "DO",
+            "create event trigger g on sql_drop execute function f()",
+            "CREATE EVENT TRIGGER",
+            "create or replace procedure f() as $$ select 1; $$ language sql",
+            "CREATE PROCEDURE",
+            "do $$ $$ language plperl",
+            "the language plperl",
             "create table p(a int) partition by range (a)",
             "PARTITION BY",
             "create table p(a tsvector)",

@@ -21,6 +21,10 @@ final class CopyLoader {
   private long batchBytes;
   private long inserted;
   private long received;
+
+  /// How many of the inserted rows a trigger has skipped.
+  private long skipped;
+
   private boolean isInserting;
 
   CopyLoader(
@@ -50,7 +54,7 @@ final class CopyLoader {
     if (!batch.isEmpty()) {
       flush();
     }
-    return inserted;
+    return inserted - skipped;
   }
 
   /// Describes, for an error message, the current row position and how many rows have been
@@ -75,13 +79,14 @@ final class CopyLoader {
 
   private void insertAtomically(List<List<Value>> rows) throws SQLException {
     try {
-      transaction.run(
-          new ExecutableStatement(
-              () -> planner.batch(insert, rows),
-              ExecutableStatement.Effect.CHANGES_ROWS,
-              batchBytes),
-          false);
-      inserted += rows.size();
+      count(
+          rows,
+          transaction.run(
+              new ExecutableStatement(
+                  () -> planner.batch(insert, rows),
+                  ExecutableStatement.Effect.CHANGES_ROWS,
+                  batchBytes),
+              false));
     } catch (SQLException failure) {
       throw TOO_LARGE.equals(failure.getSQLState())
           ? new SQLException(
@@ -92,10 +97,14 @@ final class CopyLoader {
     }
   }
 
+  private void count(List<List<Value>> rows, Result batchResult) {
+    inserted += rows.size();
+    skipped += rows.size() - Long.parseLong(batchResult.tag(0));
+  }
+
   private void commit(List<List<Value>> rows) throws SQLException {
     try {
-      planner.batch(insert, rows);
-      inserted += rows.size();
+      count(rows, planner.batch(insert, rows));
       canceller.restartTimeout();
     } catch (SQLException failure) {
       if (!TOO_LARGE.equals(failure.getSQLState()) || rows.size() == 1) {

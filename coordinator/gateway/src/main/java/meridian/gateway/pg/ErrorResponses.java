@@ -11,10 +11,22 @@ import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.routine.Report;
 
 /// Turns exceptions into error messages.
 final class ErrorResponses {
   static final String STALE_PLAN = "cached plan must not change result type";
+
+  /// The codes of the options of RAISE.
+  static final Map<String, Character> FIELDS =
+      Map.of(
+          "DETAIL", 'D',
+          "HINT", 'H',
+          "CONSTRAINT", 'n',
+          "COLUMN", 'c',
+          "DATATYPE", 'd',
+          "TABLE", 't',
+          "SCHEMA", 's');
 
   /// The location of an error, attached to it as a suppressed exception.
   static final class Context extends Exception {
@@ -38,8 +50,17 @@ final class ErrorResponses {
 
   static BackendMessage.Report of(
       BackendMessage.Severity severity, SQLException failure, Catalog catalog) {
-    PgError error = SqlStates.of(failure, catalog);
     var fields = new TreeMap<Character, String>();
+    Stream.concat(
+            Stream.of(Report.context(failure)).filter(calls -> !calls.isEmpty()),
+            Stream.of(failure.getSuppressed())
+                .filter(Context.class::isInstance)
+                .map(Throwable::getMessage))
+        .forEach(where -> fields.merge('W', where, (inner, outer) -> inner + "\n" + outer));
+    if (failure instanceof Report.Raised raised) {
+      return of(severity, raised.report(), fields);
+    }
+    PgError error = SqlStates.of(failure, catalog);
     error.constraint().ifPresent(name -> fields.put('n', name));
     error
         .table()
@@ -47,9 +68,6 @@ final class ErrorResponses {
         .ifPresent(name -> fields.putAll(Map.of('s', name.schema(), 't', name.name())));
     error.column().ifPresent(name -> fields.put('c', name));
     error.detail().ifPresent(text -> fields.put('D', text));
-    Stream.of(failure.getSuppressed())
-        .filter(Context.class::isInstance)
-        .forEach(where -> fields.put('W', where.getMessage()));
     if (error.state().equals("40001") && isUnavailable(failure)) {
       fields.put(
           'H',
@@ -67,6 +85,15 @@ final class ErrorResponses {
           'R', "RevalidateCachedQuery"); // this name makes drivers prepare the statement again
     }
     return new BackendMessage.Report(severity, error.state(), error.message(), fields);
+  }
+
+  static BackendMessage.Report of(
+      BackendMessage.Severity severity, Report raised, Map<Character, String> context) {
+    var fields = new TreeMap<>(context);
+    raised
+        .fields()
+        .forEach((name, text) -> fields.put(Objects.requireNonNull(FIELDS.get(name)), text));
+    return new BackendMessage.Report(severity, raised.state(), raised.message(), fields);
   }
 
   private static boolean isUnavailable(Throwable failure) {

@@ -27,6 +27,7 @@ import meridian.sql.SqlSession;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.h2.QueryCaches;
+import meridian.sql.routine.SessionCall;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
 import org.h2.value.ValueVarchar;
@@ -45,6 +46,7 @@ final class PgSession implements AutoCloseable {
   private final StatementDescriber describer;
   private final Cursors cursors;
   private final CopyProtocol copy;
+  private final PgPrograms programs;
   private final ActivityView activity;
   private final PlanCachePressure pressure = new PlanCachePressure();
   private final List<String> advancedPortals = new ArrayList<>();
@@ -90,6 +92,8 @@ final class PgSession implements AutoCloseable {
     this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys);
     this.describer = new StatementDescriber(sql, planner, names);
     this.cursors = new Cursors(names, transaction, planner);
+    this.programs = new PgPrograms(this, sql, settings, channel, canceller);
+    sql.routines().connect(programs);
     this.copy = new CopyProtocol(sql, planner, transaction, settings, channel, canceller);
   }
 
@@ -190,8 +194,17 @@ final class PgSession implements AutoCloseable {
       whenAccepted.run(); // these may wait, and have no values
     }
     return switch (command) {
+      case Command.Sql(var statement) when statement.startsWith("DO") -> {
+        whenAccepted.run();
+        yield programs.block(statement);
+      }
       case Command.Sql(var statement) -> {
-        Result result = transaction.run(planner.job(statement, binding), isLast);
+        Result result;
+        try {
+          result = transaction.run(planner.job(statement, binding), isLast);
+        } catch (SessionCall call) {
+          result = programs.call(call);
+        }
         if (statement.startsWith("ALTER")) {
           foreignKeys.observe(statement.nodes());
         }

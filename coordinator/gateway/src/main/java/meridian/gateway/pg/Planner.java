@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import meridian.gateway.pg.catalog.CatalogQuery;
 import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.catalog.Types;
@@ -27,11 +28,13 @@ import meridian.gateway.pg.wire.Column;
 import meridian.sql.ScriptPreparer;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Script;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.types.Type;
 import org.h2.value.Value;
 
 /// Translates statements, and passes them to the SQL engine to be described and run.
@@ -247,10 +250,15 @@ final class Planner implements AutoCloseable {
         emptied.isEmpty() ? work : () -> sql.withoutForeignKeys(emptied, work),
         !statement.isData()
             ? ExecutableStatement.Effect.OTHER
-            : statement.onlyReads()
+            : statement.onlyReads() && !mayCallWriter(statement)
                 ? ExecutableStatement.Effect.READS
                 : ExecutableStatement.Effect.CHANGES_ROWS,
         bytes);
+  }
+
+  private boolean mayCallWriter(EngineStatement statement) {
+    var routines = new RoutineCatalog(sql.knownCatalog());
+    return routines.isAnyNamedIn(statement.text().sql(), routines::mayWrite);
   }
 
   /// Returns what the engine runs for a statement; empty if that has no effect.
@@ -277,13 +285,10 @@ final class Planner implements AutoCloseable {
     }
     if (hasRows) {
       ResultSet rows = prepared.getResultSet();
-      return new Result(
-          tag,
-          statement.isData(),
-          Types.columns(
-              statement.isDescribable() ? sql.resultColumns() : Optional.empty(),
-              rows.getMetaData()),
-          rows);
+      Optional<List<Type.Member>> types =
+          statement.isDescribable() ? sql.resultColumns() : Optional.empty();
+      return new Result(tag, statement.isData(), Types.columns(types, rows.getMetaData()), rows)
+          .typed(types);
     }
     if (statement.isData()) {
       return Result.of(tag + " " + prepared.getLargeUpdateCount());
@@ -310,10 +315,15 @@ final class Planner implements AutoCloseable {
     CatalogQuery query = prepareCatalogQuery(statement, values);
     whenAccepted.run();
     canceller.watch(query.statement());
-    return new Result("SELECT", true, query.columns(), query.execute());
+    return resultOf(query);
   }
 
-  /// Runs a statement in the engine's dialect for each row, atomically.
+  static Result resultOf(CatalogQuery query) throws SQLException {
+    return new Result("SELECT", true, query.columns(), query.execute()).typed(query.types());
+  }
+
+  /// Runs a statement in the engine's dialect for each row, atomically. The result's tag is the
+  /// number of changed rows.
   Result batch(String text, List<List<Value>> rows) throws SQLException {
     try (PreparedStatement statement = driver.prepare(Script.of(text, Profile.GATEWAY))) {
       for (List<Value> row : rows) {
@@ -321,10 +331,12 @@ final class Planner implements AutoCloseable {
         statement.addBatch();
       }
       canceller.watch(statement);
-      statement.executeBatch();
-      return Result.of("");
+      sql.routines().setBatchOneStatement(true);
+      return Result.of(Integer.toString(IntStream.of(statement.executeBatch()).sum()));
     } catch (BatchUpdateException failure) {
       throw failure.getNextException();
+    } finally {
+      sql.routines().setBatchOneStatement(false);
     }
   }
 

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import meridian.gateway.pg.wire.Column;
+import meridian.sql.types.Type;
 import org.h2.jdbc.JdbcResultSet;
 import org.h2.value.Value;
 
@@ -18,6 +19,7 @@ final class Result implements AutoCloseable {
   private final Deque<List<Value>> buffered = new ArrayDeque<>();
   private Optional<ResultSet> unread = Optional.empty();
   private boolean hasAdvanced;
+  private Optional<List<Type.Member>> types = Optional.empty();
 
   /// @param countsRows whether the tag ends with the number of rows sent
   Result(String tag, boolean countsRows, List<Column> columns, List<List<Value>> rows) {
@@ -48,6 +50,16 @@ final class Result implements AutoCloseable {
   /// Returns the result's columns; none for a statement without a result set.
   List<Column> columns() {
     return columns;
+  }
+
+  /// Adds the binder's types, which tell more than the OIDs of the columns.
+  Result typed(Optional<List<Type.Member>> bound) {
+    types = bound;
+    return this;
+  }
+
+  Optional<List<Type.Member>> types() {
+    return types;
   }
 
   boolean hasAdvanced() {

@@ -11,6 +11,7 @@ import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.dialect.SnapshotIds;
 import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
+import meridian.sql.routine.Host;
 
 /// PostgreSQL's transaction states. Outside BEGIN, the statements of one Query message, or between
 /// two Syncs, form an implicit transaction. The store's transaction starts with the first statement
@@ -317,6 +318,10 @@ final class TransactionBlock {
 
   void savepoint(String name) throws SQLException {
     requireExplicit("SAVEPOINT");
+    mark(name);
+  }
+
+  private void mark(String name) throws SQLException {
     int depth = savepoints.size();
     if (depth == SAVEPOINTS_MAX || name.length() > NAME_CHARS_MAX) {
       throw new SQLException(
@@ -340,14 +345,30 @@ final class TransactionBlock {
 
   void rollbackTo(String name) throws SQLException {
     requireExplicit("ROLLBACK TO SAVEPOINT");
-    int depth = depth(name);
+    undoTo(name, depth(name));
+    state = State.EXPLICIT;
+  }
+
+  private void undoTo(String name, int depth) throws SQLException {
     journaled(() -> sql.rollbackTo(name));
     savepoints.subList(depth + 1, savepoints.size()).clear();
     settings.restore(savepoints.getLast().settings());
     listener.rollbackTo(savepoints.getLast().channels());
     foreignKeys.restore(savepoints.getLast().deferredTables());
     names.rollbackTo(savepoints.getLast().portals());
-    state = State.EXPLICIT;
+  }
+
+  /// Sets the savepoint of an exception block, which an implicit transaction may have too.
+  Host.Savepoint protect(String name) throws SQLException {
+    int depth = savepoints.size();
+    mark(name);
+    return keepsChanges -> {
+      if (!keepsChanges) {
+        undoTo(name, depth);
+      }
+      journaled(() -> sql.releaseSavepoint(name));
+      savepoints.subList(depth, savepoints.size()).clear();
+    };
   }
 
   private int depth(String name) throws SQLException {

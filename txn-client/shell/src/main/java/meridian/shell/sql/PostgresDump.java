@@ -42,7 +42,7 @@ final class PostgresDump implements DumpDialect {
   private static final Pattern MEANINGLESS =
       MaskedStatement.pattern(
           "ALTER .* OWNER TO <name>|SET statement_timeout = 0"
-              + "|COMMENT ON (?!TABLE |COLUMN |(?:MATERIALIZED )?VIEW ).*|(?:CREATE|DROP) SCHEMA (?:IF EXISTS )?public"
+              + "|COMMENT ON (?!TABLE |COLUMN |FUNCTION |TRIGGER |(?:MATERIALIZED )?VIEW ).*|(?:CREATE|DROP) SCHEMA (?:IF EXISTS )?public"
               + "|(?:CREATE|ALTER) STATISTICS .*"
               + "|CREATE EXTENSION IF NOT EXISTS plpgsql .*|(?:VACUUM|ANALYZE)\\b.*"
               + "|ALTER TABLE .* (?:CLUSTER ON|REPLICA IDENTITY|SET STATISTICS|SET STORAGE) .*");

@@ -11,8 +11,8 @@ import meridian.sql.syntax.Token;
 /// outside quotes, comments, and the body of a trigger or function.
 final class SqlStatementSplitter {
 
-  /// Triggers and routines with a body. They are unsupported, but the statements in their bodies
-  /// must not run separately.
+  /// SQLite's triggers, and routines with BEGIN ATOMIC. They are unsupported, but the statements in
+  /// their bodies must not run separately.
   private static final Pattern HAS_BODY =
       MaskedStatement.pattern(
           "CREATE (?:OR REPLACE |TEMP |TEMPORARY )?"

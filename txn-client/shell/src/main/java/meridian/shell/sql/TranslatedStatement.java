@@ -21,7 +21,7 @@ record TranslatedStatement(List<String> statements, Optional<String> notice) {
 
   private static final Pattern UNSUPPORTED =
       MaskedStatement.pattern(
-          "CREATE (?:OR REPLACE |TEMP |TEMPORARY |CONSTRAINT )?(FUNCTION|PROCEDURE|AGGREGATE|TRIGGER"
+          "CREATE (?:OR REPLACE |TEMP |TEMPORARY |CONSTRAINT )?(PROCEDURE|AGGREGATE|TRIGGER(?= .*\\bBEGIN\\b)"
               + "|EVENT TRIGGER|RULE|POLICY|COLLATION|OPERATOR|CAST"
               + "|FOREIGN TABLE|VIRTUAL TABLE|PUBLICATION|SUBSCRIPTION) .*"
               + "|CREATE TABLE .*\\) ?(INHERITS|PARTITION BY)\\b.*"

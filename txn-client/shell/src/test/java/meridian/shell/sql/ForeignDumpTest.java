@@ -159,7 +159,7 @@ class ForeignDumpTest {
     sql.run("create table t(a text)");
     assertRefused(POSTGRES + "CREATE POLICY own ON public.t;", "line 2: POLICY is not");
     assertRefused(
-        POSTGRES + "CREATE FUNCTION f() AS $_$ a; $$ b; $_$;", "FUNCTION is not supported");
+        POSTGRES + "CREATE PROCEDURE f() AS $_$ a; $$ b; $_$;", "PROCEDURE is not supported");
     assertRefused(
         POSTGRES + "CREATE UNIQUE INDEX i ON public.t USING btree (soundslike(a));",
         "on an expression");

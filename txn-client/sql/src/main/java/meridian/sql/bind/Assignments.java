@@ -65,12 +65,12 @@ final class Assignments {
     List<Field> columns;
     Sql rows;
     if (insert.source().get() instanceof Query.Values values) {
-      columns = first.apply(values.rows().getFirst().size());
+      columns = first.apply(RoutineCalls.expanded(values.rows().getFirst()).size());
       rows =
           Sql.of(
               "VALUES #",
               values.rows().stream()
-                  .map(row -> Sql.of("(#)", values(row, columns, scope)))
+                  .map(row -> Sql.of("(#)", values(RoutineCalls.expanded(row), columns, scope)))
                   .toList());
       binder.readsAfterWriting |= rows.has(Sql.Trait.SUBQUERY);
     } else {

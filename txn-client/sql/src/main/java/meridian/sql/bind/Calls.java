@@ -67,7 +67,7 @@ final class Calls {
                       "call it in FROM or in the select list"))
           .add(name, arguments);
     }
-    return scalar(name, arguments);
+    return new RoutineCalls(binder).call(call, arguments, () -> scalar(name, arguments));
   }
 
   private static Expr withoutRegclass(Expr value) {

@@ -68,6 +68,8 @@ final class ExpressionBinder {
     return switch (expression) {
       case Expr.Literal literal -> Constants.of(literal.token());
       case Expr.Parameter parameter -> binder.parameters.bind(parameter.number());
+      case Expr.Name name when name.variable().isPresent() ->
+          new RoutineCalls(binder).variable(name, column(name.parts(), scope), scope);
       case Expr.Name name ->
           column(name.parts(), scope).map(Field::value).orElseGet(() -> notColumn(name, scope));
       case Expr.Star star -> wholeRow(range(star, scope));
@@ -352,6 +354,9 @@ final class ExpressionBinder {
       return Typed.of(Type.JSON, "(#).#", value, Token.quoted(name));
     }
     List<Field> fields = fields(value);
+    if (name.equals("*")) {
+      return value;
+    }
     return Scope.find(fields, name)
         .or(() -> Scope.find(fields, name.replaceFirst("^[cC]", "f")))
         .orElseThrow(() -> Scope.noColumn(List.of(name)))
@@ -406,7 +411,7 @@ final class ExpressionBinder {
 
   /// Binds the fields of a row, among which `t.*` stands for all columns of a table.
   List<Typed> withStars(List<Expr> fields, Scope scope) {
-    return fields.stream()
+    return RoutineCalls.expanded(fields).stream()
         .flatMap(
             one ->
                 one instanceof Expr.Star star

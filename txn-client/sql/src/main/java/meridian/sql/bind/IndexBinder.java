@@ -51,6 +51,10 @@ record IndexBinder(Binder binder, Environment.Table table) {
   }
 
   private static BoundKeys.Term term(Statement.Term written, Sql bound) {
+    if (H2Text.of(bound).sql().contains("MERIDIAN_ROUTINE(")) {
+      throw SqlError.unsupported("a user's function in an index", "repeat its expression")
+          .at(written.value().at());
+    }
     if (bound.has(Sql.Trait.SUBQUERY)) {
       throw SqlError.unsupported("a subquery in an index", "use only the columns of the row")
           .at(written.value().at());

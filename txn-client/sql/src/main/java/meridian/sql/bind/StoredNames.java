@@ -3,6 +3,7 @@ package meridian.sql.bind;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.TypeName;
 
 /// Resolves the names of a statement, given as their dotted parts, to those under which H2 knows
@@ -57,4 +58,14 @@ public interface StoredNames {
 
   /// Whether a relation is a view that can give other rows each time that it is read.
   boolean isVolatileView(List<String> name);
+
+  /// A user's function.
+  ///
+  /// @param mayWrite whether a call may change rows or the schema
+  record Function(String signature, FunctionSource source, boolean mayWrite) {}
+
+  /// Returns the functions that a name can mean.
+  List<Function> functions(List<String> name);
+
+  Optional<Function> function(String signature);
 }

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.client.ReadTransaction;
@@ -288,7 +289,7 @@ public record Catalog(
 
   private static Value versionValue(long version, long numberLast, boolean isUpgraded) {
     TupleWriter out = new TupleWriter().integer(version).integer(numberLast);
-    return Value.wrap((isUpgraded ? out.integer(DefinitionCodec.FORMAT_LAST) : out).toBytes());
+    return Value.wrap((isUpgraded ? out.integer(2) : out).toBytes());
   }
 
   private static long[] counts(Value value) {
@@ -338,8 +339,8 @@ public record Catalog(
     var concerned = new TreeSet<Long>();
     var numbers = new TreeSet<>(definitions.keySet());
     numbers.addAll(after.keySet());
-    Set<Long> wereSecond = TableFormats.second(definitions.values());
-    Set<Long> areSecond = TableFormats.second(after.values());
+    ToIntFunction<Definition> oldFormats = TableFormats.of(definitions.values());
+    ToIntFunction<Definition> formats = TableFormats.of(after.values());
     for (long number : numbers) {
       Optional<Definition> before = Optional.ofNullable(definitions.get(number));
       Optional<Definition> now = Optional.ofNullable(after.get(number));
@@ -348,7 +349,8 @@ public record Catalog(
               && old.name().equals(named.name()))) {
         concerned.addAll(shadowedBy(named));
       }
-      if (!before.equals(now) || wereSecond.contains(number) != areSecond.contains(number)) {
+      if (!before.equals(now)
+          || oldFormats.applyAsInt(get(number)) != formats.applyAsInt(get(number))) {
         concerned.add(number);
         Stream.of(before, now)
             .flatMap(Optional::stream)
@@ -379,6 +381,11 @@ public record Catalog(
               .filter(type::isUsedBy)
               .map(TableDefinition::number)
               .toList();
+      case Definition.Trigger trigger ->
+          table(trigger.table()).stream().map(TableDefinition::number).toList();
+      // Any trigger may call it, and a writer reads only the stamp of its table.
+      case Definition.Routine function ->
+          List.copyOf(RoutineCatalog.tablesWithCode(definitions.values()));
       case Definition.Auxiliary other -> List.of();
       case ViewDefinition view -> view.tables();
       case Definition.Sequence sequence ->
@@ -435,13 +442,13 @@ public record Catalog(
     tx.put(
         SqlKeyLayout.version(database()),
         versionValue(version, numberLast, allowsSecondFormat(tx)));
-    Set<Long> second = TableFormats.second(definitions.values());
+    ToIntFunction<Definition> formats = TableFormats.of(definitions.values());
     definitions.forEach(
         (number, definition) -> {
           if (!definition.equals(before.definitions.get(number))) {
             tx.put(
                 SqlKeyLayout.definition(number),
-                DefinitionCodec.encode(definition, second.contains(number)));
+                DefinitionCodec.encode(definition, formats.applyAsInt(definition)));
             if (definition instanceof TableDefinition table) {
               tx.put(SqlKeyLayout.stamp(number), Value.number(table.stamp()));
             } else if (definition instanceof Definition.Dropped gone && gone.index() == 0) {

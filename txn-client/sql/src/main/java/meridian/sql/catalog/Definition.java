@@ -9,6 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.KeyRange;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.TriggerSource;
 
 /// An object in the catalog, identified by a number that is never reused.
 public sealed interface Definition {
@@ -86,6 +88,41 @@ public sealed interface Definition {
 
   /// The record of a CREATE EXTENSION. Its functions are built in.
   record Extension(long number, String name, String schema) implements Auxiliary {}
+
+  /// A user's function. Several may have one name, with different types of parameters.
+  record Routine(long number, String name, FunctionSource source, String comment)
+      implements Auxiliary {
+    /// The text by which stored SQL calls it.
+    public String signature() {
+      return name + "(" + String.join(", ", source.types()) + ")";
+    }
+  }
+
+  /// A trigger.
+  ///
+  /// @param table the stored name of its table, whose number may change
+  /// @param function the number of its [Routine]
+  record Trigger(
+      long number,
+      String table,
+      long function,
+      TriggerSource source,
+      boolean isEnabled,
+      String comment)
+      implements Auxiliary {
+    @Override
+    public String name() {
+      return source.name();
+    }
+
+    public Trigger on(String otherTable, TriggerSource otherSource) {
+      return new Trigger(number, otherTable, function, otherSource, isEnabled, comment);
+    }
+
+    public Trigger with(boolean fires, String otherComment) {
+      return new Trigger(number, table, function, source, fires, otherComment);
+    }
+  }
 
   /// An enum, with its labels in sort order. Rows and indexes store the labels as text.
   record EnumType(long number, String name, List<String> labels) implements UserType {

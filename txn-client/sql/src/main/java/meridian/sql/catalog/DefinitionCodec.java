@@ -20,8 +20,8 @@ import meridian.sql.syntax.ConstraintTiming;
 /// The encoding is permanent: every later release must read it, and a new layout needs a new format
 /// number.
 final class DefinitionCodec {
-  /// The latest format. A definition has format 1 unless it needs this one; see [TableFormats].
-  static final long FORMAT_LAST = 2;
+  /// The latest format. A definition has the earliest that it can; see [TableFormats].
+  static final long FORMAT_LAST = 3;
 
   /// The meaning of the SQL text in a table or a view. It follows their other fields, where earlier
   /// releases ignore it. A definition without one has dialect 1, the meaning of release 0.3.0.
@@ -36,6 +36,8 @@ final class DefinitionCodec {
   private static final int ENUM = 6;
   private static final int EXTENSION = 7;
   private static final int DOMAIN = 8;
+  private static final int FUNCTION = 9;
+  private static final int TRIGGER = 10;
 
   private static final int NOTHING = 0;
   private static final int DEFAULT = 1;
@@ -48,11 +50,8 @@ final class DefinitionCodec {
 
   private DefinitionCodec() {}
 
-  static Value encode(Definition definition, boolean needsLastFormat) {
-    var out =
-        new TupleWriter()
-            .integer(
-                needsLastFormat || definition instanceof Definition.Auxiliary ? FORMAT_LAST : 1);
+  static Value encode(Definition definition, int format) {
+    var out = new TupleWriter().integer(format);
     switch (definition) {
       // An earlier driver reserves the first text as a table's name, so it is not the object's own.
       case Definition.Schema schema ->
@@ -77,7 +76,11 @@ final class DefinitionCodec {
         domain.initial().ifPresentOrElse(term -> write(out, term), out::nullValue);
         writeAll(out, domain.checks(), check -> write(out.text(check.name()), check.condition()));
       }
-      case TableDefinition table -> write(out, table, needsLastFormat);
+      case Definition.Routine function ->
+          RoutineCodec.write(out.text("function " + function.name()).integer(FUNCTION), function);
+      case Definition.Trigger trigger ->
+          RoutineCodec.write(out.text("trigger " + trigger.name()).integer(TRIGGER), trigger);
+      case TableDefinition table -> write(out, table, format > 1);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
@@ -193,7 +196,7 @@ final class DefinitionCodec {
     writeAll(out, places, out::integer);
   }
 
-  private static <T> void writeAll(TupleWriter out, List<T> all, Consumer<T> write) {
+  static <T> void writeAll(TupleWriter out, List<T> all, Consumer<T> write) {
     out.integer(all.size());
     all.forEach(write);
   }
@@ -223,6 +226,8 @@ final class DefinitionCodec {
                   in.bool(),
                   in.skipIfNull() ? Optional.empty() : Optional.of(term(in)),
                   readAll(in, () -> new Definition.Domain.Check(in.text(), term(in))));
+          case FUNCTION -> RoutineCodec.function(number, in);
+          case TRIGGER -> RoutineCodec.trigger(number, in);
           case EXTENSION -> new Definition.Extension(number, in.text(), in.text());
           case VIEW ->
               new ViewDefinition(
@@ -371,7 +376,7 @@ final class DefinitionCodec {
     return readAll(in, () -> (int) in.integer());
   }
 
-  private static <T> List<T> readAll(TupleReader in, Supplier<T> read) {
+  static <T> List<T> readAll(TupleReader in, Supplier<T> read) {
     int count = (int) in.integer();
     var all = new ArrayList<T>();
     for (int i = 0; i < count; i++) {

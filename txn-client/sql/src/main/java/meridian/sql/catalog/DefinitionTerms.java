@@ -15,7 +15,8 @@ import meridian.sql.syntax.Token;
 /// The terms are stored. A release that adds one must not trust an index written without it.
 final class DefinitionTerms {
   /// Words with which stored SQL reaches objects that it does not name as identifiers.
-  private static final Set<String> INDIRECT = Set.of("NEXTVAL", "CURRVAL", "INFORMATION_SCHEMA");
+  private static final Set<String> INDIRECT =
+      Set.of("NEXTVAL", "CURRVAL", "INFORMATION_SCHEMA", RoutineCatalog.CALL);
 
   private final Set<String> terms = new TreeSet<>();
   private boolean isOpenEnded;
@@ -34,6 +35,10 @@ final class DefinitionTerms {
                 domain.initial().stream(),
                 domain.checks().stream().map(Definition.Domain.Check::condition))
             .forEach(term -> addMentions(term.sql(), false));
+      }
+      case Definition.Trigger trigger -> {
+        addName(trigger.table());
+        isOpenEnded = true; // its function may use any table
       }
       case Definition.Auxiliary other -> terms.add(Extent.COMMON_TERM);
       case Definition.Dropped dropped -> terms.add(Extent.COMMON_TERM);

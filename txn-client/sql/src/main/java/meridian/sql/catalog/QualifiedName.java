@@ -1,6 +1,7 @@
 package meridian.sql.catalog;
 
 import java.util.List;
+import meridian.sql.syntax.Identifiers;
 
 /// The name of an object within its schema. The catalog and H2 have a single namespace, in which an
 /// object outside the default schema is named `schema.name`.
@@ -26,5 +27,10 @@ public record QualifiedName(String schema, String name) {
 
   public String stored() {
     return isDefault(schema) ? name : schema + "." + name;
+  }
+
+  /// The qualified name in PostgreSQL's syntax.
+  public String sql() {
+    return Identifiers.quotedIfNeeded(schema) + "." + Identifiers.quotedIfNeeded(name);
   }
 }

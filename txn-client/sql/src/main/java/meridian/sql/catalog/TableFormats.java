@@ -5,11 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import meridian.model.Loops;
 
 /// Decides which tables are stored in format 2, which the drivers of release 0.3.0 refuse by name.
-/// All others stay in format 1.
+/// Those of release 0.4.0 refuse format 3 likewise. All other tables stay in format 1.
 public final class TableFormats {
   /// The functions that a table may call although release 0.3.0 could not load or alter it.
   public static final Set<String> ADDED_FUNCTIONS =
@@ -27,17 +29,39 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
 
   private TableFormats() {}
 
-  /// Returns the numbers of the tables that use a feature of format 2, and of those connected to
+  /// Returns the format of each definition of a catalog. Format 3 has the layout of format 2. It
+  /// keeps a driver that would not run a table's triggers or functions from using the table.
+  static ToIntFunction<Definition> of(Collection<Definition> definitions) {
+    Set<Long> second = second(definitions);
+    Set<Long> third = connected(definitions, _ -> false);
+    return definition ->
+        switch (definition) {
+          case Definition.Routine _, Definition.Trigger _ -> 3;
+          case Definition.Auxiliary _ -> 2;
+          default ->
+              third.contains(definition.number())
+                  ? 3
+                  : second.contains(definition.number()) ? 2 : 1;
+        };
+  }
+
+  /// Returns the numbers of the tables of format 2 or later.
+  public static Set<Long> second(Collection<Definition> definitions) {
+    return connected(definitions, TableFormats::needsSecond);
+  }
+
+  /// Returns the numbers of the tables that run code or pass a test, and of those connected to
   /// them. An earlier driver would ignore the foreign key of a child that it cannot read, and could
   /// not load a table whose parent or subquery it cannot read.
-  public static Set<Long> second(Collection<Definition> definitions) {
+  private static Set<Long> connected(
+      Collection<Definition> definitions, Predicate<TableDefinition> test) {
     List<TableDefinition> tables =
         definitions.stream()
             .filter(TableDefinition.class::isInstance)
             .map(TableDefinition.class::cast)
             .toList();
-    var numbers = new TreeSet<Long>();
-    tables.stream().filter(TableFormats::needsSecond).forEach(table -> numbers.add(table.number()));
+    var numbers = new TreeSet<>(RoutineCatalog.tablesWithCode(definitions));
+    tables.stream().filter(test).forEach(table -> numbers.add(table.number()));
     if (numbers.isEmpty()) {
       return numbers;
     }

@@ -13,6 +13,7 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -23,7 +24,7 @@ import meridian.sql.syntax.SqlError;
 public record CatalogNames(SearchPath path) implements StoredNames {
   private static final Pattern VOLATILE_CALL =
       Pattern.compile(
-          "\\b(RAND|RANDOM_UUID|SECURE_RAND|CLOCK_TIMESTAMP|NEXTVAL)\\(|NEXT VALUE FOR");
+          "\\b(RAND|RANDOM_UUID|SECURE_RAND|CLOCK_TIMESTAMP|NEXTVAL|MERIDIAN_ROUTINE)\\(|NEXT VALUE FOR");
 
   @Override
   public List<String> schemas() {
@@ -172,5 +173,22 @@ public record CatalogNames(SearchPath path) implements StoredNames {
         .flatMap(found -> found.columnNamed(column))
         .map(ColumnDefinition::filling)
         .orElseGet(ColumnDefinition.Filling.Nothing::new);
+  }
+
+  @Override
+  public List<StoredNames.Function> functions(List<String> name) {
+    return RoutineCatalog.visible(path, name).stream().map(this::described).toList();
+  }
+
+  @Override
+  public Optional<StoredNames.Function> function(String signature) {
+    return new RoutineCatalog(path.catalog()).withSignature(signature).map(this::described);
+  }
+
+  private StoredNames.Function described(Definition.Routine function) {
+    return new StoredNames.Function(
+        function.signature(),
+        function.source(),
+        new RoutineCatalog(path.catalog()).mayWrite(function));
   }
 }

@@ -10,6 +10,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.RoutineAction;
 import meridian.sql.syntax.SchemaAction;
 
 /// The work of one schema change before and after H2 runs its statement.
@@ -107,6 +108,9 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     for (SchemaAction action : bound.statement().actions()) {
       if (action instanceof SchemaAction.OnAuxiliary edit) {
         catalog = new AuxiliaryEdits(this, catalog).apply(edit);
+        catalog = new FunctionEdits(this, catalog).withoutOrphans(edit);
+      } else if (action instanceof RoutineAction edit) {
+        catalog = new TriggerEdits(this, catalog).apply(edit);
       } else if (action instanceof SchemaAction.OnSequence edit) {
         catalog = sequences.apply(edit, catalog);
       } else if (action instanceof SchemaAction.Rename rename) {
@@ -119,6 +123,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     }
     TimingEdits.checkReferencedKeys(catalog);
     new TemporaryEdits(this).check(catalog);
+    catalog = new TriggerEdits(this, catalog).followingTables();
     return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));
   }
 }

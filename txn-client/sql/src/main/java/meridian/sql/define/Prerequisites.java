@@ -79,6 +79,7 @@ final class Prerequisites {
         yield Stream.empty();
       }
       case SchemaAction.OnAuxiliary other -> Stream.empty();
+      case SchemaAction.OnRoutine other -> Stream.empty();
       case SchemaAction.OnSequence other -> Stream.empty();
       case SchemaAction.OnTiming other -> Stream.empty();
       case SchemaAction.DropAtCommit other -> Stream.empty();

@@ -1,8 +1,10 @@
 package meridian.sql.h2;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -14,19 +16,53 @@ import meridian.txn.Entry;
 /// Records the previous values of the keys that a statement writes. H2 evaluates the subqueries of
 /// VALUES, DO UPDATE and RETURNING between or after its writes, and they must not see those writes.
 final class BeforeImages {
-  private final NavigableMap<Key, Optional<Value>> images = new TreeMap<>();
+  private final NavigableMap<Key, Optional<Value>> images;
+
+  /// Those of the statement within which a function or a trigger runs this one.
+  private final Optional<BeforeImages> outer;
+
+  /// Whether `images` are those of the outer statement, whose snapshot this one reads.
+  private final boolean isShared;
+
+  /// The keys that functions and triggers have written during this statement.
+  private final Set<Key> writtenWithin = new HashSet<>();
+
   private boolean isRecording;
 
   /// Whether reads return the recorded previous values. False during foreign key checks and
   /// cascades, which must see the statement's writes.
   private boolean isVisible = true;
 
+  BeforeImages() {
+    this(new TreeMap<>(), Optional.empty(), false);
+  }
+
+  private BeforeImages(
+      NavigableMap<Key, Optional<Value>> images, Optional<BeforeImages> outer, boolean isShared) {
+    this.images = images;
+    this.outer = outer;
+    this.isShared = isShared;
+  }
+
+  /// Returns the images for a statement that runs within this one.
+  BeforeImages nested(boolean seesWrites) {
+    return new BeforeImages(seesWrites ? new TreeMap<>() : images, Optional.of(this), !seesWrites);
+  }
+
   /// Starts an execution of a statement.
   ///
   /// @param isNeeded whether it may read after it has written
   void begin(boolean isNeeded) {
-    images.clear();
+    if (!isShared) {
+      images.clear();
+    }
+    writtenWithin.clear();
     isRecording = isNeeded;
+  }
+
+  /// Records from now on, because the statement will write while it scans.
+  void keep() {
+    isRecording = true;
   }
 
   /// Notes the value of a key that is about to be written.
@@ -34,6 +70,30 @@ final class BeforeImages {
     if (isRecording) {
       images.computeIfAbsent(key, any -> value.get());
     }
+    if (outer.isPresent()) {
+      outer.get().recordWithin(key, value);
+    }
+  }
+
+  private void recordWithin(Key key, Supplier<Optional<Value>> value) {
+    images.computeIfAbsent(key, any -> value.get());
+    writtenWithin.add(key);
+    outer.ifPresent(further -> further.recordWithin(key, value));
+  }
+
+  boolean isWrittenWithin(Key key) {
+    return writtenWithin.contains(key);
+  }
+
+  /// Lets the statement see what its functions and triggers have written so far.
+  void revealWrittenWithin() {
+    writtenWithin.forEach(images::remove);
+    writtenWithin.clear();
+  }
+
+  /// Whether a foreign key is being checked, or is cascading.
+  boolean isChecking() {
+    return !isVisible;
   }
 
   /// Whether a read of a key would not return its current value.

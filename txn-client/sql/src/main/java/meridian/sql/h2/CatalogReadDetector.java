@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 
@@ -37,6 +38,7 @@ final class CatalogReadDetector {
     return text.contains("INFORMATION_SCHEMA")
         || text.contains("ENUM_RANGE")
         || text.contains("MERIDIAN_DOMAIN")
+        || text.contains(RoutineCatalog.CALL)
         || NEXT_VALUE.matcher(text).find()
         || named.stream()
             .anyMatch(

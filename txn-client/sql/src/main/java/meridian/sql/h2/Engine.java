@@ -109,7 +109,9 @@ public final class Engine implements AutoCloseable {
 
   private final List<Runnable> afterRun = new ArrayList<>();
   private WriteStrategy writes = WriteStrategy.DIRECT;
-  private final BeforeImages beforeImages = new BeforeImages();
+  private BeforeImages beforeImages = new BeforeImages();
+  private final Routines routines = new Routines(this);
+  private TriggerQueue triggers = new TriggerQueue();
   private boolean isAltering;
   private boolean isConverting;
   private boolean dropsWithViews;
@@ -482,6 +484,7 @@ public final class Engine implements AutoCloseable {
     dropsWithViews = plan.dropsWithViews();
     keepsForeignKeys = plan.keepsForeignKeys();
     hasReadCatalog = false;
+    routines.discardNotices();
     var begun =
         new SpeculativeRun(
             tx,
@@ -523,6 +526,7 @@ public final class Engine implements AutoCloseable {
     rowsAdded = 0;
     writes = plan.writes();
     writes.begin(parameters);
+    triggers.begin(plan);
     operators.willExecute(plan.operators(), parameters);
     beforeImages.begin(plan.translation().readsAfterWriting());
     hasReadCatalog |= plan.readsCatalog();
@@ -567,13 +571,14 @@ public final class Engine implements AutoCloseable {
   }
 
   /// Throws if [PlanCorrector] failed on the plan of this execution. Any table access throws that
-  /// error too; this check covers statements that access no table.
+  /// error too; this check covers statements that access no table. Then fires AFTER triggers.
   public void didExecute() throws SQLException {
     try {
       corrections.check();
     } catch (RuntimeException failed) {
       throw DbException.toSQLException(failed);
     }
+    routines.endExecution();
   }
 
   /// How many rows this execution has inserted. H2 does not count those of CREATE TABLE AS.
@@ -655,6 +660,59 @@ public final class Engine implements AutoCloseable {
     return existingRows;
   }
 
+  // --- functions and triggers ---
+
+  public Routines routines() {
+    return routines;
+  }
+
+  TriggerQueue triggers() {
+    return triggers;
+  }
+
+  /// Sets the current execution aside, so that a function can run a statement within it.
+  ///
+  /// @param seesWrites whether that statement sees what the current one has written
+  /// @return the action that continues the execution
+  Runnable suspend(boolean seesWrites) {
+    long outerId = executionId;
+    long outerRows = rowsAdded;
+    WriteStrategy outerWrites = writes;
+    BeforeImages outerImages = beforeImages;
+    TriggerQueue outerTriggers = triggers;
+    H2Environment outerEnvironment = environment;
+    Runnable resumeOperators = operators.suspend();
+    beforeImages = outerImages.nested(seesWrites);
+    triggers = new TriggerQueue();
+    return () -> {
+      resumeOperators.run();
+      executionId = outerId;
+      rowsAdded = outerRows;
+      writes = outerWrites;
+      beforeImages = outerImages;
+      triggers = outerTriggers;
+      environment = outerEnvironment;
+    };
+  }
+
+  /// Replaces the environment until a [#suspend]ed execution continues.
+  void useEnvironment(H2Environment nested) {
+    environment = nested;
+  }
+
+  /// Like [#setSearchPath], but keeps the plans, of which some are running.
+  void useSearchPath(List<String> schemas) {
+    searchedSchemas = schemas;
+  }
+
+  void noteCatalogRead() {
+    hasReadCatalog = true;
+  }
+
+  Environment.Table described(KvTable table) {
+    return environment.described(table, "");
+  }
+
   // --- support for tables ---
 
   /// Returns the table with a name, if any.
@@ -681,6 +739,7 @@ public final class Engine implements AutoCloseable {
     definition = Optional.empty();
     writes = WriteStrategy.DIRECT;
     beforeImages.begin(false);
+    triggers = new TriggerQueue();
   }
 
   JoinMemoryBudget joinMemory() {

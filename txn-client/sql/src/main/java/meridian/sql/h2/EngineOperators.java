@@ -20,7 +20,7 @@ final class EngineOperators implements OperatorHost {
   /// The tables by name. Each lives as long as a plan that reads it.
   private final Map<String, WeakReference<OperatorTable>> tables = new WeakHashMap<>();
 
-  private final List<Step> pending = new ArrayList<>();
+  private List<Step> pending = new ArrayList<>();
   private IntFunction<Value> parameters = number -> ValueNull.INSTANCE;
   private Optional<JoinMemoryBudget> memory = Optional.empty();
   private long retained;
@@ -68,6 +68,24 @@ final class EngineOperators implements OperatorHost {
     willExecute(Installed.NONE, number -> ValueNull.INSTANCE);
   }
 
+  /// Sets the current execution aside, and returns the action that continues it.
+  Runnable suspend() {
+    List<Step> outerSteps = pending;
+    IntFunction<Value> outerParameters = parameters;
+    Optional<JoinMemoryBudget> outerMemory = memory;
+    long outerRetained = retained;
+    pending = new ArrayList<>();
+    memory = Optional.empty();
+    retained = 0;
+    return () -> {
+      release();
+      pending = outerSteps;
+      parameters = outerParameters;
+      memory = outerMemory;
+      retained = outerRetained;
+    };
+  }
+
   /// Runs the changes within WITH, once H2 has started the main statement.
   void runSteps() {
     WriteStrategy main = engine.writes();
@@ -80,6 +98,7 @@ final class EngineOperators implements OperatorHost {
     } finally {
       pending.clear();
       engine.setWrites(main);
+      engine.triggers().forgetSkipped();
     }
   }
 

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FormatFunctions;
@@ -79,6 +80,8 @@ final class FunctionAliases {
           EnumFunctions.class,
           "MERIDIAN_ENUM=checked MERIDIAN_ENUM_RANK=rank MERIDIAN_ENUM_AT=at MERIDIAN_ENUM_RANGE=range");
 
+  private static final List<Alias> OF_USERS = of(Routines.class, RoutineCatalog.CALL);
+
   /// The name prefix of the function variants that defaults, checks and generated columns call.
   /// Unlike the functions for queries, these variants must give the same results in every release.
   private static final String STORED = "MERIDIAN_STORED_";
@@ -123,7 +126,7 @@ final class FunctionAliases {
   static void create(SessionLocal admin) {
     admin.lock();
     try {
-      Stream.of(REPLACED, ADDED, IN_TABLES, OF_ENUMS)
+      Stream.of(REPLACED, ADDED, IN_TABLES, OF_ENUMS, OF_USERS)
           .flatMap(List::stream)
           .forEach(one -> add(admin, one));
       admin.commit(true);
@@ -148,6 +151,7 @@ final class FunctionAliases {
     alias.setDeterministic(
         !one.name().startsWith("MERIDIAN_ENUM_")
             && !one.name().equals(EffectFunctions.ALIAS)
+            && !one.name().equals(RoutineCatalog.CALL)
             && !one.name().equals("CLOCK_TIMESTAMP"));
     database.addSchemaObject(session, alias);
   }

@@ -86,7 +86,7 @@ public class H2Environment implements Environment {
                     : Optional.empty());
   }
 
-  private Table described(org.h2.table.Table table, String qualifier) {
+  Table described(org.h2.table.Table table, String qualifier) {
     String sql = qualifier + Token.quoted(table.getName());
     if (table instanceof org.h2.table.TableView view && view.isInvalid()) {
       prepare("SELECT * FROM " + sql); // fails with the reason

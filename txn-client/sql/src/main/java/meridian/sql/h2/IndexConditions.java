@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.correct.CharComparisonBounds;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.PlanTree;
@@ -78,7 +79,8 @@ final class IndexConditions {
 
   private static boolean isVolatile(Expression value) {
     return value instanceof RandFunction
-        || (value instanceof JavaFunction call && call.getName().equals(EffectFunctions.ALIAS))
+        || (value instanceof JavaFunction call
+            && Set.of(EffectFunctions.ALIAS, RoutineCatalog.CALL).contains(call.getName()))
         || PlanTree.operands(value).stream().anyMatch(IndexConditions::isVolatile);
   }
 

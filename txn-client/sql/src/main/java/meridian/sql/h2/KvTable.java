@@ -12,6 +12,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.correct.CancellableRangeOffset;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
+import meridian.sql.syntax.TriggerSource.Event;
 import meridian.txn.Entry;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
@@ -51,6 +52,7 @@ final class KvTable extends TableBase {
   private final RowFormat format;
   private final RowWriter writer;
   private final TableIndexes indexes;
+  private final TableTriggers ownTriggers;
 
   /// Whether a scan has needed more than one page.
   private boolean hasManyRows;
@@ -70,6 +72,7 @@ final class KvTable extends TableBase {
     this.creatingRun = layout.isNew() ? engine.run() : Optional.empty();
     this.format = new RowFormat(this, layout);
     this.writer = new RowWriter(this, format, engine);
+    this.ownTriggers = new TableTriggers(this, engine);
     this.indexes = new TableIndexes(this, engine, layout);
   }
 
@@ -94,6 +97,10 @@ final class KvTable extends TableBase {
 
   RowFormat format() {
     return format;
+  }
+
+  TableTriggers triggers() {
+    return ownTriggers;
   }
 
   RowWriter writer() {
@@ -251,6 +258,9 @@ final class KvTable extends TableBase {
       checkContents(lockType);
       if (lockType != READ_LOCK) {
         footprint().ifPresent(run -> run.addTarget(this));
+        if (engine.routines().isNested()) {
+          engine.corrections().pieces().ifPresent(pieces -> pieces.refuseChangeOf(this));
+        }
       } else {
         footprint().ifPresent(run -> run.addQuery(this));
       }
@@ -293,13 +303,15 @@ final class KvTable extends TableBase {
 
   @Override
   public void removeRow(SessionLocal session, Row row) {
-    engine.writes().remove(this, row);
+    if (!ownTriggers.precede(Event.DELETE)) {
+      engine.writes().remove(this, row);
+    }
   }
 
   @Override
   public void updateRow(SessionLocal session, Row oldRow, Row newRow) {
     newRow.setKey(oldRow.getKey());
-    engine.writes().replace(this, List.of(new RowWriter.Update(oldRow, newRow)), () -> {});
+    replace(List.of(new RowWriter.Update(oldRow, newRow)), () -> {});
   }
 
   @Override
@@ -310,7 +322,13 @@ final class KvTable extends TableBase {
       rows.next();
       updates.add(new RowWriter.Update(old, rows.currentRowForTable()));
     }
-    engine.writes().replace(this, updates, cancellationCheck);
+    replace(updates, cancellationCheck);
+  }
+
+  private void replace(List<RowWriter.Update> updates, Runnable cancellationCheck) {
+    if (!ownTriggers.precede(Event.UPDATE)) {
+      engine.writes().replace(this, updates, cancellationCheck);
+    }
   }
 
   @Override
@@ -318,7 +336,7 @@ final class KvTable extends TableBase {
     TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     engine.declaredTypes().prepare(this, row);
     engine.sequences().supply(getColumns(), row);
-    super.convertInsertRow(session, row, overridingSystem);
+    ownTriggers.convert(Event.INSERT, () -> super.convertInsertRow(session, row, overridingSystem));
     TextCoercion.convertGuards(getColumns(), row, session);
     checkDeclaredTypes(row);
   }
@@ -327,7 +345,11 @@ final class KvTable extends TableBase {
   public void convertUpdateRow(SessionLocal session, Row row, boolean fromTrigger) {
     TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     engine.declaredTypes().prepare(this, row);
-    super.convertUpdateRow(session, row, fromTrigger);
+    if (fromTrigger) {
+      super.convertUpdateRow(session, row, true);
+    } else {
+      ownTriggers.convert(Event.UPDATE, () -> super.convertUpdateRow(session, row, false));
+    }
     TextCoercion.convertGuards(getColumns(), row, session);
     checkDeclaredTypes(row);
   }
@@ -338,9 +360,22 @@ final class KvTable extends TableBase {
 
   @Override
   public void fire(SessionLocal session, int type, boolean beforeAction) {
-    if (!beforeAction) {
+    if (beforeAction) {
+      ownTriggers.beforeStatement(type);
+    } else {
       engine.writes().finish();
     }
+  }
+
+  @Override
+  public boolean fireRow() {
+    return super.fireRow() || ownTriggers.exist();
+  }
+
+  @Override
+  public boolean fireBeforeRow(SessionLocal session, @Nullable Row oldRow, @Nullable Row newRow) {
+    return ownTriggers.beforeRow(
+        oldRow, newRow, () -> super.fireBeforeRow(session, oldRow, newRow));
   }
 
   @Override
@@ -358,6 +393,7 @@ final class KvTable extends TableBase {
   @Override
   public void fireAfterRow(
       SessionLocal session, @Nullable Row oldRow, @Nullable Row newRow, boolean rollback) {
+    ownTriggers.afterRow(oldRow, newRow);
     for (Constraint constraint : getConstraints()) {
       if (!constraint.isBefore()
           && (constraint.getConstraintType() != Constraint.Type.REFERENTIAL

@@ -109,6 +109,10 @@ final class PlanCorrector implements DatabaseEventListener {
     this.engine = engine;
   }
 
+  Optional<TablePieces> pieces() {
+    return pieces;
+  }
+
   void setPieces(Optional<TablePieces> open) {
     pieces = open;
   }
@@ -236,6 +240,7 @@ final class PlanCorrector implements DatabaseEventListener {
   private List<?> source(TableFilter table, Set<String> recursive) {
     IndexConditions.postponeVolatile(table);
     if (table.getTable() instanceof DataChangeDeltaTable changed) {
+      TableTriggers.hideSkippedRows(table, engine);
       return List.of(prepared(PlanTree.change(changed)));
     }
     if (table.getTable() instanceof RangeTable series) {

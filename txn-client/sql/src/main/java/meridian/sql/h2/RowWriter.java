@@ -73,7 +73,9 @@ final class RowWriter {
     lastExecution = engine.executionId();
     Key key = format.key(format.suffix(old));
     table.footprint().ifPresent(run -> run.changedRows.add(key));
-    if (table.beforeImages().hides(key)) {
+    if (table.beforeImages().isWrittenWithin(key)) {
+      requireUnchanged(key, old);
+    } else if (table.beforeImages().hides(key)) {
       // The statement read this row as it was before a cascade changed it, so writing it would undo
       // the cascade.
       throw DbException.fromUser(
@@ -82,6 +84,19 @@ final class RowWriter {
               .formatted(table.getName()));
     }
     table.beforeImages().record(key, () -> Optional.of(format.encode(old)));
+  }
+
+  /// Writing a row that the statement read before a trigger changed it would undo that change, and
+  /// leave its index entries behind.
+  private void requireUnchanged(Key key, Row old) {
+    if (table.run().getAll(List.of(key), true).stream()
+        .noneMatch(
+            entry -> format.encode(format.decode(entry.value())).equals(format.encode(old)))) {
+      throw DbException.fromUser(
+          "27000",
+          "a row of %s was already changed by a trigger or a function of the same statement: use an AFTER trigger to change other rows"
+              .formatted(table.getName()));
+    }
   }
 
   void remove(Row row) {

@@ -17,6 +17,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -76,6 +77,7 @@ public final class SchemaPrinter {
                 : createTable(table, true));
         all.addAll(createIndexes(table));
         all.addAll(comments(table));
+        all.addAll(createTriggers(table));
         all.addAll(unfinished(table));
         yield all;
       }
@@ -99,11 +101,22 @@ public final class SchemaPrinter {
     };
   }
 
-  /// Returns the statements that recreate all schemas, extensions and types.
+  /// Returns the statements that recreate all schemas, extensions, types and functions.
   public List<String> createAuxiliaries() {
-    return Stream.of(Definition.Schema.class, Definition.Extension.class, Definition.UserType.class)
-        .flatMap(kind -> catalog.all(kind).stream())
-        .map(one -> create(one))
+    var routines = new RoutineCatalog(catalog);
+    return Stream.concat(
+            Stream.of(
+                    Definition.Schema.class, Definition.Extension.class, Definition.UserType.class)
+                .flatMap(kind -> catalog.all(kind).stream())
+                .map(one -> create(one)),
+            routines.functions().stream().flatMap(one -> routines.create(one).stream()))
+        .toList();
+  }
+
+  List<String> createTriggers(TableDefinition table) {
+    var routines = new RoutineCatalog(catalog);
+    return routines.triggersOf(table.name()).stream()
+        .flatMap(one -> routines.create(one).stream())
         .toList();
   }
 
@@ -113,6 +126,8 @@ public final class SchemaPrinter {
       case Definition.Extension extension ->
           "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
               .formatted(name(extension.name()), name(extension.schema()));
+      case Definition.Routine _, Definition.Trigger _ ->
+          throw new IllegalArgumentException("only its catalog can print " + definition.name());
       case Definition.Domain domain ->
           "CREATE DOMAIN "
               + name(domain.name())

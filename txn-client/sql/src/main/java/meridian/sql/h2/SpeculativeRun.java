@@ -255,6 +255,10 @@ public final class SpeculativeRun implements StatementRun {
     timesConfirmed = timesGuessed;
   }
 
+  Optional<Transaction> optionalWriter() {
+    return writer;
+  }
+
   Transaction writer() {
     return writer.orElseThrow(() -> DbException.get(ErrorCode.DATABASE_IS_READ_ONLY));
   }

@@ -18,6 +18,7 @@ import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -78,6 +79,7 @@ public final class SqlDumpWriter {
     var written = new TreeSet<Long>();
     catalog.all(ViewDefinition.class).forEach(view -> view(view, written));
     tables.forEach(table -> text.completeTable(table).forEach(this::statement));
+    tables.forEach(table -> text.createTriggers(table).forEach(this::statement));
     for (Definition.Unknown unknown : catalog.all(Definition.Unknown.class)) {
       text.create(unknown).forEach(out::println);
     }
@@ -102,8 +104,14 @@ public final class SqlDumpWriter {
         .distinct()
         .forEach(schema -> statement(SchemaPrinter.create(schema)));
     types.forEach(type -> statement(SchemaPrinter.create(type)));
+    var routines = new RoutineCatalog(catalog);
+    if (!routines.triggersOf(table.name()).isEmpty()
+        || table.expressions().anyMatch(sql -> sql.contains(RoutineCatalog.CALL))) {
+      routines.functions().forEach(one -> routines.create(one).forEach(this::statement));
+    }
     createTable(table);
     rows(table);
+    text.createTriggers(table).forEach(this::statement);
     text.createIndexes(table).forEach(this::statement);
     text.completeTable(table).forEach(this::statement);
     confirm(table);

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.Translation;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.dialect.ExpiryClause;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.lower.Write;
@@ -81,7 +82,9 @@ final class StatementClassifier {
                 || type == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME,
             type == CommandInterface.CREATE_INDEX,
             CatalogReadDetector.occurIn(
-                translation.operators().isEmpty() ? sql : written.sql(), engine.catalog()),
+                    translation.operators().isEmpty() ? sql : written.sql(), engine.catalog())
+                || (!translation.operators().isEmpty()
+                    && new RoutineCatalog(engine.catalog()).isAnyNamedIn(written.sql(), _ -> true)),
             engine.database().getModificationMetaId());
       } finally {
         command.close();

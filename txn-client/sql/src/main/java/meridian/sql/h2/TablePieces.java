@@ -37,6 +37,7 @@ public final class TablePieces implements AutoCloseable {
   private Optional<Key> next = Optional.empty();
 
   private int rows;
+  private long divided = -1;
 
   public TablePieces(Engine engine) {
     this.engine = engine;
@@ -133,6 +134,7 @@ public final class TablePieces implements AutoCloseable {
         .isPresent()) {
       throw DbException.fromUser("55006", "another session has replaced table " + table.getName());
     }
+    divided = table.layout().number();
     IndexConditions.conditions(target).clear();
     next = Optional.empty();
     target.setIndex(
@@ -147,6 +149,16 @@ public final class TablePieces implements AutoCloseable {
           }
         },
         false);
+  }
+
+  /// Called before a trigger or a function adds or moves rows, which a later piece might find.
+  void refuseChangeOf(KvTable table) {
+    if (table.layout().number() == divided) {
+      throw DbException.fromUser(
+          "0A000",
+          "a change in pieces is not supported if a trigger or a function writes to %s or changes its keys: split the statement"
+              .formatted(table.getName()));
+    }
   }
 
   private Cursor piece(KvTable table) {

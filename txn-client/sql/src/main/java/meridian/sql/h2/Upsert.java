@@ -140,6 +140,10 @@ final class Upsert extends WriteStrategy {
         "table %s has no unique constraint %s".formatted(table.getName(), constraint), "42704");
   }
 
+  boolean updates() {
+    return update.isPresent();
+  }
+
   @Override
   void begin(IntFunction<Value> values) {
     parameters = values;
@@ -153,6 +157,7 @@ final class Upsert extends WriteStrategy {
         if (update.isEmpty() || !update(index, row)) {
           throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 skips the row
         }
+        table.triggers().noteUpserted(row);
         return;
       }
     }
@@ -188,7 +193,9 @@ final class Upsert extends WriteStrategy {
       parameter.setValue(values.apply(text.parameters().get(parameter.getIndex())));
     }
     var changed = new ChangedRow();
+    target.beforeImages().revealWrittenWithin(); // a trigger may have written the conflicting row
     failOnDuplicate(() -> statement.update(changed, ResultOption.FINAL));
+    changed.row = changed.row.filter(row -> !target.triggers().takeSkipped(row));
     changed.row.ifPresent(
         row -> {
           System.arraycopy(row, 0, proposed.getValueList(), 0, row.length);

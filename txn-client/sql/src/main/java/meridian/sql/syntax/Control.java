@@ -27,6 +27,9 @@ public sealed interface Control extends Statement {
   /// RELEASE SAVEPOINT.
   record Release(String name) implements Control {}
 
+  /// DO, with the text of its block.
+  record Do(String body) implements Control {}
+
   /// SET AUTOCOMMIT.
   record SetAutoCommit(boolean isOn) implements Control {}
 

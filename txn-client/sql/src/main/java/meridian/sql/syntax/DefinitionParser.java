@@ -24,7 +24,9 @@ final class DefinitionParser {
   }
 
   Statement statement() {
-    in.refuse("DO", "there are no procedural languages");
+    if (in.take("DO")) {
+      return routines().block();
+    }
     String verb =
         in.takeAny(
             "CREATE",
@@ -58,6 +60,10 @@ final class DefinitionParser {
       copyToken();
     }
     return out.build();
+  }
+
+  private RoutineParser routines() {
+    return new RoutineParser(in, queries.expressions(), out);
   }
 
   private void copyToken() {
@@ -108,6 +114,9 @@ final class DefinitionParser {
   }
 
   private void definition(String verb) {
+    if (routines().statement(verb, in.take("OR", "REPLACE"))) {
+      return;
+    }
     boolean isForced = false;
     while (in.peek().isAny(MODIFIERS)) {
       if (!out.omitAny("LOCAL", "GLOBAL")) {
@@ -306,6 +315,9 @@ final class DefinitionParser {
   }
 
   private void comment() {
+    if (routines().statement("COMMENT", false)) {
+      return;
+    }
     UnsupportedFeatures.checkObject("COMMENT ON", in);
     String relation = materializedViewAsTable() ? "MATERIALIZED_VIEW" : in.takeAny("TABLE", "VIEW");
     if (!relation.isEmpty()) {

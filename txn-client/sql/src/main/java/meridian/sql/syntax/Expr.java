@@ -18,11 +18,16 @@ public sealed interface Expr {
   ///
   /// @param mayBeUser whether it is an unquoted `user`, which means CURRENT_USER if no column has
   ///   that name
-  record Name(int at, List<String> parts, boolean mayBeUser) implements Expr {
+  /// @param variable the variable of a [Program] that has this name
+  record Name(int at, List<String> parts, boolean mayBeUser, Optional<Variable> variable)
+      implements Expr {
     public Name(int at, List<String> parts) {
-      this(at, parts, false);
+      this(at, parts, false, Optional.empty());
     }
   }
+
+  /// What `MERIDIAN_VARIABLE(precedence, value)` says about the name before it.
+  record Variable(Program.Precedence precedence, Expr value) {}
 
   /// `*` or `t.*`, without the columns of H2's EXCEPT.
   record Star(int at, List<String> table, List<Name> except) implements Expr {}
@@ -93,8 +98,20 @@ public sealed interface Expr {
   /// @param name in lower case
   /// @param layout for H2's calls with keywords among the arguments, these with `#` for each
   ///   argument
-  record Call(int at, String name, List<Expr> arguments, Optional<String> layout, Clauses clauses)
+  /// @param schema empty unless the name is qualified
+  record Call(
+      int at,
+      String name,
+      List<Expr> arguments,
+      Optional<String> layout,
+      Clauses clauses,
+      String schema)
       implements Expr {
+    public Call(
+        int at, String name, List<Expr> arguments, Optional<String> layout, Clauses clauses) {
+      this(at, name, arguments, layout, clauses, "");
+    }
+
     public Call(int at, String name, List<Expr> arguments) {
       this(at, name, arguments, Optional.empty(), Clauses.NONE);
     }

@@ -15,6 +15,9 @@ record GrantParser(Tokens in, boolean isRevoke) {
   private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE");
 
   Control statement() {
+    if (isOnFunctions()) {
+      return onFunctions();
+    }
     int words = 0;
     while (in.peek(words).isAny(OF_SCHEMAS)) {
       words++;
@@ -42,6 +45,28 @@ record GrantParser(Tokens in, boolean isRevoke) {
           "a schema has no privileges of its own: name ALL TABLES IN SCHEMA, or SCHEMA main for all schemas and their definitions");
     }
     while (grantsUsage && in.take(",")) {
+      in.label();
+    }
+    return new Control.VacuousGrant();
+  }
+
+  private boolean isOnFunctions() {
+    int on = in.is("ALL", "PRIVILEGES") ? 2 : 1;
+    return in.peek(on).is("ON")
+        && (in.peek(on + 2).is("FUNCTIONS")
+            || (in.peek(on + 1).is("FUNCTION")
+                && in.peek(on + 3).isAny(Set.of("(", ".", "TO", "FROM"))));
+  }
+
+  /// Every user may call every function, with that user's own rights.
+  private Control onFunctions() {
+    while (!in.is(isRevoke ? "FROM" : "TO")) {
+      in.skip();
+    }
+    if (!grantee().equalsIgnoreCase("public") && isRevoke) {
+      throw SqlError.unsupported("REVOKE on a function", "revoke the rights on its tables");
+    }
+    while (!isRevoke && in.take(",")) {
       in.label();
     }
     return new Control.VacuousGrant();

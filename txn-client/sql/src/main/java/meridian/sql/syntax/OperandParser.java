@@ -183,10 +183,31 @@ final class OperandParser {
     List<String> name =
         isCall && in.peek().isAny(RESERVED_FUNCTIONS) ? List.of(in.label()) : in.qualifiedName();
     if (in.is("(")) {
-      return calls.call(at, name.getLast().toLowerCase(Locale.ROOT));
+      Expr call = calls.call(at, name.getLast().toLowerCase(Locale.ROOT));
+      return name.size() > 1 && call instanceof Expr.Call plain
+          ? new Expr.Call(
+              at,
+              plain.name(),
+              plain.arguments(),
+              plain.layout(),
+              plain.clauses(),
+              name.get(name.size() - 2))
+          : call;
     }
     in.columnOffsets.add(at);
-    return in.take(".", "*") ? star(at, name) : new Expr.Name(at, name, in.peek(-1).is("USER"));
+    return in.take(".", "*")
+        ? star(at, name)
+        : new Expr.Name(
+            at,
+            name,
+            in.peek(-1).is("USER"),
+            in.after("MERIDIAN_VARIABLE", () -> in.enclosed(this::variable)));
+  }
+
+  private Expr.Variable variable() {
+    String precedence = in.expectAny("ERROR", "USE_COLUMN", "USE_VARIABLE");
+    in.expect(",");
+    return new Expr.Variable(Program.Precedence.valueOf(precedence), expressions.expression());
   }
 
   private Expr keyword(int at) {

@@ -25,6 +25,9 @@ public sealed interface SchemaAction {
   /// An action on a sequence or an identity column.
   sealed interface OnSequence extends SchemaAction {}
 
+  /// An action on a function or a trigger.
+  sealed interface OnRoutine extends SchemaAction permits RoutineAction {}
+
   /// CREATE or REFRESH MATERIALIZED VIEW.
   record Materialize(boolean hasData) implements SchemaAction {}
 

@@ -50,6 +50,16 @@ public final class StatementParser {
     return in.columnOffsets;
   }
 
+  /// Returns the offsets of the column references in a statement.
+  static Set<Integer> columnOffsets(List<Token> statement) {
+    var in = new Tokens(statement, Profile.GATEWAY);
+    new StatementParser(in).statement();
+    if (!in.isAtEnd()) {
+      throw in.unexpected();
+    }
+    return in.columnOffsets;
+  }
+
   /// Replaces JDBC's escapes, such as `{d '2024-01-01'}` and `{fn ucase(s)}`.
   private static List<Token> withoutEscapes(List<Token> tokens) {
     var plain = new ArrayList<Token>(tokens.size());

@@ -50,6 +50,8 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   }
 
   private void action() {
+    in.refuse("ENABLE REPLICA", "there is no logical replication");
+    in.refuse("ENABLE ALWAYS", "write ENABLE TRIGGER");
     switch (in.takeAny(
         "ADD",
         "ALTER CONSTRAINT",
@@ -74,10 +76,11 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
         if (in.isJdbc() && in.peek(-2).is("DISABLE") && in.is("ALL")) {
           out.warn("DISABLE TRIGGER has no effect: foreign keys are still checked");
         }
-        if (in.takeAny("ALL", "USER").isEmpty()) {
-          throw SqlError.unsupported("a trigger", UnsupportedFeatures.MANUAL).at(in.offset());
-        }
-        out.withoutH2();
+        boolean isEnabled = in.peek(-2).is("ENABLE");
+        own(
+            new RoutineAction.EnableTrigger(
+                in.takeAny("ALL", "USER").isEmpty() ? Optional.of(in.name()) : Optional.empty(),
+                isEnabled));
       }
       default -> tuning();
     }

@@ -22,8 +22,12 @@ public record TypeName(String name, String element, int dimensions, List<String>
 
   /// Parses a name that no user's type can hide.
   public static TypeName builtIn(String text) {
-    TypeName type = parse(new Tokens(Lexer.tokens(text, Profile.GATEWAY), Profile.GATEWAY));
+    TypeName type = of(text);
     return new TypeName(type.name, type.element, type.dimensions);
+  }
+
+  public static TypeName of(String text) {
+    return parse(new Tokens(Lexer.tokens(text, Profile.GATEWAY), Profile.GATEWAY));
   }
 
   static TypeName parse(Tokens in) {

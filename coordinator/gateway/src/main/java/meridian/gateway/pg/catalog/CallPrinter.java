@@ -51,6 +51,13 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
         && arguments.getFirst() instanceof Expr.Literal type) {
       return "enum_range(NULL::" + expressions.userType(type.token().value()) + ")";
     }
+    if (call.name().equals("meridian_routine")
+        && arguments.getFirst() instanceof Expr.Literal signature) {
+      return expressions.function(signature.token().value())
+          + "("
+          + expressions.list(arguments.subList(1, arguments.size()))
+          + ")";
+    }
     if (arguments.size() < 2) {
       return listed(call.name(), arguments);
     }

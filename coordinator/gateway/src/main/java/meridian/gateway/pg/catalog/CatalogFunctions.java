@@ -60,6 +60,26 @@ public final class CatalogFunctions {
             + query;
   }
 
+  public static @Nullable String pgGetFunctiondef(long oid) {
+    return definition("pg_proc", oid, 0);
+  }
+
+  public static @Nullable String pgGetFunctionArguments(long oid) {
+    return definition("pg_proc", oid, RoutineRows.ARGUMENTS);
+  }
+
+  public static @Nullable String pgGetFunctionIdentityArguments(long oid) {
+    return definition("pg_proc", oid, RoutineRows.IDENTITY_ARGUMENTS);
+  }
+
+  public static @Nullable String pgGetFunctionResult(long oid) {
+    return definition("pg_proc", oid, RoutineRows.RESULT);
+  }
+
+  public static @Nullable String pgGetTriggerdef(long oid, boolean... pretty) {
+    return definition("pg_trigger", oid, isSet(pretty) ? RoutineRows.PRETTY : 0);
+  }
+
   public static @Nullable String pgGetSerialSequence(
       @Nullable String table, @Nullable String column) throws SQLException {
     if (table == null || column == null) {

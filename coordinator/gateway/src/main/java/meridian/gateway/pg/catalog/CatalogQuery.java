@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.Column;
 import meridian.sql.bind.Binder;
@@ -54,6 +55,10 @@ public final class CatalogQuery {
 
   public List<Column> columns() {
     return columns;
+  }
+
+  public Optional<List<Type.Member>> types() {
+    return bound.columns();
   }
 
   /// The types that the query expects of its parameters, by number.

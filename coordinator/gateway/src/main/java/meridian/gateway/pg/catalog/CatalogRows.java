@@ -106,6 +106,7 @@ final class CatalogRows {
     catalog.all(ViewDefinition.class).stream()
         .filter(view -> MaterializedViews.owner(catalog, view).isEmpty())
         .forEach(this::view);
+    new RoutineRows(rows, names).addAll();
   }
 
   private void extensions() {

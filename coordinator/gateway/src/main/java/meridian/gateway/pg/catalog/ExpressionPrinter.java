@@ -17,6 +17,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.Expr;
@@ -192,7 +193,9 @@ final class ExpressionPrinter {
             rows.dependency(
                 object,
                 'n',
-                one instanceof Definition.UserType ? "pg_type" : "pg_class",
+                one instanceof Definition.UserType
+                    ? "pg_type"
+                    : one instanceof Definition.Routine ? "pg_proc" : "pg_class",
                 CatalogRows.oid(one)));
   }
 
@@ -318,6 +321,15 @@ final class ExpressionPrinter {
     return names.relation(stored);
   }
 
+  String function(String signature) {
+    Optional<Definition.Routine> found =
+        new RoutineCatalog(names.catalog()).withSignature(signature);
+    found.ifPresent(used::add);
+    return found
+        .map(one -> RoutineRows.shown(one, names))
+        .orElse(signature.replaceFirst("\\(.*", ""));
+  }
+
   String userType(String stored) {
     names.catalog().userType(stored).ifPresent(used::add);
     return names.userType(stored);
@@ -441,7 +453,7 @@ final class ExpressionPrinter {
           : userCast(call, cast.type().dimensions() > 0);
     }
     if (cast.operand() instanceof Expr.Call call
-        && (call.name().equals("meridian_domain")
+        && (call.name().matches("meridian_(domain|routine)")
             || CallPrinter.isLibraryCall(
                 call, "inet(_order|_at)?|cidr|network|interval_(plus|times|divided|length)"))) {
       return print(call);

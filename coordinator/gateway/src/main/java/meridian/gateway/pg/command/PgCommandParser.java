@@ -18,7 +18,8 @@ public final class PgCommandParser {
   static final Set<String> DATA_STATEMENTS =
       Token.words("select with values table ( insert update delete merge");
   private static final Set<String> OBJECTS =
-      Token.words("table index view sequence schema type domain extension database");
+      Token.words(
+          "table index view sequence schema type domain extension function trigger database");
 
   private PgCommandParser() {}
 

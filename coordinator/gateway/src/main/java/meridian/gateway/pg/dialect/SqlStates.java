@@ -1,7 +1,6 @@
 package meridian.gateway.pg.dialect;
 
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -10,8 +9,8 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
-import meridian.sql.syntax.SqlError;
-import org.h2.jdbc.JdbcException;
+import meridian.sql.routine.Report;
+import meridian.sql.syntax.Conditions;
 
 /// Translates the SQL engine's errors to PostgreSQL's.
 public final class SqlStates {
@@ -33,7 +32,7 @@ public final class SqlStates {
 
   /// Whether an error of the gateway or the engine reaches the client as a syntax error.
   public static boolean isSyntaxError(SQLException error) {
-    return state(String.valueOf(error.getSQLState())).equals("42601");
+    return Conditions.ofEngine(String.valueOf(error.getSQLState())).equals("42601");
   }
 
   static SQLException syntaxAt(String token) {
@@ -47,12 +46,9 @@ public final class SqlStates {
   ///
   /// @param catalog the schema in which to look up the name of a violated constraint
   public static PgError of(SQLException error, Catalog catalog) {
-    String state = state(Objects.requireNonNullElse(error.getSQLState(), "XX000"));
-    String message =
-        String.valueOf(
-            error instanceof JdbcException h2
-                ? h2.getOriginalMessage()
-                : (error.getCause() instanceof SqlError cause ? cause : error).getMessage());
+    Report report = Report.of(error);
+    String state = report.state();
+    String message = report.message();
     Matcher duplicate = DUPLICATE.matcher(message);
     if (state.equals("23505") && duplicate.find()) {
       return duplicate(duplicate, catalog);
@@ -131,46 +127,5 @@ public final class SqlStates {
     return table.constraint(stored).isPresent()
         ? ConstraintNames.shown(table, stored)
         : catalog.qualified(stored).name();
-  }
-
-  private static String state(String engine) {
-    return switch (engine) {
-      case "42000", "42001", "21S02" -> "42601";
-      case "42S01", "42S11", "90035", "90038" -> "42P07";
-      case "42S02", "42S03", "42S04", "90036", "90037" -> "42P01";
-      case "42S12", "90057", "HY004", "90120" -> "42704";
-      case "42S21" -> "42701";
-      case "42S22" -> "42703";
-      case "23506" -> "23503";
-      case "23507", "90081" -> "23502";
-      case "23513" -> "23514";
-      case "22018", "90003", "90004" -> "22P02";
-      case "22004" -> "22003";
-      case "90006" -> "2200H";
-      case "90008", "90009", "90010", "90150", "90151" -> "22023";
-      case "90012" -> "42P02";
-      case "90014", "90056" -> "22007";
-      case "07001", "90015", "90022", "90087", "90110" -> "42883";
-      case "90016", "90054", "90157" -> "42803";
-      case "90017", "90023" -> "42P16";
-      case "90040", "90096" -> "42501";
-      case "90045" -> "42710";
-      case "90053" -> "21000";
-      case "90059" -> "42702";
-      case "90063" -> "3B001";
-      case "90068" -> "42P10";
-      case "90079" -> "3F000";
-      case "90082", "90083", "90085", "90107", "90152" -> "2BP01";
-      case "90108" -> "53200";
-      case "90148" -> "55000";
-      case "90153" -> "42804";
-      case "90154" -> "428C9";
-      case "HYC00", "90106" -> "0A000";
-      case "HYT00" -> "57014";
-      default ->
-          engine.startsWith("42S")
-              ? "42000"
-              : engine.startsWith("90") || engine.startsWith("HY") ? "XX000" : engine;
-    };
   }
 }

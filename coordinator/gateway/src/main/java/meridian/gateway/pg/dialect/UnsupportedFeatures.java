@@ -17,10 +17,10 @@ public final class UnsupportedFeatures {
       Token.words(
           """
       ( select values table with insert update delete merge explain create alter drop truncate comment
-      grant revoke reindex check show set vacuum analyze analyse refresh
+      grant revoke reindex check show set vacuum analyze analyse refresh do
       """);
   private static final Set<String> OTHER_COMMANDS =
-      Token.words("do call lock cluster checkpoint load reassign security import");
+      Token.words("call lock cluster checkpoint load reassign security import");
 
   private UnsupportedFeatures() {}
 

@@ -26,6 +26,10 @@ public sealed interface BackendMessage {
   }
 
   enum Severity {
+    DEBUG,
+    LOG,
+    INFO,
+    NOTICE,
     WARNING,
     ERROR,
     FATAL
@@ -101,7 +105,7 @@ public sealed interface BackendMessage {
         out.int8('S').string(severity.name()).int8('V').string(severity.name());
         out.int8('C').string(state).int8('M').string(message);
         fields.forEach((code, text) -> out.int8(code).string(text));
-        yield out.int8(0).toMessage(severity == Severity.WARNING ? 'N' : 'E');
+        yield out.int8(0).toMessage(severity.compareTo(Severity.ERROR) < 0 ? 'N' : 'E');
       }
     };
   }

@@ -173,6 +173,28 @@ information_schema.table_privileges
   where has_table_privilege(relid, privilege_type)
 information_schema.role_table_grants select * from information_schema.table_privileges
 
+information_schema.routines
+  select current_database() specific_catalog, nspname specific_schema, proname || '_' || p.oid specific_name,
+    current_database() routine_catalog, nspname routine_schema, proname routine_name, 'FUNCTION' routine_type,
+    case t.typcategory when 'A' then 'ARRAY' when 'E' then 'USER-DEFINED' else format_type(t.oid, null) end data_type,
+    t.typname type_udt_name, case lanname when 'sql' then 'SQL' else 'EXTERNAL' end routine_body, prosrc routine_definition,
+    upper(lanname) external_language, case provolatile when 'i' then 'YES' else 'NO' end is_deterministic,
+    'INVOKER' security_type
+  from pg_proc p join pg_namespace n on n.oid = pronamespace join pg_language l on l.oid = prolang
+    join pg_type t on t.oid = prorettype
+  where lanname <> 'internal'
+
+information_schema.triggers
+  select current_database() trigger_catalog, nspname trigger_schema, tgname trigger_name, e.event event_manipulation,
+    current_database() event_object_catalog, nspname event_object_schema, relname event_object_table,
+    rank() over (partition by tgrelid, e.mask, tgtype & 3 order by tgname) action_order, tgqual::text action_condition,
+    substring(pg_get_triggerdef(t.oid) from 'EXECUTE FUNCTION .*') action_statement,
+    case tgtype & 1 when 1 then 'ROW' else 'STATEMENT' end action_orientation,
+    case tgtype & 2 when 2 then 'BEFORE' else 'AFTER' end action_timing
+  from pg_trigger t join pg_class c on c.oid = tgrelid join pg_namespace n on n.oid = relnamespace,
+    (values (4, 'INSERT'), (8, 'DELETE'), (16, 'UPDATE')) e (mask, event)
+  where tgtype & e.mask <> 0
+
 information_schema.character_sets select 'UTF8' character_set_name, 'UCS' character_repertoire, 'UTF8' form_of_use
 
 information_schema.collations

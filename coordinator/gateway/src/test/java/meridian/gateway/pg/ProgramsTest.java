@@ -1,0 +1,110 @@
+package meridian.gateway.pg;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.sql.Local;
+import meridian.sql.postgres.Postgres;
+import meridian.sql.syntax.Conditions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Compares the functions, triggers and DO blocks of `programs.sql` with PostgreSQL's.
+@Tag("slow")
+class ProgramsTest {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void throughAGateway(boolean isLikePostgres) throws Exception {
+    try (var gateway = new TestGateway(TestGateway.inMemory(), isLikePostgres);
+        Connection connection = gateway.connect(isLikePostgres ? "" : "&preferQueryMode=simple")) {
+      compare(connection, true);
+    }
+  }
+
+  @Test
+  void throughTheDriver() throws Exception {
+    try (var local = new Local(2);
+        Connection connection = local.connect()) {
+      compare(connection, false);
+    }
+  }
+
+  private static void compare(Connection meridian, boolean isGateway) throws Exception {
+    assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
+    List<String> script =
+        script().stream().filter(one -> isGateway || !one.endsWith("-- gateway")).toList();
+    List<String> expected;
+    try (var server = new Postgres(Postgres.programs().orElseThrow());
+        Connection postgres = server.connect()) {
+      expected = answers(postgres, script, isGateway);
+    }
+    List<String> actual = answers(meridian, script, isGateway);
+    assertEquals(
+        "",
+        IntStream.range(0, script.size())
+            .filter(i -> !expected.get(i).equals(actual.get(i)))
+            .mapToObj(
+                i ->
+                    "%n%s%n  PostgreSQL: %s%n  Meridian:   %s"
+                        .formatted(script.get(i), expected.get(i), actual.get(i)))
+            .collect(Collectors.joining()));
+  }
+
+  private static List<String> script() throws IOException {
+    try (InputStream in = ProgramsTest.class.getResourceAsStream("programs.sql")) {
+      return new String(in.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> !line.isEmpty() && !line.startsWith("--"))
+          .toList();
+    }
+  }
+
+  private static List<String> answers(Connection connection, List<String> script, boolean isGateway)
+      throws SQLException {
+    var answers = new ArrayList<String>();
+    for (String sql : script) {
+      try (Statement statement = connection.createStatement()) {
+        statement.setEscapeProcessing(false);
+        answers.add(
+            answer(statement, sql, isGateway)
+                + (isGateway && !sql.matches("(drop|alter) .*") ? notices(statement) : ""));
+      }
+    }
+    return answers;
+  }
+
+  private static String answer(Statement statement, String sql, boolean isGateway) {
+    try {
+      if (statement.execute(sql)) {
+        String rows = Local.rows(statement.getResultSet()).toString();
+        return isGateway
+            ? rows
+            : rows.replaceAll("(?i)\\btrue\\b", "t").replaceAll("(?i)\\bfalse\\b", "f");
+      }
+      return sql.matches("(insert|update|delete|merge) .*") ? "" + statement.getUpdateCount() : "";
+    } catch (SQLException failed) {
+      return Conditions.ofEngine(failed.getSQLState());
+    }
+  }
+
+  private static String notices(Statement statement) throws SQLException {
+    var messages = new StringBuilder();
+    for (SQLWarning one = statement.getWarnings(); one != null; one = one.getNextWarning()) {
+      messages.append(" | ").append(one.getMessage());
+    }
+    return messages.toString();
+  }
+}

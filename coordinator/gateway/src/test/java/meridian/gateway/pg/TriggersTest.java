@@ -1,0 +1,258 @@
+package meridian.gateway.pg;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import meridian.gateway.access.CallerConnectionPool;
+import meridian.model.Key;
+import meridian.sql.Local;
+import meridian.sql.SqlSession;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+/// Checks what PostgreSQL cannot show about functions and triggers: reruns, concurrent schema
+/// changes, limits, refusals and the stored format.
+@Tag("slow")
+class TriggersTest {
+  private final Local store = new Local(1_000);
+  private final TestGateway gateway =
+      new TestGateway(new CallerConnectionPool((_, _) -> store.database()));
+  private final Connection client = gateway.connect();
+  private final Connection driver = store.connect();
+
+  TriggersTest() throws Exception {
+    Local.each(
+        driver,
+        "create table item(id int primary key, n int)",
+        "create table log(id serial primary key, note text)",
+        "create table total(n int primary key, firings int)",
+        "insert into total values (0, 0)",
+        function("note", "insert into log(note) values (tg_op || new.id); return null;"),
+        function(
+            "tally",
+            "update total set firings = firings + 1; raise notice 'fired'; return coalesce(new, old);"));
+  }
+
+  private static String function(String name, String body) {
+    return "create or replace function %s() returns trigger language plpgsql as $$ begin %s end $$"
+        .formatted(name, body);
+  }
+
+  private static String trigger(String when, String function) {
+    return "create trigger %1$s %2$s on item for each row execute function %1$s()"
+        .formatted(function, when);
+  }
+
+  @AfterEach
+  void close() throws Exception {
+    client.close();
+    driver.close();
+    gateway.close();
+  }
+
+  private String firings() throws SQLException {
+    return Local.rows(driver, "select firings from total");
+  }
+
+  @Test
+  void aStatementThatRunsAgainFiresOnce() throws Exception {
+    Local.each(driver, "insert into item values (1, 0), (2, 0)");
+    Local.each(driver, trigger("after update", "note"), trigger("before update", "tally"));
+    try (Statement statement = client.createStatement()) {
+      // The first run guesses that there is no conflict, and another counts the sequence's values.
+      statement.execute(
+          "insert into item values (1, 1), (2, 1) on conflict (id) do update set n = 1");
+      assertEquals(null, statement.getWarnings().getNextWarning().getNextWarning());
+    }
+    assertEquals("2", firings());
+    assertEquals("1 UPDATE1;2 UPDATE2", Local.rows(driver, "select * from log"));
+  }
+
+  @Test
+  void aReplayedTransactionFiresOnce() throws Exception {
+    Local.each(driver, trigger("after insert", "tally"));
+    client.setAutoCommit(false);
+    Local.each(
+        client, "do $$ begin insert into item values (1, 0); exception when others then end $$");
+    Local.each(driver, "update total set firings = firings + 10");
+    client.commit();
+    assertEquals(null, client.getWarnings());
+    assertEquals("11", firings());
+  }
+
+  @Test
+  void aWriterCannotMissANewTriggerOrFunction() throws Exception {
+    List<String> changes =
+        List.of(
+            trigger("before insert", "tally"),
+            function("tally", "update total set firings = firings + 100; return new;"));
+    int id = 0;
+    for (String change : changes) {
+      driver.setAutoCommit(false);
+      Local.each(driver, "insert into item values (-1, 0)");
+      Local.each(client, change);
+      assertEquals("40001", assertThrows(SQLException.class, driver::commit).getSQLState());
+      driver.setAutoCommit(true);
+      Local.each(driver, "insert into item values (" + id++ + ", 0)");
+    }
+    assertEquals("101", firings());
+  }
+
+  @Test
+  void aSessionThatKnowsLittleOfALargeSchemaFiresTriggers() throws Exception {
+    for (int i = 0; i < 130; i++) {
+      Local.each(driver, "create sequence s" + i);
+    }
+    Local.each(
+        driver,
+        "create function logged() returns bigint language sql as 'select count(*) from log'");
+    try (Connection writer = store.connect();
+        Connection reader = store.connect()) {
+      Local.each(writer, "insert into item values (1, 0)");
+      Local.each(driver, trigger("after insert", "note"));
+      Local.each(writer, "insert into item values (2, 0)");
+      assertEquals("1", Local.rows(reader, "select logged()"));
+    }
+  }
+
+  @Test
+  void copyIsOneStatement() throws Exception {
+    Local.each(
+        driver,
+        function("odd", "return case when new.id % 2 = 1 then new end;"),
+        function("note", "insert into log(note) select count(*) from item; return null;"),
+        trigger("before insert", "odd"),
+        trigger("after insert", "note"),
+        "create trigger once after insert on item execute function tally()");
+    assertEquals(
+        2,
+        client
+            .unwrap(PGConnection.class)
+            .getCopyAPI()
+            .copyIn("copy item(id) from stdin", new StringReader("1\n2\n3\n")));
+    assertEquals("2;2", Local.rows(driver, "select note from log"));
+    assertEquals("1", firings());
+  }
+
+  @Test
+  void aChangeInPiecesFiresForEachRow() throws Exception {
+    Local.each(
+        driver,
+        "insert into item select i, 0 from generate_series(1, 40) g(i)",
+        trigger("before update", "tally"),
+        "set meridian.large_changes = pieces");
+    driver.unwrap(SqlSession.class).upkeep().steps().setRows(3);
+    Local.each(driver, "update item set n = n + 1");
+    assertEquals("40", firings());
+    // A later piece would find the row again.
+    Local.each(driver, function("tally", "new.id := new.id + 100; return new;"));
+    assertEquals("0A000", Local.state(driver, "update item set n = n + 1"));
+    assertEquals("", Local.problems(driver, "item"));
+  }
+
+  @Test
+  void aTriggerCannotBreakAForeignKey() throws Exception {
+    Local.each(
+        driver,
+        "alter table item add foreign key (n) references total on update cascade on delete cascade",
+        "insert into item values (1, 0)",
+        function("astray", "new.n := 7; return case when tg_op = 'UPDATE' then new end;"),
+        trigger("before update or delete", "astray"));
+    assertEquals("23503", Local.state(client, "update total set n = 1"));
+    assertEquals("27000", Local.state(client, "delete from total"));
+  }
+
+  @Test
+  void aLoopCanBeCancelled() throws Exception {
+    String loop = "loop begin null; exception when others then null; end; end loop;";
+    Local.each(driver, function("spin", loop), trigger("after insert", "spin"));
+    for (Connection connection : List.of(client, driver)) {
+      for (String sql :
+          List.of("do $$ begin " + loop + " end $$", "insert into item values (1, 1)")) {
+        try (Statement statement = connection.createStatement()) {
+          statement.setQueryTimeout(1);
+          assertEquals(
+              "57014",
+              assertThrows(SQLException.class, () -> statement.execute(sql)).getSQLState());
+        }
+      }
+    }
+    assertEquals("0", Local.rows(client, "select count(*) from item"));
+  }
+
+  @Test
+  void aFailedBlockLeavesTheDriversTransactionAsItWas() throws Exception {
+    driver.setAutoCommit(false);
+    Local.each(driver, "insert into item values (1, 0)");
+    assertEquals(
+        "P0001",
+        Local.state(driver, "do $$ begin delete from item; drop table log; raise 'no'; end $$"));
+    driver.commit();
+    assertEquals(
+        "1 0", Local.rows(client, "select count(*), (select count(*) from log) from item"));
+  }
+
+  @Test
+  void whatIsOutsideTheSubsetIsRefusedByName() throws Exception {
+    String f = "create function f";
+    String plain = "() returns int language plpgsql ";
+    for (List<String> refused :
+        List.of(
+            List.of(f + "() returns setof int language sql as 'select 1'", "SETOF"),
+            List.of(f + "(out a int) language sql as 'select 1'", "OUT"),
+            List.of(f + "(a anyelement) returns int language sql as 'select 1'", "anyelement"),
+            List.of(f + "(a item) returns int language sql as 'select 1'", "row type"),
+            List.of(f + "() returns int language plpython3u as 'return 1'", "plpython3u"),
+            List.of(f + plain + "security definer as 'begin end'", "SECURITY DEFINER"),
+            List.of(f + plain + "set work_mem = 1 as 'begin end'", "work_mem"),
+            List.of(f + plain + "as 'declare c cursor for select 1; begin end'", "cursor"),
+            List.of(f + plain + "as 'begin commit; end'", "COMMIT"),
+            List.of(f + plain + "as 'begin return to_tsvector(1); end'", "to_tsvector"),
+            List.of(function("f", "drop table log;"), "DROP in a trigger function"),
+            List.of(trigger("after truncate", "note"), "TRUNCATE"),
+            List.of(trigger("instead of insert", "note"), "INSTEAD OF"),
+            List.of("create constraint trigger t after insert on item", "CONSTRAINT TRIGGER"),
+            List.of("create trigger t after insert on item referencing new table n", "REFERENCING"),
+            List.of(
+                "do 'begin create rule r as on insert to item do nothing; exception when others then end'",
+                "CREATE RULE"))) {
+      SQLException error =
+          assertThrows(SQLException.class, () -> Local.each(client, refused.getFirst()));
+      assertEquals("0A000", error.getSQLState(), error.getMessage());
+      assertTrue(error.getMessage().contains(refused.getLast()), error.getMessage());
+    }
+  }
+
+  @Test
+  void earlierDriversRefuseATableWithATriggerAndThoseConnectedToIt() throws Exception {
+    Local.each(driver, "alter table item add foreign key (n) references total");
+    assertEquals(List.of(1L, 1L, 1L), formats());
+    Local.each(driver, trigger("after insert", "note"));
+    assertEquals(List.of(3L, 1L, 3L), formats());
+    Local.each(driver, "drop trigger note on item");
+    assertEquals(List.of(1L, 1L, 1L), formats());
+  }
+
+  private List<Long> formats() throws SQLException {
+    var formats = new ArrayList<Long>();
+    for (String table : List.of("item", "log", "total")) {
+      long number = driver.unwrap(SqlSession.class).catalog().table(table).orElseThrow().number();
+      var key = new TupleWriter().raw(SqlKeyLayout.table(0)).integer(number);
+      byte[] stored = store.database().get(Key.wrap(key.toBytes())).orElseThrow().unsafeBytes();
+      formats.add(new TupleReader(stored).integer());
+    }
+    return formats;
+  }
+}

@@ -1,0 +1,241 @@
+-- One statement on each line. ProgramsTest compares rows, counts, SQLSTATEs and notices with PostgreSQL's.
+-- A line that ends with "-- gateway" is not run through the JDBC driver.
+
+-- DO
+create table log(n serial primary key, what text)
+do $$ begin insert into log(what) values ('a'); raise notice 'done % of %%, %', 1, null; end $$
+do language plpgsql $$ declare a int := 1; b constant text = 'x'; c numeric(5, 2) default 1.234; d date; begin a := a + 1; d := '2024-02-29'; raise notice '% % % % %', a, b, c, d + 1, a > 1; end; $$
+do $$ declare b constant int := 1; begin b := 2; end $$
+do $$ declare b int not null := 1; begin b := null; end $$
+do $$ declare s varchar(2); begin s := 'abc'; end $$
+do $$ declare i int; begin i := '12'; i := i * 1.5; raise notice '%', i; i := 'x'; end $$
+do $$ begin for i in 1..3 loop raise notice '%', i; end loop; for i in reverse 10 .. 1 by 4 loop raise notice '%', i; end loop; raise notice '%', found; end $$
+do $$ declare n int := 2; begin <<a>> for i in n..n+2 loop for j in 1..n loop continue a when j = 2; exit a when i = 4; raise notice '% %', i, j; end loop; end loop a; end $$
+do $$ declare n int := 0; begin while n < 3 loop n = n + 1; end loop; loop n := n + 1; exit when n > 5; end loop; <<b>> begin exit b; raise notice 'no'; end; raise notice '%', n; end $$
+do $$ declare x int; a int[] := array[1, 2]; begin a[4] := 7; a[1] := 0; foreach x in array a loop raise notice '%', x; end loop; raise notice '%', a; end $$
+do $$ begin for i in 1..4 loop case i when 1, 2 then raise notice 'low'; when 3 then raise notice 'three'; end case; end loop; end $$
+do $$ begin case when 1 > 2 then null; else raise warning 'else'; end case; if null then null; elsif 1 = 1 then raise info 'elsif'; else null; end if; end $$
+do $$ <<outer_block>> declare x int := 1; begin declare x int := 2; begin raise notice '% %', x, outer_block.x; end; end $$
+do $$ declare r record; c int; begin select * into r from log; raise notice '% % %', r, r.what, found; select n into c from log where false; raise notice '% %', c, found; end $$
+do $$ declare r log%rowtype; w log.what%type; t log; begin r.n := 5; r.what := 'a b'; t := r; w := t.what; raise notice '% %', t, w; insert into log values (t.*); end $$
+do $$ declare a int; b text; begin for a, b in select n, what from log order by n loop raise notice '% %', a, b; end loop; end $$
+do $$ declare a int; begin select n into strict a from log; end $$
+do $$ declare a int; begin select n from log where false into strict a; end $$
+do $$ declare a int; begin update log set what = what returning n into a; end $$
+do $$ declare a int; begin update log set what = what; get diagnostics a = row_count; perform 1 from log where false; raise notice '% %', a, found; end $$
+do $$ begin select 1; end $$
+do $$ declare n int := 1; begin perform 1 from log where n = 1; end $$
+do $$ #variable_conflict use_column declare n int := 0; begin perform 1 from log where n = 1; raise notice '%', found; end $$
+do $$ declare n int := 9; total int; begin select count(*) as total into total from log where log.n < 9 order by total; raise notice '%', total; end $$
+do $$ declare a int; r record; begin execute 'select $1 + $2' into a using 1, 2; raise notice '%', a; for r in execute format('select %I as x from log where n = $1', 'what') using 1 loop raise notice '%', r.x; end loop; end $$
+do $$ begin execute null; end $$
+do $$ begin if count(*) > 1 from log then raise notice 'several'; end if; assert 1 = 2, 'no'; end $$
+do $$ begin insert into log(what) values ('lost'); raise exception 'stop %', 1 using errcode = 'check_violation', hint = 'h'; end $$
+do $$ begin raise division_by_zero; end $$
+do $$ begin raise sqlstate 'AB123' using message = 'm' || 1; end $$
+do $$ begin raise notice '% %', 1; end $$
+do $$ begin exit; end $$
+do $$ begin if true then null; end; $$
+do $$ declare x int := 1; begin begin insert into log(what) values ('undone'); x := 2; perform 1 / (x - 2); exception when unique_violation then null; when data_exception then raise notice '% %', x, sqlstate; end; insert into log(what) values ('kept'); end $$
+do $$ declare m text; d text; begin raise 'a' using detail = 'b'; exception when others then get stacked diagnostics m = message_text, d = pg_exception_detail; raise notice '% % %', m, d, sqlerrm; raise; end $$
+do $$ begin insert into log values (1, 'twice'); exception when unique_violation then raise notice '%', sqlerrm; end $$ -- gateway
+select what from log order by n
+
+-- Schema changes in DO
+do $$ begin create type mood as enum ('sad', 'ok', 'glad'); exception when duplicate_object then null; end $$
+do $$ begin create type mood as enum ('x'); exception when duplicate_object then raise notice 'exists'; end $$
+do $$ begin create table made(a int); alter table made add b mood, add c int; insert into made(a, b) values (1, 'glad'); execute 'create index on made(a); create index on made(c)'; end $$
+do $$ begin alter table made add a int; exception when duplicate_column then raise notice 'has it'; end $$
+do $$ begin create table gone(a int); raise 'undo'; end $$
+select * from gone
+do $$ declare r record; begin select * into r from made; raise notice '%', r.b > 'ok'; end $$
+do $$ begin if not exists (select from information_schema.columns where table_name = 'made' and column_name = 'd') then alter table made add d int; end if; end $$ -- gateway
+do $$ declare r record; t regclass := 'made'; begin for r in select attname from pg_attribute where attrelid = t and attnum > 0 order by attnum loop raise notice '% %', t, r.attname; end loop; perform setval('log_n_seq', 100); end $$ -- gateway
+begin
+do $$ begin insert into made(a) values (2); end $$
+rollback
+select a from made
+
+-- Functions
+create function twice(x int) returns int language sql immutable strict as 'select 2 * x'
+create function twice(x text) returns text as $$ select $1 || $1; $$ language 'sql'
+create function twice(y int4) returns int language sql as 'select 1'
+create or replace function twice(x int) returns text language sql as $$ select 'a' $$
+select twice(2), twice('a'), twice(null::int), twice(2::smallint), twice(twice(1))
+select twice(1.5)
+create function fact(n integer) returns bigint language plpgsql as $$ begin if n <= 1 then return 1; end if; return n * fact(n - 1); end $$
+select fact(i) from generate_series(1, 5) i where fact(i) > 1 order by 1
+create function endless(n int) returns int language plpgsql as $$ begin return endless(n + 1); end $$
+select endless(1)
+create function greet(name character varying(9), greeting text default 'Hi', times double precision = 1) returns text stable parallel safe cost 5 return greeting || ' ' || name || times
+select greet('a'), greet('b', 'Yo'), greet('c', 'Yo', 2)
+create function nothing() returns int language plpgsql as $$ begin null; end $$
+select nothing()
+create function what_of(n int) returns text language sql stable as 'select what from log where n = what_of.n'
+select what_of(1), what_of(-1)
+create function note(text) returns void language plpgsql as $$ declare t alias for $1; begin insert into log(what) values (t); end $$
+select note('from a query') is null
+select count(*) from (select note(what) from log) all_rows
+select count(*) from log
+create function sneak() returns int language plpgsql stable as $$ begin delete from log; return 1; end $$
+select sneak()
+create function safe_div(a numeric, b numeric) returns numeric language plpgsql as $$ begin return a / b; exception when division_by_zero then return null; end $$
+select safe_div(1, 0), safe_div(6, 2) = 3
+create table pair(k int primary key, v text)
+create function put(a int, b text) returns text language plpgsql as $$ begin insert into pair values (a, b); return 'new'; exception when unique_violation then update pair set v = b where k = a; return 'old'; end $$
+select put(i % 2, i::text) from generate_series(1, 4) i
+select * from pair order by k
+create function later(m mood, t timestamptz, d interval, j jsonb, a int[], u uuid) returns text language plpgsql as $$ begin return concat(m > 'sad', extract(epoch from t + d)::bigint, j ->> 'a', a[2], u); end $$
+select later('ok', '2024-01-01 00:00:00+00', '1 hour', '{"a": 1}', '{1,2}', '00000000-0000-0000-0000-000000000001'), later(null, null, null, null, null, null)
+create function span(n int) returns interval language sql as $$ select n * interval '1 day' $$
+select timestamp '2024-01-01' + span(2)
+create schema app
+create function app.twice(x int) returns int language sql as 'select 3 * x'
+create function app.inner_twice() returns int language sql set search_path = app, public as 'select twice(1)'
+select app.twice(1), twice(1), app.inner_twice()
+drop schema app
+create function round(double precision, int) returns numeric language sql as 'select round($1::numeric, $2)'
+select round(1.25::float8, 1) = 1.3, round(1.25, 1)
+create table coded(id int default twice(21), size int check (twice(size) < 10))
+insert into coded(size) values (1) returning id
+insert into coded(size) values (5)
+create view doubled as select twice(size) as d from coded
+create or replace function twice(x int) returns int language sql as 'select 4 * x'
+select * from doubled
+insert into coded(size) values (3)
+drop function twice(int)
+drop function twice
+drop function if exists missing(int), twice(text)
+alter function fact(int) rename to factorial_of
+alter function factorial_of(int) strict
+comment on function factorial_of is 'n!'
+select factorial_of(null)
+create function add_column(t text, c text) returns text language plpgsql as $$ begin execute format('alter table %I add %I int', t, c); return c; end $$
+select add_column('pair', 'w')
+do $$ begin perform add_column('pair', 'x'); end $$
+select * from pair order by k
+create function has_column(t text, c text) returns boolean language sql as 'select exists (select from information_schema.columns where table_name = t and column_name = c)' -- gateway
+select has_column('pair', 'x'), not has_column('pair', 'y') -- gateway
+
+-- Row triggers
+create table item(id serial primary key, name text not null unique, qty int check (qty >= 0), slug text not null, double int generated always as (qty * 2) stored)
+create table audit(n serial primary key, op text, old_row text, new_row text)
+create function fill() returns trigger language plpgsql as $$ begin if new.name like 'skip%' then return null; end if; new.slug := upper(new.name); new.qty = abs(new.qty); return new; end $$
+create function record_change() returns trigger language plpgsql as $$ begin insert into audit(op, old_row, new_row) values (tg_op || ' ' || tg_table_name, to_jsonb(old) ->> 'id', to_jsonb(new) ->> 'id'); return null; end $$
+create trigger a_fill before insert or update on item for each row execute function fill()
+create trigger a_fill before insert on item for each row execute function fill()
+create trigger wrong before insert on item for each row execute function nothing()
+create trigger wrong before insert on item for each row when (old.id = 1) execute function fill()
+create trigger wrong before update of missing on item for each row execute function fill()
+create trigger audited after insert or update or delete on item for each row execute procedure record_change()
+select fill()
+insert into item(name, qty) values ('a', -1), ('skip', 1), ('b', 2)
+insert into item(name, qty) values ('skip', 1), ('c', -3) returning *
+update item set name = case name when 'a' then 'skip' else name || 'x' end, qty = -5
+update item set name = case name when 'a' then 'skip' else name end returning name, slug, double
+update item set name = null where name = 'a'
+insert into item(id, name, qty) values (1, 'y', 1), (20, 'z', -2) on conflict (id) do update set name = excluded.slug returning *
+insert into item(id, name) values (1, 'q') on conflict (id) do update set name = 'skip' returning *
+insert into item(id, name) values (1, 'q'), (21, 'skip'), (22, 'r') on conflict do nothing
+insert into item(id, name, qty) select id + 100, name || '2', -1 from item where id < 20
+merge into item using (values (1, 'm'), (3, 'skip'), (30, 'n')) s(i, t) on id = i when matched then update set name = t when not matched then insert (id, name) values (i, t)
+update item set qty = -s.q from (values (1, 7)) s(i, q) where id = i
+with moved as (delete from item where id > 100 returning id) select count(*) from moved
+select * from item order by id
+select op, old_row, new_row from audit order by 1, 2, 3
+alter table item disable trigger audited
+delete from item where id = 30
+alter table item enable trigger all
+alter table item add extra int default 1
+alter table item rename to thing
+alter table thing alter extra type bigint using extra + 0
+truncate audit
+delete from thing where id = 22
+truncate thing
+select op, old_row, new_row from audit order by 1, 2, 3
+drop function fill()
+drop function fill() cascade
+insert into thing(name) values ('a')
+drop trigger audited on thing
+drop trigger audited on thing
+drop trigger if exists audited on thing
+drop table thing
+
+-- Conditions, arguments, order and statement triggers
+create table t(id int primary key, a int, b int)
+create function tell() returns trigger language plpgsql as $$ begin raise notice '% % % % % % % % %', tg_name, tg_when, tg_level, tg_op, tg_table_schema, tg_nargs, tg_argv[0], old, new; return coalesce(new, old); end $$
+create trigger z before update of a on t for each row execute function tell('x', 1)
+create trigger y before update on t for each row when (old.* is distinct from new.*) execute function tell()
+create trigger x after update on t for each row when (new.b > old.b and pg_trigger_depth() = 0) execute function tell(word)
+create trigger s before insert or update or delete on t execute function tell()
+create trigger e after insert or update or delete on t for each statement execute function tell()
+create trigger d before delete on t for each row execute function tell()
+insert into t values (1, 1, 1), (2, 2, 2)
+update t set a = a
+update t set b = b + 1
+update t set a = 0 where false
+insert into t values (1, 5, 5) on conflict (id) do update set a = 9
+delete from t where id = 2 returning *
+alter table t drop b
+alter table t rename a to c
+alter table t drop b cascade
+update t set c = 3
+create or replace trigger z after update of c on t for each row execute function tell('other')
+alter trigger z on t rename to w
+comment on trigger w on t is 'watches c'
+update t set c = 4
+select tgname, tgtype, tgenabled, tgnargs, tgattr::text, obj_description(oid, 'pg_trigger') from pg_trigger where tgrelid = 't'::regclass order by 1 -- gateway
+select pg_get_triggerdef(oid), pg_get_triggerdef(oid, true) from pg_trigger where tgname in ('w', 's') order by 1 -- gateway
+select trigger_name, event_manipulation, action_timing, action_orientation, action_statement from information_schema.triggers where event_object_table = 't' order by 1, 2 -- gateway
+select proname, pronargs, provolatile, proisstrict, prorettype::regtype::text, pg_get_function_identity_arguments(oid), pg_get_function_result(oid) from pg_proc where proname in ('tell', 'later', 'greet', 'factorial_of') order by 1 -- gateway
+select pg_get_functiondef(oid) from pg_proc where proname in ('tell', 'factorial_of', 'inner_twice') order by 1 -- gateway
+select count(*) from pg_proc where prorettype = 'trigger'::regtype and proname = 'tell' -- gateway
+select routine_name, data_type from information_schema.routines where routine_schema = 'app' order by 1 -- gateway
+
+-- Cascades
+create table parent(id int primary key, children int default 0)
+create table child(id int primary key, parent int references parent on update cascade on delete cascade, other int references parent on delete set null)
+create function count_children() returns trigger language plpgsql as $$ begin update parent set children = (select count(*) from child where child.parent = parent.id) where id in (old.parent, new.parent); return null; end $$
+create trigger counted after insert or update of parent or delete on child for each row execute function count_children()
+create trigger told before update or delete on child for each row execute function tell()
+insert into parent(id) values (1), (2)
+insert into child values (1, 1, 2), (2, 1, null), (3, 2, null)
+select * from parent order by id
+update parent set id = 3 where id = 1
+delete from parent where id = 2
+select * from parent, child order by child.id
+
+-- What a trigger sees and changes
+create table admin(id int primary key, code int unique)
+create function keep_one() returns trigger language plpgsql as $$ begin if (select count(*) from admin) = 1 then return null; end if; return old; end $$
+create trigger keep_one before delete on admin for each row execute function keep_one()
+insert into admin values (1, 1), (2, 2), (3, 3)
+delete from admin returning id
+create or replace function keep_one() returns trigger language plpgsql as $$ begin update admin set code = code + 10 where id > old.id; return old; end $$
+insert into admin values (4, 4)
+delete from admin
+create table grow(id int primary key, n int)
+create function copy_row() returns trigger language plpgsql as $$ begin insert into grow values (new.id + 10, 0); return new; end $$
+insert into grow values (1, 0), (2, 0)
+create trigger copy_row before update on grow for each row execute function copy_row()
+update grow set n = 1
+select * from grow order by id
+create trigger again after insert on grow for each row execute function copy_row()
+insert into grow values (100, 0)
+create table history(id int, n int, op text)
+create or replace function copy_row() returns trigger language plpgsql as $$ begin insert into history select new.*, tg_op; insert into history values (old.*, 'old'); execute format('insert into %I select ($1).*, %L', 'history', tg_relid::regclass) using new; return new; end $$
+update grow set n = 2 where id = 1
+select * from history order by op
+create function guard() returns trigger language plpgsql as $$ begin if new.n is distinct from old.n then raise exception 'immutable'; end if; return new; end $$
+create trigger guard before update on history for each row execute function guard()
+update history set n = 7
+update history set op = 'same'
+create function no_return() returns trigger language plpgsql as $$ begin null; end $$
+create trigger no_return after delete on history for each row execute function no_return()
+delete from history
+create or replace function no_return() returns trigger language plpgsql as $$ begin insert into history(id) values (current_setting('app.actor')::int); return null; end $$ -- gateway
+set app.actor = '7' -- gateway
+delete from history where id = 1 -- gateway
+select distinct id from history order by 1 -- gateway
+drop schema app cascade
+select count(*) from pg_proc where proname = 'inner_twice' -- gateway

@@ -1,0 +1,185 @@
+package meridian.sql.catalog;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import meridian.sql.syntax.Fragment;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Program;
+import meridian.sql.syntax.Token;
+
+/// Answers questions about the functions and triggers of a catalog.
+public record RoutineCatalog(Catalog catalog) {
+  /// The function through which H2 calls a user's. Its first argument is the signature.
+  public static final String CALL = "MERIDIAN_ROUTINE";
+
+  private static final Set<String> WRITES =
+      Token.words("INSERT UPDATE DELETE MERGE EXECUTE NOTIFY PG_NOTIFY");
+  private static final Set<String> OF_SESSION = Token.words("EXECUTE SETVAL SET_CONFIG PG_SLEEP");
+
+  public List<Definition.Routine> functions() {
+    return catalog.all(Definition.Routine.class);
+  }
+
+  /// Returns the functions with a stored name.
+  public List<Definition.Routine> named(String stored) {
+    return functions().stream().filter(one -> one.name().equalsIgnoreCase(stored)).toList();
+  }
+
+  /// Returns the functions that a name can mean. One hides those of later schemas that have the
+  /// same parameters.
+  public static List<Definition.Routine> visible(SearchPath path, List<String> name) {
+    var all = new RoutineCatalog(path.catalog());
+    if (all.functions().isEmpty()) {
+      return List.of();
+    }
+    var byTypes = new LinkedHashMap<List<String>, Definition.Routine>();
+    for (String stored : path.candidates(name)) {
+      all.named(stored).forEach(one -> byTypes.putIfAbsent(one.source().types(), one));
+    }
+    return List.copyOf(byTypes.values());
+  }
+
+  public Optional<Definition.Routine> withSignature(String signature) {
+    return functions().stream().filter(one -> one.signature().equals(signature)).findFirst();
+  }
+
+  /// Returns a table's triggers in the order in which they fire.
+  public List<Definition.Trigger> triggersOf(String table) {
+    return catalog.all(Definition.Trigger.class).stream()
+        .filter(one -> one.table().equalsIgnoreCase(table))
+        .sorted(Comparator.comparing(Definition.Trigger::name))
+        .toList();
+  }
+
+  /// Returns the numbers of the tables whose changes may run a function.
+  static Set<Long> tablesWithCode(Collection<Definition> definitions) {
+    var triggered = new HashSet<String>();
+    boolean hasFunctions = false;
+    for (Definition one : definitions) {
+      hasFunctions |= one instanceof Definition.Routine;
+      if (one instanceof Definition.Trigger trigger) {
+        triggered.add(trigger.table());
+      }
+    }
+    var numbers = new TreeSet<Long>();
+    for (Definition one : hasFunctions ? definitions : List.<Definition>of()) {
+      if (one instanceof TableDefinition table
+          && (triggered.contains(table.name())
+              || table.expressions().anyMatch(sql -> sql.contains(CALL)))) {
+        numbers.add(table.number());
+      }
+    }
+    return numbers;
+  }
+
+  /// Returns a table or a view whose stored SQL calls a function.
+  public Optional<Definition.Named> caller(Definition.Routine function) {
+    Predicate<String> calls =
+        sql ->
+            sql.contains(CALL)
+                && Lexer.tokens(sql, Profile.JDBC).stream()
+                    .anyMatch(token -> token.value().equals(function.signature()));
+    return catalog.all(Definition.Named.class).stream()
+        .filter(
+            one ->
+                (one instanceof TableDefinition table && table.expressions().anyMatch(calls))
+                    || (one instanceof ViewDefinition view && calls.test(view.query())))
+        .findFirst();
+  }
+
+  /// Whether a function of any schema has a name.
+  public boolean hasShortName(String name) {
+    return functions().stream().anyMatch(one -> shortName(one).equalsIgnoreCase(name));
+  }
+
+  /// Whether a statement may call a function that passes a test.
+  public boolean isAnyNamedIn(String sql, Predicate<Definition.Routine> test) {
+    for (Definition one : catalog.definitions().values()) { // no stream: this runs for each query
+      if (one instanceof Definition.Routine function
+          && !function.source().isTrigger()
+          && sql.toLowerCase(Locale.ROOT).contains(shortName(function).toLowerCase(Locale.ROOT))
+          && test.test(function)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Whether a call may change rows or the schema.
+  public boolean mayWrite(Definition.Routine function) {
+    return reaches(function, WRITES, new HashSet<>());
+  }
+
+  /// Whether a call may run a statement that only a session can, such as a schema change.
+  public boolean needsSession(Definition.Routine function) {
+    return reaches(function, OF_SESSION, new HashSet<>());
+  }
+
+  /// Whether a volatile function, or one that it names, has a utility statement or one of some
+  /// words.
+  private boolean reaches(Definition.Routine function, Set<String> words, Set<Long> visited) {
+    if (!function.source().isVolatile() || !visited.add(function.number())) {
+      return false;
+    }
+    Set<String> own =
+        Lexer.tokens(function.source().body(), Profile.GATEWAY).stream()
+            .filter(Token::isName)
+            .map(token -> token.value().toUpperCase(Locale.ROOT))
+            .collect(Collectors.toSet());
+    return !Collections.disjoint(own, words)
+        || !Program.of(function.source()).fragments().stream().allMatch(Fragment::isData)
+        || functions().stream()
+            .filter(other -> own.contains(shortName(other).toUpperCase(Locale.ROOT)))
+            .anyMatch(other -> reaches(other, words, visited));
+  }
+
+  private String shortName(Definition.Routine function) {
+    return catalog.qualified(function.name()).name();
+  }
+
+  /// Returns the statements that recreate a function.
+  public List<String> create(Definition.Routine function) {
+    String name = catalog.qualified(function.name()).sql();
+    return withComment(
+        function.source().sql(name),
+        "FUNCTION " + name + "(" + String.join(", ", function.source().types()) + ")",
+        function.comment());
+  }
+
+  /// Returns the statements that recreate a trigger.
+  public List<String> create(Definition.Trigger trigger) {
+    String table = catalog.qualified(trigger.table()).sql();
+    String name = Identifiers.quotedIfNeeded(trigger.name());
+    var function = (Definition.Routine) catalog.get(trigger.function());
+    List<String> all =
+        withComment(
+            trigger.source().sql(table, catalog.qualified(function.name()).sql()),
+            "TRIGGER " + name + " ON " + table,
+            trigger.comment());
+    if (!trigger.isEnabled()) {
+      all.add("ALTER TABLE " + table + " DISABLE TRIGGER " + name);
+    }
+    return all;
+  }
+
+  private static List<String> withComment(String create, String object, String comment) {
+    var all = new ArrayList<>(List.of(create));
+    if (!comment.isEmpty()) {
+      all.add("COMMENT ON " + object + " IS " + Ddl.literal(comment));
+    }
+    return all;
+  }
+}

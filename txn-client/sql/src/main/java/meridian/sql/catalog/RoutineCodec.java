@@ -1,0 +1,86 @@
+package meridian.sql.catalog;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.TriggerSource;
+
+/// Encodes the fields of functions and triggers; see [DefinitionCodec].
+final class RoutineCodec {
+  private RoutineCodec() {}
+
+  static void write(TupleWriter out, Definition.Routine function) {
+    FunctionSource source = function.source();
+    out.text(function.name());
+    DefinitionCodec.writeAll(
+        out,
+        source.parameters(),
+        one -> {
+          out.text(one.name()).text(one.type());
+          one.initial().ifPresentOrElse(out::text, out::nullValue);
+        });
+    out.text(source.result()).bool(source.isSql()).text(source.body());
+    out.text(source.options().volatility().name()).bool(source.options().isStrict());
+    source
+        .options()
+        .searchPath()
+        .ifPresentOrElse(path -> DefinitionCodec.writeAll(out, path, out::text), out::nullValue);
+    out.text(function.comment());
+  }
+
+  static Definition.Routine function(long number, TupleReader in) {
+    return new Definition.Routine(
+        number,
+        in.text(),
+        new FunctionSource(
+            DefinitionCodec.readAll(
+                in, () -> new FunctionSource.Parameter(in.text(), in.text(), optionalText(in))),
+            in.text(),
+            in.bool(),
+            in.text(),
+            new FunctionSource.Options(
+                FunctionSource.Volatility.valueOf(in.text()),
+                in.bool(),
+                in.skipIfNull() ? Optional.empty() : Optional.of(texts(in)))),
+        in.text());
+  }
+
+  static void write(TupleWriter out, Definition.Trigger trigger) {
+    TriggerSource source = trigger.source();
+    out.text(trigger.table()).integer(trigger.function());
+    out.text(source.name()).bool(source.isBefore());
+    DefinitionCodec.writeAll(out, source.events(), event -> out.text(event.name()));
+    DefinitionCodec.writeAll(out, source.columns(), out::text);
+    out.bool(source.isForRow());
+    source.condition().ifPresentOrElse(out::text, out::nullValue);
+    DefinitionCodec.writeAll(out, source.arguments(), out::text);
+    out.bool(trigger.isEnabled()).text(trigger.comment());
+  }
+
+  static Definition.Trigger trigger(long number, TupleReader in) {
+    return new Definition.Trigger(
+        number,
+        in.text(),
+        in.integer(),
+        new TriggerSource(
+            in.text(),
+            in.bool(),
+            texts(in).stream().map(TriggerSource.Event::valueOf).toList(),
+            texts(in),
+            in.bool(),
+            optionalText(in),
+            texts(in)),
+        in.bool(),
+        in.text());
+  }
+
+  private static List<String> texts(TupleReader in) {
+    return DefinitionCodec.readAll(in, in::text);
+  }
+
+  private static Optional<String> optionalText(TupleReader in) {
+    return in.skipIfNull() ? Optional.empty() : Optional.of(in.text());
+  }
+}

@@ -1,0 +1,203 @@
+package meridian.sql.define;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.catalog.SearchPath;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.FunctionTypes;
+import meridian.sql.syntax.RoutineAction;
+import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TypeName;
+
+/// Creates, alters and drops functions.
+record FunctionEdits(DefinitionChange change, Catalog catalog) {
+  Catalog create(RoutineAction.CreateFunction create) {
+    FunctionSource written = create.source();
+    var source =
+        new FunctionSource(
+            written.parameters().stream()
+                .map(
+                    one ->
+                        new FunctionSource.Parameter(one.name(), type(one.type()), one.initial()))
+                .toList(),
+            type(written.result()),
+            written.isSql(),
+            written.body(),
+            written.options());
+    String name = change.names().created(create.name());
+    Optional<Definition.Routine> same = withTypes(name, source);
+    if (same.isEmpty()) {
+      return catalog.with(new Definition.Routine(catalog.numberLast() + 1, name, source, ""));
+    }
+    Definition.Routine old = same.get();
+    if (!create.replaces()) {
+      throw exists(old);
+    }
+    if (!old.source().result().equals(source.result())) {
+      throw new SqlError("42P13", "cannot change return type of existing function: drop it first");
+    }
+    return catalog.with(new Definition.Routine(old.number(), old.name(), source, old.comment()));
+  }
+
+  private Optional<Definition.Routine> withTypes(String name, FunctionSource source) {
+    return new RoutineCatalog(catalog)
+        .named(name).stream()
+            .filter(one -> one.source().types().equals(source.types()))
+            .findFirst();
+  }
+
+  private static SqlError exists(Definition.Routine function) {
+    return new SqlError("42723", "function " + function.signature() + " already exists");
+  }
+
+  /// Qualifies the name of a user's type, so that it does not depend on the search path.
+  private String type(String written) {
+    return storedType(written)
+        .orElseThrow(
+            () -> {
+              SearchPath path = change.names().path();
+              return catalog.named(path.relation(TypeName.of(written).parts())).isPresent()
+                  ? SqlError.unsupported(
+                      "the row type " + written + " in a function's signature",
+                      "pass its columns, or jsonb")
+                  : new SqlError("42704", "type " + written + " does not exist");
+            });
+  }
+
+  private Optional<String> storedType(String written) {
+    return FunctionTypes.isBuiltIn(written)
+        ? Optional.of(written)
+        : change
+            .names()
+            .path()
+            .in(catalog)
+            .userType(TypeName.of(written).parts())
+            .map(
+                type ->
+                    catalog.qualified(type.name()).sql() + (written.endsWith("[]") ? "[]" : ""));
+  }
+
+  private Optional<Definition.Routine> find(RoutineAction.Signature signature) {
+    Optional<List<String>> types =
+        signature.types().map(all -> all.stream().map(one -> storedType(one).orElse("")).toList());
+    List<Definition.Routine> found =
+        RoutineCatalog.visible(change.names().path().in(catalog), signature.name()).stream()
+            .filter(one -> types.stream().allMatch(one.source().types()::equals))
+            .toList();
+    if (found.size() > 1) {
+      throw new SqlError(
+          "42725",
+          "function name \"" + signature.name().getLast() + "\" is not unique: list its types");
+    }
+    return found.stream().findFirst();
+  }
+
+  Definition.Routine require(RoutineAction.Signature signature) {
+    return find(signature)
+        .orElseThrow(
+            () ->
+                new SqlError(
+                    "42883",
+                    "function %s(%s) does not exist"
+                        .formatted(
+                            String.join(".", signature.name()),
+                            String.join(", ", signature.types().orElse(List.of())))));
+  }
+
+  Catalog alter(RoutineAction.AlterFunction alter) {
+    Definition.Routine old = require(alter.function());
+    FunctionSource source = old.source().with(alter.change().apply(old.source().options()));
+    return catalog.with(new Definition.Routine(old.number(), old.name(), source, old.comment()));
+  }
+
+  Catalog comment(RoutineAction.CommentOnFunction comment) {
+    Definition.Routine old = require(comment.function());
+    return catalog.with(
+        new Definition.Routine(old.number(), old.name(), old.source(), comment.text()));
+  }
+
+  Catalog rename(RoutineAction.RenameFunction rename) {
+    Definition.Routine old = require(rename.function());
+    String name = change.names().sibling(old.name(), rename.to());
+    Optional<Definition.Routine> other = withTypes(name, old.source());
+    if (other.isPresent()) {
+      throw exists(other.get());
+    }
+    refuseCallers(old);
+    return catalog.with(new Definition.Routine(old.number(), name, old.source(), old.comment()));
+  }
+
+  private void refuseCallers(Definition.Routine function) {
+    Optional<Definition.Named> caller = new RoutineCatalog(catalog).caller(function);
+    if (caller.isPresent()) {
+      throw new SqlError(
+          "2BP01",
+          "the definition of %s calls function %s: drop that view, default or check first"
+              .formatted(caller.get().name(), function.signature()));
+    }
+  }
+
+  Catalog drop(RoutineAction.DropFunction drop) {
+    return change.isConditional() && find(drop.function()).isEmpty()
+        ? catalog
+        : drop(require(drop.function()), drop.cascades());
+  }
+
+  private Catalog drop(Definition.Routine function, boolean cascades) {
+    refuseCallers(function);
+    var numbers = new ArrayList<>(List.of(function.number()));
+    for (Definition.Trigger trigger : catalog.all(Definition.Trigger.class)) {
+      if (trigger.function() == function.number()) {
+        requireCascade(cascades, TriggerEdits.described(trigger), function.signature());
+        numbers.add(trigger.number());
+      }
+    }
+    return catalog.without(numbers);
+  }
+
+  static void requireCascade(boolean cascades, String dependent, String object) {
+    if (!cascades) {
+      throw new SqlError(
+          "2BP01", dependent + " depends on " + object + ": drop it first, or add CASCADE");
+    }
+  }
+
+  /// Drops the functions whose schema or types a statement has removed.
+  Catalog withoutOrphans(SchemaAction.OnAuxiliary action) {
+    boolean cascades = action instanceof SchemaAction.DropAuxiliary drop && drop.cascades();
+    Catalog next = catalog;
+    for (Definition.Routine function : catalog.all(Definition.Routine.class)) {
+      Optional<String> lost =
+          lostSchema(function, action)
+              .or(
+                  () ->
+                      Stream.concat(
+                              function.source().types().stream(),
+                              Stream.of(function.source().result()))
+                          .filter(type -> storedType(type).isEmpty())
+                          .findFirst());
+      if (lost.isPresent()) {
+        requireCascade(cascades, "function " + function.signature(), lost.get());
+        next = new FunctionEdits(change, next).drop(function, true);
+      }
+    }
+    return next;
+  }
+
+  private Optional<String> lostSchema(Definition.Routine function, SchemaAction action) {
+    return action instanceof SchemaAction.DropAuxiliary drop
+            && drop.kind() == SchemaAction.ObjectKind.SCHEMA
+        ? change
+            .before()
+            .schema(drop.name().getFirst())
+            .filter(change.before().qualified(function.name()).schema()::equals)
+            .map("schema "::concat)
+        : Optional.empty();
+  }
+}

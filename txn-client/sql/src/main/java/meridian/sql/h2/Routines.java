@@ -1,0 +1,195 @@
+package meridian.sql.h2;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.sql.bind.SessionFacts;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.routine.CallStack;
+import meridian.sql.routine.Firing;
+import meridian.sql.routine.Host;
+import meridian.sql.routine.Report;
+import meridian.sql.routine.SessionCall;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.Statement;
+import org.h2.message.DbException;
+import org.h2.value.Value;
+import org.h2.value.ValueInteger;
+
+/// Runs the functions and triggers that an engine's statements call.
+public final class Routines {
+  /// The most notices that one statement sends.
+  private static final int NOTICES_MAX = 10_000;
+
+  private static final int NOTICE_CHARS_MAX = 4_000_000;
+
+  private final Engine engine;
+  private final CallStack stack = new CallStack();
+  private final NestedStatements statements;
+  private final Map<String, Definition.Routine> bySignature = new HashMap<>();
+  private long definitions = -1;
+  private Optional<Gateway> gateway = Optional.empty();
+
+  /// The notices of this run. They are sent after the last run, as if there had been only one.
+  private final List<Report> notices = new ArrayList<>();
+
+  private long noticeChars;
+  private boolean isBatchOneStatement;
+
+  /// What a gateway adds to the engine.
+  public interface Gateway {
+    /// Runs a statement if it is a query of the system catalogs.
+    Optional<Host.Rows> queryCatalogs(String sql, List<Value> parameters) throws SQLException;
+
+    /// Returns the session's current settings, which the statement's text did not ask for.
+    SessionFacts facts();
+
+    Report describe(SQLException error);
+
+    void notice(Report notice);
+  }
+
+  Routines(Engine engine) {
+    this.engine = engine;
+    this.statements = new NestedStatements(engine, this);
+  }
+
+  public CallStack stack() {
+    return stack;
+  }
+
+  public void connect(Gateway services) {
+    gateway = Optional.of(services);
+  }
+
+  Optional<Gateway> gateway() {
+    return gateway;
+  }
+
+  /// Whether a statement of a function or a trigger is running within another.
+  public boolean isNested() {
+    return statements.isRunning();
+  }
+
+  /// Makes the AFTER triggers of a batch wait for [#endBatch], and its statement triggers fire
+  /// once.
+  public void setBatchOneStatement(boolean on) {
+    isBatchOneStatement = on;
+  }
+
+  public void endBatch() throws SQLException {
+    engine.triggers().fireAll(this);
+  }
+
+  void endExecution() throws SQLException {
+    if (!isBatchOneStatement || isNested()) {
+      engine.triggers().fireAll(this);
+    }
+  }
+
+  /// How many rows of the last execution a trigger has skipped. H2 counts them as changed.
+  public int rowsSkipped() {
+    return engine.triggers().rowsSkipped();
+  }
+
+  /// The SQL function MERIDIAN_ROUTINE.
+  public static Value routine(Connection h2, String signature, Value... arguments) {
+    Routines routines = DeclaredTypes.engine(h2).routines();
+    try {
+      return signature.equals("pg_trigger_depth")
+          ? ValueInteger.get(routines.stack.triggerDepth())
+          : routines.call(routines.function(signature), List.of(arguments));
+    } catch (SQLException failed) {
+      throw new PassThroughException(failed);
+    }
+  }
+
+  private Definition.Routine function(String signature) throws SQLException {
+    if (definitions != engine.database().getModificationMetaId()) {
+      definitions = engine.database().getModificationMetaId();
+      bySignature.clear();
+      engine
+          .catalog()
+          .all(Definition.Routine.class)
+          .forEach(one -> bySignature.put(one.signature(), one));
+    }
+    Definition.Routine function = bySignature.get(signature);
+    if (function == null) {
+      throw new SQLException("function " + signature + " does not exist", "42883");
+    }
+    return function;
+  }
+
+  private Value call(Definition.Routine function, List<Value> arguments) throws SQLException {
+    Optional<ClassifiedStatement> plan = engine.triggers().plan();
+    if (!isNested()
+        && plan.isPresent()
+        && isSoleCall(plan.get())
+        && new RoutineCatalog(engine.catalog()).needsSession(function)) {
+      throw new SessionCall(
+          function, arguments, plan.get().translation().columns().orElseThrow().getFirst().name());
+    }
+    return statements.within(function.source(), () -> stack.call(statements, function, arguments));
+  }
+
+  private static boolean isSoleCall(ClassifiedStatement plan) throws SQLException {
+    String sql = plan.h2Sql();
+    return plan.translation().changesRows()
+        && plan.text().verb().equals("SELECT")
+        && plan.text().parsed().statement() instanceof Statement.Read(Query.Select select)
+        && select.from().isEmpty()
+        && select.where().isEmpty()
+        && select.items().size() == 1
+        && select.items().getFirst().value() instanceof Expr.Call
+        && sql.matches("(?s)SELECT (CAST\\()?" + RoutineCatalog.CALL + ".*")
+        && sql.indexOf(RoutineCatalog.CALL) == sql.lastIndexOf(RoutineCatalog.CALL);
+  }
+
+  boolean holds(Firing firing) throws SQLException {
+    return stack.holds(statements, firing);
+  }
+
+  Optional<List<Value>> fire(Firing firing) throws SQLException {
+    var function = (Definition.Routine) engine.catalog().get(firing.trigger().function());
+    return statements.within(function.source(), () -> stack.fire(statements, firing));
+  }
+
+  // --- notices ---
+
+  void notice(Report notice) {
+    if (notices.size() < NOTICES_MAX && noticeChars < NOTICE_CHARS_MAX) {
+      notices.add(notice);
+      noticeChars += notice.message().length() + notice.fields().toString().length();
+      if (notices.size() == NOTICES_MAX || noticeChars >= NOTICE_CHARS_MAX) {
+        notices.add(
+            new Report(
+                "WARNING", "01000", "the statement's further notices are omitted", Map.of()));
+      }
+    }
+  }
+
+  public void discardNotices() {
+    notices.clear();
+    noticeChars = 0;
+  }
+
+  public void sendNotices() {
+    gateway.ifPresent(client -> notices.forEach(client::notice));
+    discardNotices();
+  }
+
+  /// Throws if the session's statement has been cancelled.
+  public void checkCancelled() throws SQLException {
+    try {
+      engine.session().checkCanceled();
+    } catch (DbException cancelled) {
+      throw cancelled.getSQLException();
+    }
+  }
+}

@@ -1,0 +1,357 @@
+package meridian.sql.h2;
+
+import java.lang.reflect.Field;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.sql.bind.Environment;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.routine.Firing;
+import meridian.sql.syntax.TriggerSource.Event;
+import meridian.sql.types.Type;
+import org.h2.api.Trigger;
+import org.h2.constraint.Constraint;
+import org.h2.constraint.ConstraintReferential;
+import org.h2.engine.SessionLocal;
+import org.h2.index.Cursor;
+import org.h2.index.Index;
+import org.h2.message.DbException;
+import org.h2.result.Row;
+import org.h2.result.SearchRow;
+import org.h2.table.Column;
+import org.h2.table.TableFilter;
+import org.h2.value.Value;
+import org.jspecify.annotations.Nullable;
+
+/// Fires the triggers of a table. Every change of a row passes through here, also that of a cascade
+/// or an upsert. Schema changes fire none.
+final class TableTriggers {
+  private static final Field SKIPS_CHECK =
+      H2Internals.field(ConstraintReferential.class, "skipOwnTable");
+
+  private final KvTable table;
+  private final Engine engine;
+
+  /// H2's schema modification ID for which the next two fields hold.
+  private long definitions = -1;
+
+  private List<Definition.Trigger> enabled = List.of();
+  private List<Type.Member> columns = List.of();
+
+  /// The row that an upsert has turned into an update, although H2 takes it for inserted.
+  private final Set<Row> upserted = Collections.newSetFromMap(new IdentityHashMap<>(1));
+
+  /// A step that may run a program.
+  private interface Work<T> {
+    T run() throws SQLException;
+  }
+
+  TableTriggers(KvTable table, Engine engine) {
+    this.table = table;
+    this.engine = engine;
+  }
+
+  private List<Definition.Trigger> enabled() {
+    if (engine.isDefining()) {
+      return List.of();
+    }
+    if (definitions != engine.database().getModificationMetaId()) {
+      definitions = engine.database().getModificationMetaId();
+      enabled =
+          new RoutineCatalog(engine.catalog())
+              .triggersOf(table.getName()).stream().filter(Definition.Trigger::isEnabled).toList();
+      columns =
+          enabled.isEmpty()
+              ? List.of()
+              : engine.described(table).columns().stream()
+                  .filter(Environment.Column::isVisible)
+                  .map(column -> new Type.Member(column.name(), column.type()))
+                  .toList();
+    }
+    return enabled;
+  }
+
+  boolean exist() {
+    return !enabled().isEmpty();
+  }
+
+  private List<Definition.Trigger> of(Event event, boolean isBefore, boolean isForRow) {
+    return exist()
+        ? enabled.stream()
+            .filter(
+                one -> one.source().isBefore() == isBefore && one.source().isForRow() == isForRow)
+            .filter(one -> one.source().events().contains(event))
+            .toList()
+        : List.of();
+  }
+
+  /// Whether BEFORE triggers may change or skip rows. Updated and deleted rows are then written one
+  /// by one, so that each firing sees the earlier ones; H2 would write them all at the end.
+  boolean precede(Event event) {
+    return !of(event, true, true).isEmpty();
+  }
+
+  /// Converts a row that BEFORE triggers may still complete, so that NOT NULL does not apply yet.
+  void convert(Event event, Runnable conversion) {
+    List<Column> required =
+        precede(event)
+            ? Stream.of(table.getColumns())
+                .filter(one -> !one.isNullable())
+                .filter(
+                    one -> event == Event.INSERT || one.getColumnId() != table.getMainIndexColumn())
+                .toList()
+            : List.of();
+    required.forEach(column -> column.setNullable(true));
+    try {
+      conversion.run();
+    } finally {
+      required.forEach(column -> column.setNullable(false));
+    }
+  }
+
+  /// Fires or queues the statement triggers, when H2 begins a change.
+  ///
+  /// @param types H2's mask of the kinds of changes
+  void beforeStatement(int types) {
+    if (!exist()) {
+      return;
+    }
+    boolean mayUpdate =
+        engine.writes() instanceof Upsert upsert && upsert.updates() && !isCascading();
+    for (Event event : List.of(Event.INSERT, Event.UPDATE, Event.DELETE)) {
+      boolean occurs =
+          switch (event) {
+            case INSERT -> (types & Trigger.INSERT) != 0;
+            case UPDATE -> (types & Trigger.UPDATE) != 0 || mayUpdate;
+            case DELETE -> (types & Trigger.DELETE) != 0;
+          };
+      for (Definition.Trigger trigger : occurs ? enabled : List.<Definition.Trigger>of()) {
+        if (!trigger.source().isForRow() && trigger.source().events().contains(event)) {
+          var _ = unchecked(() -> announce(firing(trigger, event, null, null)));
+        }
+      }
+    }
+  }
+
+  private boolean announce(Firing firing) throws SQLException {
+    boolean fires = applies(firing) && engine.triggers().announce(firing);
+    if (fires && firing.trigger().source().isBefore()) {
+      var _ = engine.routines().fire(firing);
+    } else if (fires) {
+      engine.triggers().addStatement(firing);
+    }
+    return fires;
+  }
+
+  /// Fires the BEFORE triggers of a row, and returns whether they skip it.
+  ///
+  /// @param checks the CHECK constraints, which apply to the final row
+  boolean beforeRow(@Nullable Row old, @Nullable Row next, Runnable checks) {
+    Event event = event(old, next);
+    if (!precede(event)) {
+      checks.run();
+      return false;
+    }
+    engine.beforeImages().keep();
+    if (!unchecked(() -> withAllForeignKeys(event, old, next))) {
+      if (isCascading()) {
+        throw DbException.fromUser(
+            "27000",
+            "a trigger of %s has skipped a row that a foreign key must change: return the row"
+                .formatted(table.getName()));
+      }
+      engine.triggers().skip(Objects.requireNonNullElse(next, old).getValueList());
+      return true;
+    }
+    checks.run();
+    if (old != null && next != null) {
+      if (!Arrays.equals(table.format().suffix(old), table.format().suffix(next))) {
+        engine.corrections().pieces().ifPresent(pieces -> pieces.refuseChangeOf(table));
+      }
+      engine.writes().replace(table, List.of(new RowWriter.Update(old, next)), () -> {});
+    } else if (old != null) {
+      engine.writes().remove(table, old);
+    }
+    return false;
+  }
+
+  /// During its cascade, H2 does not check a foreign key, but a trigger may write any value.
+  private boolean withAllForeignKeys(Event event, @Nullable Row old, @Nullable Row next)
+      throws SQLException {
+    List<Constraint> suspended = new ArrayList<>();
+    for (Constraint one : isCascading() ? table.getConstraints() : List.<Constraint>of()) {
+      if (one instanceof ConstraintReferential
+          && H2Internals.<Boolean>read(SKIPS_CHECK, one).orElseThrow()) {
+        suspended.add(one);
+        H2Internals.write(SKIPS_CHECK, one, false);
+      }
+    }
+    try {
+      Row proposed =
+          next == null || suspended.isEmpty() ? null : Row.get(next.getValueList().clone(), 0);
+      boolean proceeds = fireBefore(event, old, next);
+      if (proceeds && proposed != null) {
+        suspended.forEach(key -> key.checkRow(engine.session(), table, proposed, next));
+      }
+      return proceeds;
+    } finally {
+      suspended.forEach(key -> H2Internals.write(SKIPS_CHECK, key, true));
+    }
+  }
+
+  private boolean fireBefore(Event event, @Nullable Row old, @Nullable Row next)
+      throws SQLException {
+    for (Definition.Trigger trigger : of(event, true, true)) {
+      Firing firing = firing(trigger, event, old, next);
+      if (applies(firing)) {
+        Optional<List<Value>> returned = engine.routines().fire(firing);
+        if (returned.isEmpty()) {
+          return false;
+        }
+        if (next != null) {
+          Iterator<Value> values = returned.get().iterator();
+          for (Column column : table.getVisibleColumns()) {
+            next.setValue(column.getColumnId(), values.next());
+          }
+        }
+      }
+    }
+    if (next != null) {
+      complete(next);
+    }
+    return true;
+  }
+
+  /// Converts and checks the values that the triggers have left, and computes the generated ones.
+  private void complete(Row row) {
+    for (Column column : table.getColumns()) {
+      if (column.isGenerated()) {
+        row.setValue(column.getColumnId(), null);
+      }
+    }
+    table.convertUpdateRow(engine.session(), row, true);
+    if (table.getMainIndexColumn() != SearchRow.ROWID_INDEX) {
+      row.setKey(row.getValue(table.getMainIndexColumn()).getLong());
+    }
+  }
+
+  boolean takeSkipped(Value[] row) {
+    return engine.triggers().takeSkipped(row);
+  }
+
+  void noteUpserted(Row proposed) {
+    if (exist()) {
+      upserted.add(proposed);
+    }
+  }
+
+  /// Queues the AFTER triggers of a row for the end of the statement.
+  void afterRow(@Nullable Row old, @Nullable Row next) {
+    boolean isUpserted = upserted.remove(next);
+    Event event = event(old, next);
+    for (Definition.Trigger trigger :
+        isUpserted ? List.<Definition.Trigger>of() : of(event, false, true)) {
+      Firing firing = firing(trigger, event, old, next);
+      if (unchecked(() -> applies(firing))) {
+        engine.triggers().addRow(firing, isCascading());
+      }
+    }
+  }
+
+  private boolean isCascading() {
+    return engine.beforeImages().isChecking();
+  }
+
+  private static Event event(@Nullable Row old, @Nullable Row next) {
+    return old == null ? Event.INSERT : next == null ? Event.DELETE : Event.UPDATE;
+  }
+
+  private Firing firing(
+      Definition.Trigger trigger, Event event, @Nullable Row old, @Nullable Row next) {
+    return new Firing(trigger, event, columns, values(old), values(next));
+  }
+
+  private Optional<List<Value>> values(@Nullable Row row) {
+    return Optional.ofNullable(row)
+        .map(
+            one ->
+                Stream.of(table.getVisibleColumns())
+                    .map(column -> one.getValue(column.getColumnId()))
+                    .toList());
+  }
+
+  /// Whether UPDATE OF and WHEN let a trigger fire.
+  private boolean applies(Firing firing) throws SQLException {
+    List<String> watched = firing.trigger().source().columns();
+    if (firing.event() == Event.UPDATE && !watched.isEmpty()) {
+      List<String> assigned = assigned(firing);
+      if (watched.stream().noneMatch(one -> assigned.stream().anyMatch(one::equalsIgnoreCase))) {
+        return false;
+      }
+    }
+    return engine.routines().holds(firing);
+  }
+
+  /// Returns the columns that an update sets. A cascade or a generated column has no SET clause, so
+  /// there a changed value counts.
+  private List<String> assigned(Firing firing) throws SQLException {
+    var names = new ArrayList<String>();
+    if (!isCascading()) {
+      names.addAll(engine.triggers().assignedColumns(table.getName(), engine.searchPath()));
+    }
+    Column[] visible = table.getVisibleColumns();
+    for (int i = 0; i < visible.length; i++) {
+      int index = i;
+      if ((isCascading() || visible[i].isGenerated())
+          && !firing
+              .old()
+              .map(row -> row.get(index))
+              .equals(firing.next().map(row -> row.get(index)))) {
+        names.add(visible[i].getName());
+      }
+    }
+    return names;
+  }
+
+  /// H2 would take some errors of a trigger for its own, such as a duplicate key.
+  private static <T> T unchecked(Work<T> work) {
+    try {
+      return work.run();
+    } catch (SQLException failed) {
+      throw new PassThroughException(failed);
+    }
+  }
+
+  /// Keeps the rows that triggers skip out of RETURNING.
+  static void hideSkippedRows(TableFilter returned, Engine engine) {
+    Index rows = returned.getIndex();
+    if (rows instanceof TransientIndex
+        || engine.catalog().all(Definition.Trigger.class).isEmpty()) {
+      return;
+    }
+    returned.setIndex(
+        new TransientIndex(returned.getTable(), "KEPT_BY_", returned.getTable().getColumn(0)) {
+          @Override
+          public Cursor find(
+              SessionLocal session,
+              @Nullable SearchRow first,
+              @Nullable SearchRow last,
+              boolean reverse) {
+            return SupplierCursor.filter(
+                rows.find(session, first, last, reverse),
+                row -> !engine.triggers().takeSkipped(row.getValueList()));
+          }
+        },
+        false);
+  }
+}

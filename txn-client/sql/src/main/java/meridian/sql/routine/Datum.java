@@ -1,0 +1,106 @@
+package meridian.sql.routine;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.types.Kind;
+import meridian.sql.types.Type;
+import org.h2.value.Value;
+import org.h2.value.ValueBoolean;
+import org.h2.value.ValueInteger;
+import org.h2.value.ValueNull;
+import org.h2.value.ValueVarchar;
+
+/// The value of a variable or an expression, with its type.
+sealed interface Datum {
+  Scalar NULL = new Scalar("", ValueNull.INSTANCE);
+
+  boolean isNull();
+
+  /// One value.
+  ///
+  /// @param type as a cast names it; empty if the value must not be cast
+  record Scalar(String type, Value value) implements Datum {
+    /// The type of TG_ARGV, whose subscripts start at 0.
+    static final String ARGUMENTS = "text[0]";
+
+    static Scalar of(String text) {
+      return new Scalar("text", ValueVarchar.get(text));
+    }
+
+    static Scalar of(boolean value) {
+      return new Scalar("boolean", ValueBoolean.get(value));
+    }
+
+    static Scalar of(int value) {
+      return new Scalar("integer", ValueInteger.get(value));
+    }
+
+    @Override
+    public boolean isNull() {
+      return value.getValueType() == Value.NULL;
+    }
+
+    Scalar holding(Value other) {
+      return new Scalar(type, other);
+    }
+  }
+
+  /// A record. If it is NULL, so are its fields.
+  record Composite(List<String> names, List<Scalar> fields, boolean isNull) implements Datum {
+    static final Composite UNASSIGNED = new Composite(List.of(), List.of(), true);
+
+    /// @param row empty for NULL
+    static Composite of(List<Type.Member> columns, Optional<List<Value>> row, Catalog catalog) {
+      var fields = new ArrayList<Scalar>(columns.size());
+      for (Type.Member column : columns) {
+        fields.add(
+            new Scalar(
+                typeName(column.type(), catalog),
+                row.isPresent() ? row.get().get(fields.size()) : ValueNull.INSTANCE));
+      }
+      return new Composite(columns.stream().map(Type.Member::name).toList(), fields, row.isEmpty());
+    }
+
+    /// Returns the position of a field, or -1. As among columns, letter case only breaks ties.
+    int indexOf(String name) {
+      return names.contains(name)
+          ? names.indexOf(name)
+          : IntStream.range(0, names.size())
+              .filter(i -> names.get(i).equalsIgnoreCase(name))
+              .findFirst()
+              .orElse(-1);
+    }
+
+    Composite with(int index, Scalar field) {
+      var changed = new ArrayList<>(fields);
+      changed.set(index, field);
+      return new Composite(names, changed, false);
+    }
+
+    List<Value> values() {
+      return fields.stream().map(Scalar::value).toList();
+    }
+  }
+
+  private static String typeName(Type type, Catalog catalog) {
+    return switch (type.kind()) {
+      case ROW, OTHER, UNKNOWN -> "";
+      case TEXT, NAME, CHAR -> "text";
+      case BPCHAR -> type.precision() > 0 ? "character(" + type.precision() + ")" : "text";
+      case NUMERIC ->
+          type.stored() == Kind.NUMERIC
+              ? "numeric(" + type.precision() + ", " + type.scale() + ")"
+              : "numeric";
+      case OID -> "bigint";
+      case ENUM -> catalog.qualified(type.enumName().orElseThrow()).sql();
+      case ARRAY, VECTOR -> {
+        String element = typeName(type.element(), catalog);
+        yield element.isEmpty() ? "" : element + "[]";
+      }
+      default -> type.postgresName();
+    };
+  }
+}

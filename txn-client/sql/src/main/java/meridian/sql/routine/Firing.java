@@ -1,0 +1,67 @@
+package meridian.sql.routine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.TriggerSource;
+import meridian.sql.types.Type;
+import org.h2.value.Value;
+import org.h2.value.ValueArray;
+import org.h2.value.ValueNull;
+import org.h2.value.ValueVarchar;
+
+/// An event for which a trigger fires.
+///
+/// @param columns those of the rows
+/// @param old the row before an UPDATE or DELETE, for a row trigger
+/// @param next the row after an INSERT or UPDATE, for a row trigger
+public record Firing(
+    Definition.Trigger trigger,
+    TriggerSource.Event event,
+    List<Type.Member> columns,
+    Optional<List<Value>> old,
+    Optional<List<Value>> next) {
+  /// Declares OLD and NEW.
+  Variables rows(String label, Catalog catalog) {
+    var variables = new Variables(label);
+    variables.declare("old", Datum.Composite.of(columns, old, catalog));
+    variables.declare("new", Datum.Composite.of(columns, next, catalog));
+    return variables;
+  }
+
+  /// Declares all variables of a trigger function.
+  Variables variables(String label, Catalog catalog) {
+    Variables variables = rows(label, catalog);
+    TriggerSource source = trigger.source();
+    QualifiedName table = catalog.qualified(trigger.table());
+    Map.of(
+            "tg_name", source.name(),
+            "tg_when", source.timing(),
+            "tg_level", source.level(),
+            "tg_op", event.name(),
+            "tg_table_name", table.name(),
+            "tg_relname", table.name(),
+            "tg_table_schema", table.schema())
+        .forEach((name, text) -> variables.declare(name, Datum.Scalar.of(text)));
+    variables.declare(
+        "tg_relid",
+        new Datum.Scalar(
+            "regclass",
+            ValueVarchar.get(
+                QualifiedName.isDefault(table.schema())
+                    ? Identifiers.quotedIfNeeded(table.name())
+                    : table.sql())));
+    variables.declare("tg_nargs", Datum.Scalar.of(source.arguments().size()));
+    Value[] arguments = source.arguments().stream().map(ValueVarchar::get).toArray(Value[]::new);
+    variables.declare(
+        "tg_argv",
+        new Datum.Scalar(
+            Datum.Scalar.ARGUMENTS,
+            arguments.length == 0 ? ValueNull.INSTANCE : ValueArray.get(arguments, null)));
+    return variables;
+  }
+}

@@ -1,0 +1,52 @@
+package meridian.sql.syntax;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// The types of parameters and results. Each is a text: PostgreSQL's standard name without a
+/// length, or the qualified name of an enum or a domain.
+public final class FunctionTypes {
+  public static final String TRIGGER = "trigger";
+  public static final String VOID = "void";
+
+  /// The standard names by their synonyms.
+  private static final Map<String, String> NAMES = new HashMap<>();
+
+  static {
+    String all =
+        """
+        boolean,bool;smallint,int2;integer,int,int4;bigint,int8;numeric,decimal;real,float4;
+        double precision,float8,float;text;character varying,varchar,char varying;character,char;
+        bytea;date;timestamp without time zone,timestamp;timestamp with time zone,timestamptz;
+        time without time zone,time;time with time zone;interval;uuid;json;jsonb;inet;cidr;name;oid;
+        regclass;regtype;regnamespace;void;trigger""";
+    for (String entry : all.split(";\\s*", -1)) {
+      List<String> names = List.of(entry.split(",", -1));
+      names.forEach(name -> NAMES.put(name, names.getFirst()));
+    }
+  }
+
+  private FunctionTypes() {}
+
+  static String of(TypeName type) {
+    String written = type.element().replaceAll("\\(.*\\)", "").toLowerCase(Locale.ROOT);
+    return NAMES.getOrDefault(
+            written,
+            type.parts().stream().map(Identifiers::quotedIfNeeded).collect(Collectors.joining(".")))
+        + (type.dimensions() > 0 ? "[]" : "");
+  }
+
+  public static boolean isBuiltIn(String type) {
+    return NAMES.containsKey(type.replace("[]", ""));
+  }
+
+  /// Returns the type in which a call passes values of a type. Only the system catalogs know the
+  /// OIDs of names.
+  public static String passedAs(String type) {
+    return type.replaceFirst("^(void|character|name|reg(class|type|namespace))(?=\\[|$)", "text")
+        .replaceFirst("^oid(?=\\[|$)", "bigint");
+  }
+}

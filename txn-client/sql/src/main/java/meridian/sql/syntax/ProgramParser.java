@@ -1,0 +1,476 @@
+package meridian.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Parses PL/pgSQL. The SQL within it is only delimited here.
+final class ProgramParser {
+  private static final String MANUAL = "see docs/sql/triggers.md";
+  private static final String CASE_OPERAND = "case operand";
+  private static final Set<String> ENDS = Token.words("END ELSE ELSIF ELSEIF WHEN EXCEPTION");
+  private static final Set<String> TRANSACTIONS =
+      Token.words("COMMIT ROLLBACK SAVEPOINT RELEASE START ABORT");
+  private static final Set<String> RAISE_OPTIONS =
+      Token.words("MESSAGE DETAIL HINT ERRCODE COLUMN CONSTRAINT DATATYPE TABLE SCHEMA");
+
+  /// The variables that hold the items of GET DIAGNOSTICS.
+  private static final Map<String, String> DIAGNOSTICS =
+      Map.of(
+          "ROW_COUNT", Program.ROW_COUNT,
+          "RETURNED_SQLSTATE", "sqlstate",
+          "MESSAGE_TEXT", "sqlerrm",
+          "PG_EXCEPTION_DETAIL", "error DETAIL",
+          "PG_EXCEPTION_HINT", "error HINT",
+          "PG_EXCEPTION_CONTEXT", "error CONTEXT",
+          "CONSTRAINT_NAME", "error CONSTRAINT",
+          "COLUMN_NAME", "error COLUMN",
+          "TABLE_NAME", "error TABLE",
+          "SCHEMA_NAME", "error SCHEMA");
+
+  private final ProgramText text;
+  private final Tokens in;
+
+  /// The enclosing blocks and loops, innermost last.
+  private final List<Enclosing> enclosing = new ArrayList<>();
+
+  private record Enclosing(String label, boolean isLoop) {}
+
+  private ProgramParser(ProgramText text) {
+    this.text = text;
+    this.in = text.in;
+  }
+
+  static Program parse(String body) {
+    String where = "";
+    try {
+      var parser = new ProgramParser(new ProgramText(body));
+      try {
+        return parser.program();
+      } finally {
+        where = " line " + parser.text.line() + " of";
+      }
+    } catch (SqlError invalid) {
+      // Its offset would be taken for one in the enclosing statement.
+      throw new SqlError(
+          invalid.state().startsWith("4200") ? "42601" : invalid.state(),
+          invalid.getMessage() + ", in" + where + " the body");
+    }
+  }
+
+  private Program program() {
+    var precedence = Program.Precedence.ERROR;
+    while (in.take("#")) {
+      in.expect("VARIABLE_CONFLICT");
+      precedence = Program.Precedence.valueOf(in.expectAny("ERROR", "USE_COLUMN", "USE_VARIABLE"));
+    }
+    Step body = new Step.Located(text.line(), block(label()));
+    in.take(";");
+    if (!in.isAtEnd()) {
+      throw in.unexpected();
+    }
+    return new Program(body, precedence, text.fragments);
+  }
+
+  private String label() {
+    if (!in.take("<<")) {
+      return "";
+    }
+    String label = in.label();
+    in.expect(">>");
+    return label;
+  }
+
+  private Step block(String label) {
+    var declarations = new ArrayList<Step.Declaration>();
+    while (in.take("DECLARE")) {
+      while (!in.is("BEGIN") && !in.is("DECLARE")) {
+        declarations.add(declaration());
+        in.expect(";");
+      }
+    }
+    in.expect("BEGIN");
+    enclosing.add(new Enclosing(label, false));
+    List<Step> body = steps();
+    var handlers = new ArrayList<Step.Handler>();
+    if (in.take("EXCEPTION")) {
+      do {
+        in.expect("WHEN");
+        var states = new ArrayList<String>();
+        do {
+          states.add(in.take("OTHERS") ? Conditions.OTHERS : condition());
+        } while (in.take("OR"));
+        in.expect("THEN");
+        handlers.add(new Step.Handler(states, steps()));
+      } while (in.is("WHEN"));
+    }
+    in.expect("END");
+    endLabel();
+    return new Step.Block(label, declarations, body, handlers);
+  }
+
+  private void endLabel() {
+    String label = enclosing.removeLast().label;
+    if (in.isName() && !in.name().equals(label)) {
+      throw new SqlError("42601", "the end label differs from the block's label");
+    }
+  }
+
+  private String condition() {
+    in.take("SQLSTATE");
+    return Conditions.state(in.next().value());
+  }
+
+  private Step.Declaration declaration() {
+    String name = in.label();
+    if (in.take("ALIAS", "FOR")) {
+      return new Step.Declaration(
+          name, new Step.Shape.Alias(text.target()), false, false, Optional.empty());
+    }
+    if (in.peek().isAny(Set.of("CURSOR", "SCROLL", "REFCURSOR")) || in.is("NO", "SCROLL")) {
+      throw cursor();
+    }
+    boolean isConstant = in.take("CONSTANT");
+    Step.Shape shape = shape();
+    in.refuse("COLLATE", "omit it");
+    boolean isNotNull = in.take("NOT", "NULL");
+    Optional<Fragment> initial =
+        in.takeAny(":=", "=", "DEFAULT").isEmpty()
+            ? Optional.empty()
+            : Optional.of(text.expression());
+    if (isNotNull && initial.isEmpty()) {
+      throw new SqlError("22004", "variable \"" + name + "\" is NOT NULL, and needs a default");
+    }
+    return new Step.Declaration(name, shape, isConstant, isNotNull, initial);
+  }
+
+  private static SqlError cursor() {
+    return SqlError.unsupported("a cursor in PL/pgSQL", "use FOR with a query");
+  }
+
+  private Step.Shape shape() {
+    if (in.take("RECORD")) {
+      return new Step.Shape.AnyRow();
+    }
+    int start = in.index();
+    List<String> name = text.target();
+    if (in.take("%")) {
+      return in.expectAny("TYPE", "ROWTYPE").equals("TYPE")
+          ? new Step.Shape.Like(name)
+          : new Step.Shape.RowOf(name);
+    }
+    in.seek(start);
+    TypeName type = TypeName.parse(in);
+    String written = in.textSince(start);
+    return new Step.Shape.Named(
+        written.contains("(") || type.element().equals("CHAR") ? written : FunctionTypes.of(type),
+        type.dimensions() == 0 ? type.parts() : List.of());
+  }
+
+  private List<Step> steps() {
+    var steps = new ArrayList<Step>();
+    while (!in.peek().isAny(ENDS)) {
+      steps.add(new Step.Located(text.line(), in.nested(this::step)));
+      in.expect(";");
+    }
+    return steps;
+  }
+
+  private Step step() {
+    String label = label();
+    if (in.is("DECLARE") || in.is("BEGIN")) {
+      return block(label);
+    }
+    if (!label.isEmpty() || in.peek().isAny(Set.of("LOOP", "WHILE", "FOR", "FOREACH"))) {
+      return loop(label);
+    }
+    if (isAssignment()) {
+      return assignment();
+    }
+    String verb = in.peek().key();
+    if (TRANSACTIONS.contains(verb) || verb.equals("CALL")) {
+      throw SqlError.unsupported(verb + " in PL/pgSQL", MANUAL);
+    }
+    int start = in.index();
+    in.next();
+    return switch (verb) {
+      case "IF" -> choice();
+      case "CASE" -> caseChoice();
+      case "EXIT", "CONTINUE" -> leave(verb.equals("EXIT"));
+      case "RETURN" -> returned();
+      case "RAISE" -> raise();
+      case "ASSERT" -> assertion();
+      case "NULL" -> sequence(List.of());
+      case "GET" -> diagnostics();
+      case "PERFORM" -> perform(text.expression());
+      case "NOTIFY" -> notification();
+      case "EXECUTE" -> execute();
+      case "OPEN", "FETCH", "MOVE", "CLOSE" -> throw cursor();
+      default -> {
+        in.seek(start);
+        ProgramText.Cut cut = text.statement();
+        yield new Step.Run(
+            new Step.Command(cut.statement(), false, List.of()), cut.into(), cut.isStrict());
+      }
+    };
+  }
+
+  private static Step sequence(List<Step> steps) {
+    return new Step.If(List.of(), steps);
+  }
+
+  private static Step when(Fragment condition, Step step) {
+    return new Step.If(List.of(new Step.Branch(condition, List.of(step))), List.of());
+  }
+
+  private static Step perform(Fragment query) {
+    return new Step.Perform(new Step.Command(query, false, List.of()));
+  }
+
+  private static Fragment literal(String value) {
+    return Fragment.ofExpression(Token.literal(value));
+  }
+
+  private boolean isAssignment() {
+    int ahead = 1;
+    while (in.peek(ahead).is(".")) {
+      ahead += 2;
+    }
+    return in.peek(ahead).isAny(Set.of(":=", "=", "["));
+  }
+
+  private Step assignment() {
+    List<String> target = text.target();
+    Optional<Fragment> index = in.after("[", () -> text.expression("]", ":"));
+    if (index.isPresent() && (!in.take("]") || in.is("[") || in.is("."))) {
+      throw SqlError.unsupported("assignment to a slice or a nested element", "assign the whole");
+    }
+    in.expectAny(":=", "=");
+    return new Step.Assign(target, index, text.expression());
+  }
+
+  private Step choice() {
+    var branches = new ArrayList<Step.Branch>();
+    do {
+      branches.add(branch(text.expression("THEN")));
+    } while (!in.takeAny("ELSIF", "ELSEIF").isEmpty());
+    List<Step> otherwise = in.after("ELSE", this::steps).orElse(List.of());
+    in.expect("END", "IF");
+    return new Step.If(branches, otherwise);
+  }
+
+  private Step.Branch branch(Fragment condition) {
+    in.expect("THEN");
+    return new Step.Branch(condition, steps());
+  }
+
+  private Step caseChoice() {
+    Optional<Fragment> operand =
+        in.is("WHEN") ? Optional.empty() : Optional.of(text.expression("WHEN"));
+    var branches = new ArrayList<Step.Branch>();
+    do {
+      in.expect("WHEN");
+      String test = text.until("THEN");
+      branches.add(
+          branch(
+              text.noted(
+                  Fragment.ofExpression(
+                      operand.isEmpty()
+                          ? test
+                          : Token.quoted(CASE_OPERAND) + " IN (" + test + ")"))));
+    } while (in.is("WHEN"));
+    List<Step> otherwise =
+        in.after("ELSE", this::steps).orElse(List.of(error("20000", literal("case not found"))));
+    in.expect("END", "CASE");
+    return new Step.Block(
+        "",
+        List.of(
+            new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, false, operand)),
+        List.of(new Step.If(branches, otherwise)),
+        List.of());
+  }
+
+  private static Step error(String state, Fragment message) {
+    return new Step.Raise(
+        "EXCEPTION", List.of(), List.of(), Map.of("ERRCODE", literal(state), "MESSAGE", message));
+  }
+
+  private Step assertion() {
+    Fragment condition = text.expression(",");
+    Fragment message = in.after(",", text::expression).orElse(literal("assertion failed"));
+    return new Step.If(
+        List.of(new Step.Branch(condition, List.of())), List.of(error("P0004", message)));
+  }
+
+  private Step loop(String label) {
+    var body = new ArrayList<Step>();
+    Step.Range range = new Step.Range.Endless();
+    if (in.take("WHILE")) {
+      body.add(
+          new Step.If(
+              List.of(new Step.Branch(text.expression("LOOP"), List.of())),
+              List.of(new Step.Leave(true, ""))));
+    } else if (in.take("FOREACH")) {
+      List<String> into = text.target();
+      in.refuse("SLICE", "arrays have one dimension");
+      in.expect("IN", "ARRAY");
+      range = new Step.Range.Elements(into, text.expression("LOOP"));
+    } else if (in.take("FOR")) {
+      range = range(in.list(text::target));
+    }
+    in.expect("LOOP");
+    enclosing.add(new Enclosing(label, true));
+    body.addAll(steps());
+    in.expect("END", "LOOP");
+    endLabel();
+    return new Step.Loop(label, range, body);
+  }
+
+  private Step.Range range(List<List<String>> into) {
+    in.expect("IN");
+    if (in.take("EXECUTE")) {
+      Fragment sql = text.expression("USING", "LOOP");
+      return new Step.Range.Rows(into, new Step.Command(sql, true, arguments()));
+    }
+    boolean isReverse = in.take("REVERSE");
+    Optional<List<Fragment>> bounds = text.bounds();
+    if (bounds.isEmpty()) {
+      Fragment query = text.noted(new Fragment(text.until("LOOP")));
+      if (isReverse || !query.isData()) {
+        throw cursor();
+      }
+      return new Step.Range.Rows(into, new Step.Command(query, false, List.of()));
+    }
+    if (into.size() > 1 || into.getFirst().size() > 1) {
+      throw new SqlError("42601", "integer FOR loop must have only one target variable");
+    }
+    return new Step.Range.Counted(
+        into.getFirst().getFirst(),
+        bounds.get().getFirst(),
+        bounds.get().getLast(),
+        in.after("BY", () -> text.expression("LOOP")).orElse(Fragment.ofExpression("1")),
+        isReverse);
+  }
+
+  private List<Fragment> arguments() {
+    return in.after("USING", () -> in.list(() -> text.expression(",", "INTO", "LOOP")))
+        .orElse(List.of());
+  }
+
+  private Step execute() {
+    Fragment sql = text.expression("INTO", "USING");
+    List<Fragment> arguments = arguments();
+    boolean hasInto = in.take("INTO");
+    boolean isStrict = hasInto && in.take("STRICT");
+    List<List<String>> into = hasInto ? in.list(text::target) : List.of();
+    return new Step.Run(
+        new Step.Command(sql, true, arguments.isEmpty() ? arguments() : arguments), into, isStrict);
+  }
+
+  private Step leave(boolean isExit) {
+    String label = in.isName() ? in.name() : "";
+    if (enclosing.stream()
+        .noneMatch(
+            one ->
+                label.isEmpty()
+                    ? one.isLoop
+                    : (one.label.equals(label) && (isExit || one.isLoop)))) {
+      throw new SqlError("42601", "EXIT or CONTINUE is not within a matching loop or block");
+    }
+    var leave = new Step.Leave(isExit, label);
+    return in.take("WHEN") ? when(text.expression(), leave) : leave;
+  }
+
+  private Step returned() {
+    if (in.is("NEXT") || in.is("QUERY")) {
+      throw SqlError.unsupported("RETURN " + in.peek().key(), "return one value");
+    }
+    return new Step.Return(in.is(";") ? Optional.empty() : Optional.of(text.expression()));
+  }
+
+  private Step raise() {
+    if (in.is(";")) {
+      return new Step.RaiseAgain();
+    }
+    String level = in.takeAny("DEBUG", "LOG", "INFO", "NOTICE", "WARNING", "EXCEPTION");
+    List<String> format = List.of();
+    var arguments = new ArrayList<Fragment>();
+    var options = new LinkedHashMap<String, Fragment>();
+    if (in.is(Token.Category.STRING)) {
+      format = formatParts(in.next().value());
+      while (in.take(",")) {
+        arguments.add(text.expression(",", "USING"));
+      }
+      if (arguments.size() != format.size() - 1) {
+        throw new SqlError(
+            "42601",
+            "too %s parameters specified for RAISE"
+                .formatted(arguments.size() < format.size() ? "few" : "many"));
+      }
+    } else if (!in.is("USING")) {
+      in.take("SQLSTATE");
+      String condition = in.next().value();
+      var _ = Conditions.state(condition);
+      options.put("ERRCODE", literal(condition));
+    }
+    for (boolean hasMore = in.take("USING"); hasMore; hasMore = in.take(",")) {
+      if (!in.peek().isAny(RAISE_OPTIONS)) {
+        throw in.expected("an option of RAISE");
+      }
+      String name = in.next().key();
+      in.expectAny("=", ":=");
+      if (options.put(name, text.expression(",")) != null
+          || (name.equals("MESSAGE") && !format.isEmpty())) {
+        throw new SqlError("42601", "RAISE option already specified: " + name);
+      }
+    }
+    return new Step.Raise(level.isEmpty() ? "EXCEPTION" : level, format, arguments, options);
+  }
+
+  private static List<String> formatParts(String format) {
+    var parts = new ArrayList<String>();
+    var part = new StringBuilder();
+    Matcher sign = Pattern.compile("%%?").matcher(format);
+    while (sign.find()) {
+      sign.appendReplacement(part, sign.group().substring(1));
+      if (sign.group().length() == 1) {
+        parts.add(part.toString());
+        part.setLength(0);
+      }
+    }
+    parts.add(sign.appendTail(part).toString());
+    return parts;
+  }
+
+  private Step diagnostics() {
+    in.takeAny("CURRENT", "STACKED");
+    in.expect("DIAGNOSTICS");
+    return sequence(
+        in.list(
+            () -> {
+              List<String> target = text.target();
+              in.expectAny("=", ":=");
+              String item = in.next().key();
+              String variable = DIAGNOSTICS.get(item);
+              if (variable == null) {
+                throw SqlError.unsupported("GET DIAGNOSTICS with " + item, MANUAL);
+              }
+              return new Step.Assign(
+                  target, Optional.empty(), Fragment.ofExpression(Token.quoted(variable)));
+            }));
+  }
+
+  private Step notification() {
+    String channel = Token.literal(in.label());
+    String payload = in.take(",") ? in.next().sql() : "''";
+    // Unlike PERFORM, it leaves FOUND as it is.
+    return when(
+        text.noted(Fragment.ofExpression("pg_notify(" + channel + ", " + payload + ") IS NULL")),
+        sequence(List.of()));
+  }
+}

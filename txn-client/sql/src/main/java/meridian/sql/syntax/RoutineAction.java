@@ -1,0 +1,46 @@
+package meridian.sql.syntax;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/// A change of a function, or of a trigger on the statement's subject.
+public sealed interface RoutineAction extends SchemaAction.OnRoutine {
+  /// Names a function.
+  ///
+  /// @param types empty if the name alone must identify it
+  record Signature(List<String> name, Optional<List<String>> types) {}
+
+  /// CREATE FUNCTION.
+  record CreateFunction(List<String> name, FunctionSource source, boolean replaces)
+      implements RoutineAction {}
+
+  /// ALTER FUNCTION with options, or with OWNER TO, which changes none.
+  record AlterFunction(Signature function, UnaryOperator<FunctionSource.Options> change)
+      implements RoutineAction {}
+
+  /// ALTER FUNCTION ... RENAME TO, or SET SCHEMA, which gives a qualified name.
+  record RenameFunction(Signature function, List<String> to) implements RoutineAction {}
+
+  /// COMMENT ON FUNCTION.
+  record CommentOnFunction(Signature function, String text) implements RoutineAction {}
+
+  /// One function of DROP FUNCTION.
+  record DropFunction(Signature function, boolean cascades) implements RoutineAction {}
+
+  /// CREATE TRIGGER.
+  record CreateTrigger(TriggerSource source, List<String> function, boolean replaces)
+      implements RoutineAction {}
+
+  /// ALTER TRIGGER ... RENAME TO.
+  record RenameTrigger(String name, String to) implements RoutineAction {}
+
+  /// COMMENT ON TRIGGER.
+  record CommentOnTrigger(String name, String text) implements RoutineAction {}
+
+  /// ENABLE TRIGGER or DISABLE TRIGGER, of all triggers if it names none.
+  record EnableTrigger(Optional<String> name, boolean isEnabled) implements RoutineAction {}
+
+  /// DROP TRIGGER.
+  record DropTrigger(String name) implements RoutineAction {}
+}

@@ -1,0 +1,339 @@
+package meridian.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/// Parses DO, and the statements on functions and triggers.
+record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) {
+  private static final String MANUAL = "see docs/sql/triggers.md";
+  private static final int PARAMETERS_MAX = 100;
+
+  /// Reads DO, after that word.
+  Statement block() {
+    Optional<String> language = in.after("LANGUAGE", this::language);
+    String body = string();
+    if (language.or(() -> in.after("LANGUAGE", this::language)).equals(Optional.of("sql"))) {
+      throw SqlError.unsupported("DO in the language sql", "use plpgsql");
+    }
+    return new Control.Do(body);
+  }
+
+  /// Reads a statement from the kind of its object on, and returns whether that is a function or a
+  /// trigger.
+  boolean statement(String verb, boolean replaces) {
+    String kind = in.takeAny("FUNCTION", "TRIGGER");
+    if (kind.isEmpty()) {
+      return false;
+    }
+    out.withoutH2();
+    if (verb.equals("DROP")) {
+      out.condition();
+    }
+    if (kind.equals("TRIGGER")) {
+      out.act(verb.equals("CREATE") ? createTrigger(replaces) : changeTrigger(verb));
+    } else if (verb.equals("DROP")) {
+      List<RoutineAction.Signature> functions = in.list(this::signature);
+      boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
+      functions.forEach(one -> out.act(new RoutineAction.DropFunction(one, cascades)));
+    } else {
+      out.act(
+          switch (verb) {
+            case "CREATE" -> createFunction(replaces);
+            case "ALTER" -> alterFunction(signature());
+            default -> new RoutineAction.CommentOnFunction(signature(), comment());
+          });
+    }
+    return true;
+  }
+
+  // --- functions ---
+
+  private RoutineAction createFunction(boolean replaces) {
+    List<String> name = in.qualifiedName();
+    if (name.getFirst().equalsIgnoreCase("pg_temp")) {
+      throw SqlError.unsupported("a temporary function", "create an ordinary one, and drop it");
+    }
+    List<FunctionSource.Parameter> parameters = in.enclosedList(this::parameter);
+    checkParameters(parameters);
+    in.refuse("RETURNS SETOF", "return one value, such as an array or jsonb");
+    in.refuse("RETURNS TABLE", "return one value, such as an array or jsonb");
+    in.expect("RETURNS");
+    String result = type();
+    Optional<String> language = Optional.empty();
+    Optional<String> body = Optional.empty();
+    FunctionSource.Options options = FunctionSource.Options.DEFAULT;
+    while (!in.isAtEnd()) {
+      in.refuse("BEGIN ATOMIC", "write the body as a string");
+      if (in.take("LANGUAGE")) {
+        language = Optional.of(language());
+      } else if (in.take("AS")) {
+        body = Optional.of(string());
+        if (in.take(",")) {
+          string(); // of a function in C, whose language is refused
+        }
+      } else if (in.take("RETURN")) {
+        language = Optional.of("sql");
+        body = Optional.of("SELECT " + in.rest());
+      } else {
+        options = option().apply(options);
+      }
+    }
+    var source =
+        new FunctionSource(
+            parameters,
+            result,
+            language.orElseThrow(() -> invalid("no language specified")).equals("sql"),
+            body.orElseThrow(() -> invalid("no function body specified")),
+            options);
+    if (source.isTrigger() && (source.isSql() || !parameters.isEmpty())) {
+      throw invalid("a trigger function must be in plpgsql, and cannot have declared arguments");
+    }
+    Program.check(source);
+    return new RoutineAction.CreateFunction(name, source, replaces);
+  }
+
+  private static SqlError invalid(String message) {
+    return new SqlError("42P13", message);
+  }
+
+  private static void checkParameters(List<FunctionSource.Parameter> parameters) {
+    if (parameters.size() > PARAMETERS_MAX) {
+      throw new SqlError(
+          "54023", "functions cannot have more than " + PARAMETERS_MAX + " arguments");
+    }
+    var names = new HashSet<String>();
+    boolean hasDefault = false;
+    for (FunctionSource.Parameter one : parameters) {
+      if (!one.name().isEmpty() && !names.add(one.name())) {
+        throw invalid("parameter name \"" + one.name() + "\" used more than once");
+      }
+      if (hasDefault && one.initial().isEmpty()) {
+        throw invalid("input parameters after one with a default value must also have defaults");
+      }
+      if (one.type().equals(FunctionTypes.TRIGGER) || one.type().equals(FunctionTypes.VOID)) {
+        throw SqlError.unsupported("a parameter of type " + one.type(), MANUAL);
+      }
+      hasDefault = one.initial().isPresent();
+    }
+  }
+
+  private FunctionSource.Parameter parameter() {
+    mode();
+    int start = in.index();
+    String name = "";
+    // Only the end of a parameter shows whether its first word is its name.
+    boolean isNamed = !isTypeAlone();
+    in.seek(start);
+    if (isNamed) {
+      // The body's names are folded, also if the statement's are not.
+      name = in.is(Token.Category.WORD) ? Lexer.folded(in.label()) : in.label();
+      mode();
+    }
+    String type = type();
+    return new FunctionSource.Parameter(
+        name,
+        type,
+        in.takeAny("DEFAULT", "=").isEmpty() ? Optional.empty() : Optional.of(expression()));
+  }
+
+  private boolean isTypeAlone() {
+    TypeName.parse(in);
+    return in.peek().isAny(Set.of(",", ")", "DEFAULT", "=", "%"));
+  }
+
+  private void mode() {
+    for (String mode : List.of("OUT", "INOUT", "IN OUT", "VARIADIC")) {
+      if (in.is(mode.split(" ", -1))) {
+        throw SqlError.unsupported("a parameter with " + mode, MANUAL).at(in.offset());
+      }
+    }
+    in.take("IN");
+  }
+
+  private String type() {
+    String type = FunctionTypes.of(TypeName.parse(in));
+    if (in.is("%") || in.is(".")) {
+      throw SqlError.unsupported("%TYPE in a function's signature", "name the type")
+          .at(in.offset());
+    }
+    if (type.matches(
+        "(pg_catalog\\.)?(record|refcursor|event_trigger|any(element|array|enum|nonarray|compatible\\w*))(\\[])?")) {
+      throw SqlError.unsupported("a parameter or result of type " + type, MANUAL);
+    }
+    return type;
+  }
+
+  private String expression() {
+    int start = in.index();
+    expressions.expression();
+    return in.textSince(start).strip();
+  }
+
+  private String language() {
+    int at = in.offset();
+    String name = in.next().value().toLowerCase(Locale.ROOT);
+    if (!name.equals("plpgsql") && !name.equals("sql")) {
+      throw SqlError.unsupported("the language " + name, "use plpgsql or sql").at(at);
+    }
+    return name;
+  }
+
+  private UnaryOperator<FunctionSource.Options> option() {
+    in.take("EXTERNAL");
+    in.refuse("SECURITY DEFINER", "a function runs with its caller's rights");
+    for (String word : List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS", "DEPENDS")) {
+      in.refuse(word, MANUAL);
+    }
+    String word =
+        in.expectAny(
+            "IMMUTABLE",
+            "STABLE",
+            "VOLATILE",
+            "STRICT",
+            "RETURNS NULL ON NULL INPUT",
+            "CALLED ON NULL INPUT",
+            "SET",
+            "RESET",
+            "SECURITY INVOKER",
+            "PARALLEL",
+            "COST",
+            "LEAKPROOF",
+            "NOT LEAKPROOF");
+    return switch (word) {
+      case "IMMUTABLE", "STABLE", "VOLATILE" ->
+          old ->
+              new FunctionSource.Options(
+                  FunctionSource.Volatility.valueOf(word), old.isStrict(), old.searchPath());
+      case "STRICT", "RETURNS NULL ON NULL INPUT", "CALLED ON NULL INPUT" ->
+          old ->
+              new FunctionSource.Options(
+                  old.volatility(), !word.startsWith("CALLED"), old.searchPath());
+      case "SET", "RESET" -> {
+        Optional<List<String>> path = searchPath(word);
+        yield old -> new FunctionSource.Options(old.volatility(), old.isStrict(), path);
+      }
+      case "PARALLEL", "COST" -> {
+        in.next(); // these only guide PostgreSQL's planner
+        yield old -> old;
+      }
+      default -> old -> old;
+    };
+  }
+
+  private Optional<List<String>> searchPath(String verb) {
+    int at = in.offset();
+    String name = in.label();
+    if (verb.equals("RESET") && name.matches("(?i)all|search_path")) {
+      return Optional.empty();
+    }
+    if (!name.equalsIgnoreCase("search_path")) {
+      throw SqlError.unsupported(verb + " " + name + " in a function", "set it in the session")
+          .at(at);
+    }
+    in.refuse("FROM CURRENT", "list the schemas");
+    in.expectAny("TO", "=");
+    return in.take("DEFAULT") ? Optional.empty() : Optional.of(in.list(() -> in.next().value()));
+  }
+
+  private RoutineAction.Signature signature() {
+    return new RoutineAction.Signature(
+        in.qualifiedName(),
+        in.is("(") ? Optional.of(in.enclosedList(() -> parameter().type())) : Optional.empty());
+  }
+
+  private RoutineAction alterFunction(RoutineAction.Signature function) {
+    if (in.take("RENAME", "TO")) {
+      return new RoutineAction.RenameFunction(function, List.of(in.name()));
+    }
+    if (in.take("SET", "SCHEMA")) {
+      return new RoutineAction.RenameFunction(
+          function, List.of(in.name(), function.name().getLast()));
+    }
+    var changes = new ArrayList<UnaryOperator<FunctionSource.Options>>();
+    if (in.take("OWNER", "TO")) {
+      in.label();
+    } else {
+      do {
+        changes.add(option());
+      } while (!in.take("RESTRICT") && !in.isAtEnd());
+    }
+    return new RoutineAction.AlterFunction(
+        function,
+        old -> changes.stream().reduce(old, (options, next) -> next.apply(options), (_, b) -> b));
+  }
+
+  private String comment() {
+    in.expect("IS");
+    return in.take("NULL") ? "" : string();
+  }
+
+  private String string() {
+    if (!in.is(Token.Category.STRING)) {
+      throw in.expected("a string");
+    }
+    return in.next().value();
+  }
+
+  // --- triggers ---
+
+  private RoutineAction createTrigger(boolean replaces) {
+    String name = in.name();
+    in.refuse("INSTEAD OF", "views cannot be changed");
+    boolean isBefore = in.expectAny("BEFORE", "AFTER").equals("BEFORE");
+    var events = EnumSet.noneOf(TriggerSource.Event.class);
+    List<String> columns = List.of();
+    do {
+      if (in.is("TRUNCATE")) {
+        throw SqlError.unsupported("a trigger on TRUNCATE", MANUAL).at(in.offset());
+      }
+      var event = TriggerSource.Event.valueOf(in.expectAny("INSERT", "UPDATE", "DELETE"));
+      if (!events.add(event)) {
+        throw new SqlError("42601", "duplicate trigger events specified").at(in.offset());
+      }
+      if (event == TriggerSource.Event.UPDATE && in.take("OF")) {
+        columns = in.list(in::name);
+      }
+    } while (in.take("OR"));
+    in.expect("ON");
+    out.subject(false);
+    in.refuse("REFERENCING", "use FOR EACH ROW");
+    boolean isForRow = false;
+    if (in.take("FOR")) {
+      in.take("EACH");
+      isForRow = in.expectAny("ROW", "STATEMENT").equals("ROW");
+    }
+    Optional<String> condition = in.after("WHEN", () -> in.enclosed(this::expression));
+    in.refuse("BEGIN", "a trigger executes a function");
+    in.expectAny("EXECUTE FUNCTION", "EXECUTE PROCEDURE");
+    List<String> function = in.qualifiedName();
+    List<String> arguments = in.enclosedList(() -> in.next().value());
+    return new RoutineAction.CreateTrigger(
+        new TriggerSource(
+            name, isBefore, List.copyOf(events), columns, isForRow, condition, arguments),
+        function,
+        replaces);
+  }
+
+  private RoutineAction changeTrigger(String verb) {
+    String name = in.name();
+    in.expect("ON");
+    out.subject(false);
+    return switch (verb) {
+      case "DROP" -> {
+        in.takeAny("CASCADE", "RESTRICT");
+        yield new RoutineAction.DropTrigger(name);
+      }
+      case "ALTER" -> {
+        in.expect("RENAME", "TO");
+        yield new RoutineAction.RenameTrigger(name, in.name());
+      }
+      default -> new RoutineAction.CommentOnTrigger(name, comment());
+    };
+  }
+}
