@@ -21,7 +21,7 @@ record SqlTables(String run) {
   private static final int ATTEMPTS_MAX = 6;
 
   private static final List<String> NAMES =
-      List.of("parent", "even", "odd", "element", "child", "job", "tally");
+      List.of("parent", "even", "odd", "element", "child", "job", "tally", "census");
 
   private static final String REGISTERS =
       "(k text primary key, alias text unique, v text, parent int default 0 references parent_$)";
@@ -43,7 +43,10 @@ record SqlTables(String run) {
           "create unique index if not exists one_open_$ on job_$(lower(name)) where state = 'new'",
           "create index if not exists by_alias_even_$ on even_$((alias || '!')) where v is not null",
           "create index if not exists by_alias_odd_$ on odd_$((alias || '!')) where v is not null",
-          "create table if not exists tally_$(id int primary key, n int default 0)",
+          "create table if not exists tally_$(id int primary key, n int default 0)");
+
+  private static final List<String> FIRST_ROWS =
+      List.of(
           "insert into tally_$(id) select generate_series(0, 14) on conflict do nothing",
           "insert into parent_$ values (0, 0) on conflict do nothing");
 
@@ -84,7 +87,10 @@ record SqlTables(String run) {
   ///
   /// @throws ClusterUnreachableException if a statement does not commit
   static void create(SqlStore store) throws ClusterUnreachableException {
-    for (String sql : SCHEMA) {
+    for (String sql :
+        Stream.of(SCHEMA.stream(), SqlCensus.schema(), FIRST_ROWS.stream())
+            .flatMap(statements -> statements)
+            .toList()) {
       if (withRetries(store, sql).isEmpty()) {
         throw new ClusterUnreachableException("nothing commits: the tables cannot be created");
       }
@@ -95,9 +101,11 @@ record SqlTables(String run) {
   static Findings checkAndDrop(SqlStore store, SqlTallies tallies) {
     var findings = new Findings();
     tallies.check(store, findings);
+    SqlCensus.check(store, findings);
     NAMES.forEach(name -> check(store, name, findings));
     if (findings.count() == 0 && findings.unknowns().isEmpty()) {
       NAMES.reversed().forEach(name -> withRetries(store, "drop table if exists " + name + "_$"));
+      withRetries(store, "drop function if exists count_rows_$");
       withRetries(store, "drop type if exists state_$");
       withRetries(store, "drop domain if exists label_$");
     }

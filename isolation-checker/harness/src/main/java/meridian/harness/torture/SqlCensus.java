@@ -1,0 +1,68 @@
+package meridian.harness.torture;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.checker.Level;
+import meridian.harness.workload.Findings;
+
+/// A table that only a trigger writes. It counts the rows of other tables by the value of a column,
+/// so a firing that is lost, repeated or left over from an aborted run shows as a wrong count.
+final class SqlCensus {
+  /// These are changed by transactions, by upserts and deletions, and in pieces.
+  private static final List<Counted> COUNTED =
+      List.of(new Counted("element", "k"), new Counted("parent", "tag"), new Counted("tally", "n"));
+
+  private static final String FUNCTION =
+      """
+      create or replace function count_rows_$() returns trigger language plpgsql as '
+      begin
+        if tg_op <> ''INSERT'' then
+          update census_$ set n = n - 1 where k = tg_argv[0] || (to_jsonb(old) ->> tg_argv[1]);
+        end if;
+        if tg_op <> ''DELETE'' then
+          insert into census_$ as c values (tg_argv[0] || (to_jsonb(new) ->> tg_argv[1]), 1)
+            on conflict (k) do update set n = c.n + 1;
+        end if;
+        return null;
+      end'""";
+
+  private record Counted(String table, String column) {
+    String trigger() {
+      return ("create or replace trigger census after insert or update or delete on %1$s_@"
+              + " for each row execute function count_rows_@('%1$s ', '%2$s')")
+          .formatted(table, column)
+          .replace('@', '$');
+    }
+
+    String rows() {
+      return "select '" + table + " ' || " + column + ", -1 from " + table + "_$";
+    }
+  }
+
+  private SqlCensus() {}
+
+  /// The statements that start the census, while the counted tables are empty.
+  static Stream<String> schema() {
+    return Stream.concat(
+        Stream.of("create table if not exists census_$(k text primary key, n int)", FUNCTION),
+        COUNTED.stream().map(Counted::trigger));
+  }
+
+  static void check(SqlStore store, Findings findings) {
+    String surplus =
+        "select k, sum(n) from (select k, n from census_$ union all "
+            + COUNTED.stream().map(Counted::rows).collect(Collectors.joining(" union all "))
+            + ") counts group by k having sum(n) <> 0";
+    SqlTables.withRetries(store, surplus)
+        .ifPresentOrElse(
+            rows ->
+                rows.forEach(
+                    row ->
+                        findings.add(
+                            Level.READ_COMMITTED,
+                            "a trigger's count of %s is off by %s"
+                                .formatted(row.getFirst(), row.getLast()))),
+            () -> findings.unknown("the census could not be read"));
+  }
+}
