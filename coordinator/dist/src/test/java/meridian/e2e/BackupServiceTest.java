@@ -44,6 +44,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Databases;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -137,6 +138,26 @@ class BackupServiceTest {
               .results()
               .anyMatch(found -> Instant.parse(found.group(1)).isAfter(Instant.parse(time)));
         });
+  }
+
+  @Test
+  void aTableComesBackInItsOwnDatabase() throws Exception {
+    sql("create table orders(id int)", "insert into orders values (1)");
+    try (var service = service("1d", "7d")) {
+      service.awaitMatch("(following)");
+      sql("create database shop");
+      try (var connection = MeridianDriver.connect(db, Databases.open(db, "shop", false));
+          var shop = connection.createStatement()) {
+        shop.execute(
+            "create table orders(id serial); insert into orders values (default), (default)");
+        shop.execute("drop table orders");
+        assertHas(
+            "check --database", restore(ExitCode.USAGE, "--table=orders", "--database=shops"));
+        assertHas("2 rows", restore(0, "--table=orders", "--database=shop"));
+        assertEquals(2, shop.executeUpdate("delete from orders"));
+      }
+      assertEquals("1", sql("select * from orders"));
+    }
   }
 
   @Test

@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.TxnStatus;
 import meridian.entry.Command;
@@ -380,6 +382,20 @@ class VotingTest {
             shard, List.of(new Write.Put(receipt, Value.wrap(new byte[bytes + 1])))));
     assertFalse(
         FullDiskPolicy.admits(shard, List.of(put("a", "1"), new Write.Put(receipt, Value.EMPTY))));
+  }
+
+  @Test
+  void aFullDiskTakesTheDefinitionsOfACreatedDatabaseButNotItsRows() {
+    Predicate<String> admits =
+        hex -> {
+          Key key = Key.wrap(HexFormat.of().parseHex("73716c13fb" + hex));
+          return FullDiskPolicy.admits(
+              new ShardId(1), List.of(new Write.Put(key, Value.number(1))));
+        };
+    assertTrue(admits.test("1507" + "1400"));
+    assertTrue(admits.test("160100" + "150300"));
+    assertFalse(admits.test("1507" + "150315011501"));
+    assertFalse(admits.test("1c"));
   }
 
   @Test

@@ -20,7 +20,7 @@ public record DatabaseId(long number) {
 
   /// Returns the database of a definition.
   public static DatabaseId of(long definition) {
-    return definition >> LOCAL_BITS > 0 ? new DatabaseId(definition >> LOCAL_BITS) : DEFAULT;
+    return (definition >> LOCAL_BITS) > 0 ? new DatabaseId(definition >> LOCAL_BITS) : DEFAULT;
   }
 
   public boolean isDefault() {
