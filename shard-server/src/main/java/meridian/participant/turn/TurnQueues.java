@@ -26,7 +26,7 @@ import meridian.node.Now;
 import meridian.txn.Shares;
 import meridian.txn.Turns;
 
-/// A leader's turns, and the claims that wait for them (rules L10 to L14, and L20).
+/// A leader's turns, and the claims that wait for them (rules L10 to L14, and L21).
 public final class TurnQueues {
   /// The memory limit. Beyond it, claims are answered without a turn.
   static final long BYTES_MAX = 8 << 20;
@@ -305,7 +305,7 @@ public final class TurnQueues {
   }
 
   /// Returns another transaction's share of a key or, for a share, its turn of the shared key (rule
-  /// L20).
+  /// L21).
   private Optional<Key> conflictingTurn(Key key, TxnId txn) {
     if (Shares.isShare(key)) {
       return Optional.of(Shares.subject(key)).filter(subject -> isOfOther(subject, txn));

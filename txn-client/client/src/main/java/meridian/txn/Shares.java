@@ -8,7 +8,7 @@ import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.TxnId;
 
-/// Names *shares*: turns of which several transactions may have one on the same key (rule L20).
+/// Names *shares*: turns of which several transactions may have one on the same key (rule L21).
 ///
 /// A share is the turn of a longer key: the shared key, a marker, and a hash of its holder. So it
 /// is claimed, renewed and restored like any turn, and only the leader's queues treat it
