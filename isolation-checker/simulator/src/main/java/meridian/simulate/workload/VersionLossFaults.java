@@ -13,6 +13,7 @@ import meridian.shard.ShardReplica;
 import meridian.simulate.cluster.SimulatedCluster;
 import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.kernel.SeededRandom;
+import meridian.storage.StateReader;
 import meridian.storage.memory.MemoryDisk;
 
 /// Destroys, on one replica, old versions that a lagging change feed needs. The feed must neither
@@ -64,6 +65,7 @@ final class VersionLossFaults {
     }
     // Raise one replica's horizon, as the repair of a version behind the horizon may do.
     for (ShardMap.Shard shard : map.shards()) {
+      awaitIntactCopies(task, cluster, shard);
       victim(cluster, shard, chance)
           .map(ShardReplica::shardState)
           .ifPresent(state -> state.raiseHorizon(state.closedThrough()));
@@ -72,18 +74,39 @@ final class VersionLossFaults {
     isPending = false;
   }
 
+  /// Waits until no member needs a transfer or a repair, which could copy the raised horizon to
+  /// all.
+  private static void awaitIntactCopies(
+      BlockingTask task, SimulatedCluster cluster, ShardMap.Shard shard) {
+    long slot =
+        members(cluster, shard).stream().mapToLong(one -> one.shardState().slot()).max().orElse(0);
+    while (!members(cluster, shard).stream().allMatch(one -> isIntact(cluster, one, slot))) {
+      task.sleep(POLL_MICROS);
+    }
+  }
+
+  private static boolean isIntact(SimulatedCluster cluster, ShardReplica replica, long slot) {
+    StateReader stored = cluster.world().machine(replica.group().self()).disk().state();
+    return replica.shardState().isComplete()
+        && replica.shardState().slot() >= slot
+        && stored.damage(replica.shard().id()).isEmpty();
+  }
+
+  private static List<ShardReplica> members(SimulatedCluster cluster, ShardMap.Shard shard) {
+    return cluster
+        .replicas()
+        .filter(
+            one ->
+                one.shard().id().equals(shard.id())
+                    && shard.replicas().contains(one.group().self()))
+        .toList();
+  }
+
   /// Picks a random replica to damage; empty if fewer than three of the shard's members are
   /// running.
   private static Optional<ShardReplica> victim(
       SimulatedCluster cluster, ShardMap.Shard shard, SeededRandom chance) {
-    List<ShardReplica> members =
-        cluster
-            .replicas()
-            .filter(
-                one ->
-                    one.shard().id().equals(shard.id())
-                        && shard.replicas().contains(one.group().self()))
-            .toList();
+    List<ShardReplica> members = members(cluster, shard);
     return members.size() < 3 ? Optional.empty() : Optional.of(chance.pick(members));
   }
 
