@@ -54,7 +54,8 @@ final class RangeDeletionCostChecks {
             deleted,
             tombstone);
         slot = tombstone.slot();
-        deleted = tombstone.range();
+        // The target of a migration cannot know which of these keys the source has written since.
+        deleted = slot == state.attachedSlot() ? KeyRange.NONE : tombstone.range();
       }
     }
   }
