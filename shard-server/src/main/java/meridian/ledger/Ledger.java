@@ -40,6 +40,7 @@ public final class Ledger {
   private final ChainArchives archives;
   private final ServerKeys keys = new ServerKeys();
   private final SortedMap<ShardId, Leading> led = new TreeMap<>();
+  private final SortedMap<ShardId, SignerChanges.Waited> endorsementWaits = new TreeMap<>();
   private final SortedMap<ShardId, Backfill> backfills = new TreeMap<>();
   private final IntervalTimer ticks = new IntervalTimer(TICK_MICROS);
   private final IntervalTimer keepRequests = new IntervalTimer(KEEP_MICROS);
@@ -135,12 +136,18 @@ public final class Ledger {
                 new Leading(
                     ballot.get(),
                     new Certifier(recorder, archives.open(shard)),
-                    new SignerChanges(shard, keys)));
+                    new SignerChanges(
+                        shard, keys, Optional.ofNullable(endorsementWaits.get(shard)))));
     leading.certifier().tick(now, out);
     leading
         .changes()
         .tick(recorder.signers(), host.configuration(shard).orElseThrow(), now, out)
         .ifPresent(handover -> host.changeSigners(shard, handover, out));
+    leading
+        .changes()
+        .waited()
+        .ifPresentOrElse(
+            wait -> endorsementWaits.put(shard, wait), () -> endorsementWaits.remove(shard));
   }
 
   /// Returns the header at a height in the local replica's chain. A server signs only such headers,

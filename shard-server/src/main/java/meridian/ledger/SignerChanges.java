@@ -27,12 +27,20 @@ final class SignerChanges {
 
   private static final long REBUILT_MICROS = 3_000_000;
 
+  /// How long a server has asked for endorsements of a signer set, over all its terms. Leaders that
+  /// follow their load can change more often than once a minute, and would never end the wait.
+  record Waited(SignerSet next, long micros) {}
+
   private final ShardId shard;
   private final ServerKeys keys;
   private Optional<SignatureRound<SignerSet>> round = Optional.empty();
   private int loggedEpoch;
+  private final Optional<Waited> inEarlierTerms;
+  private Optional<Waited> waited;
 
-  SignerChanges(ShardId shard, ServerKeys keys) {
+  SignerChanges(ShardId shard, ServerKeys keys, Optional<Waited> inEarlierTerms) {
+    this.inEarlierTerms = inEarlierTerms;
+    this.waited = inEarlierTerms;
     this.shard = shard;
     this.keys = keys;
   }
@@ -47,6 +55,7 @@ final class SignerChanges {
     boolean isUnchanged = members.equals(current.members()) && quorum == current.quorum();
     if (isUnchanged || members.size() < quorum || loggedEpoch > current.epoch()) {
       round = Optional.empty();
+      waited = waited.filter(earlier -> earlier.next().epoch() > current.epoch());
       return Optional.empty();
     }
     var next = new SignerSet(current.epoch() + 1, quorum, members);
@@ -60,14 +69,25 @@ final class SignerChanges {
     round = Optional.of(open);
     open.ask(new LedgerMessage.EndorseRequest(shard, current, next), now, out);
     long ageMicros = open.ageMicros(now);
+    long waitedMicros =
+        ageMicros
+            + inEarlierTerms
+                .filter(earlier -> earlier.next().equals(next))
+                .map(Waited::micros)
+                .orElse(0L);
+    waited = Optional.of(new Waited(next, waitedMicros));
     boolean awaitsKeys = members.size() < configuration.members().size() && ageMicros < KEYS_MICROS;
     boolean awaitsQuorum =
-        !open.isComplete() && ageMicros < endorsementTimeoutMicros(current, next, configuration);
+        !open.isComplete() && waitedMicros < endorsementTimeoutMicros(current, next, configuration);
     if (awaitsKeys || awaitsQuorum) {
       return Optional.empty();
     }
     loggedEpoch = next.epoch();
     return Optional.of(new SignerHandover(next, open.isComplete() ? open.signatures() : List.of()));
+  }
+
+  Optional<Waited> waited() {
+    return waited;
   }
 
   void endorsed(Signature signature) {

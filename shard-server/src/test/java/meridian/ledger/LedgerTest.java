@@ -112,6 +112,17 @@ class LedgerTest {
   }
 
   @Test
+  void theWaitForLostSignersSpansTerms() {
+    fixture.down.addAll(ids(2, 3));
+    fixture.moveTo(1, 4, 5);
+    fixture.run(40);
+    assertEquals(1, first.head().signers().epoch());
+    fixture.moveTo(1, 4, 5);
+    fixture.run(25);
+    assertEquals(ids(1, 4, 5), first.head().signers().servers());
+  }
+
+  @Test
   void blocksHeadAndPruningSurviveARestart() {
     List.of("a", "b", "c").forEach(fixture::seal);
     fixture.run(1);
