@@ -234,10 +234,9 @@ public final class TurnQueues {
     if (patienceMicros == 0 || stalledMicros < patienceMicros) {
       boolean mayDeadlock = pending.claim.holdsTurns() && blockedMicros >= REVIEW_MICROS;
       report(pending, blockers(turn.holder), mayDeadlock, out);
-    } else if (waiter.isFirm
-        || turn.holder.isFirm
-        || !turn.queue.headMap(waiter.txn).isEmpty()
-        || !pending.awaited.equals(pending.nextKey())) {
+    } else if (!pending.awaited.equals(pending.nextKey())) {
+      giveUp(waiter); // Only the claimed turn itself can be taken over.
+    } else if (waiter.isFirm || turn.holder.isFirm || !turn.queue.headMap(waiter.txn).isEmpty()) {
       giveUp(waiter);
     } else {
       takeOver(pending.nextKey(), turn, waiter);
