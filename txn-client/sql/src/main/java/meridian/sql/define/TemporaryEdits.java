@@ -1,6 +1,7 @@
 package meridian.sql.define;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
@@ -22,8 +23,14 @@ record TemporaryEdits(DefinitionChange change) {
   }
 
   void check(Catalog catalog) {
-    if (change.names().path().temporary().isEmpty()) {
+    Optional<String> schema = change.names().path().temporary();
+    if (schema.isEmpty()) {
       return;
+    }
+    String prefix = schema.get() + ".";
+    if (catalog.all(Definition.UserType.class).stream()
+        .anyMatch(type -> type.name().startsWith(prefix))) {
+      throw SqlError.unsupported("a temporary type", "create an ordinary one, and drop it");
     }
     for (Definition.Named one : catalog.all(Definition.Named.class)) {
       boolean isTemporary = catalog.isTemporary(one);
