@@ -183,7 +183,11 @@ class DatabasesTest {
     run(admin, "create schema kept");
     try (Connection first = DriverManager.getConnection("jdbc:" + server.uri());
         Connection second = DriverManager.getConnection("jdbc:" + server.uri())) {
-      run(first, "create temp table t as select 1 as a");
+      run(
+          first,
+          "create temp table t as select 1 as a",
+          "create function kept.f() returns trigger language plpgsql as 'begin return new; end'",
+          "create trigger private before insert on t for each row execute function kept.f()");
       assertEquals("42P01", ask(admin, "table t"));
       assertEquals("", ask(admin, "select nspname from pg_namespace where nspname ~ 'temp'"));
       run(second, "create temp table t as select 2 as a");
@@ -197,7 +201,8 @@ class DatabasesTest {
       assertEquals("1", ask(first, "table t"));
     }
     assertEquals(List.of("kept"), schemas());
-    assertEquals(1, kv.read(ReadOptions.STRICT, DatabaseId.DEFAULT::catalog).definitions().size());
+    // Only the permanent schema and its function remain.
+    assertEquals(2, kv.read(ReadOptions.STRICT, DatabaseId.DEFAULT::catalog).definitions().size());
   }
 
   private List<String> schemas() {

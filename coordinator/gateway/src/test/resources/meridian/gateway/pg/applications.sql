@@ -189,6 +189,9 @@ create temp table public.misplaced(a int)
 create table lasting(a int) on commit drop
 create view lasting as select * from note -- differs: refused with 0A000
 create type pg_temp.mood as enum ('ok') -- differs: refused with 0A000
+create temp sequence counter
+create table counted(a int default nextval('counter')) -- differs: refused with 0A000
+drop table if exists counted
 create table beside(a int)
 select relpersistence, current_schema() from pg_class where relname = 'beside'
 drop table note cascade

@@ -160,6 +160,9 @@ public record Catalog(
         all(Definition.Named.class).stream()
             .filter(one -> one.name().startsWith(schema.name() + "."))
             .forEach(one -> hidden.add(one.number()));
+        all(Definition.Trigger.class).stream()
+            .filter(one -> one.table().startsWith(schema.name() + "."))
+            .forEach(one -> hidden.add(one.number()));
       }
     }
     return hidden.isEmpty() ? this : without(hidden);

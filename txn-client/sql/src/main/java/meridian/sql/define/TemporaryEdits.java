@@ -43,11 +43,22 @@ record TemporaryEdits(DefinitionChange change) {
         throw new SqlError(
             "42P16", "a foreign key cannot connect a temporary table and a permanent one");
       }
-      if (one instanceof ViewDefinition view && !isTemporary && has(catalog, view.tables(), true)) {
+      if (!isTemporary && usesTemporary(one, catalog, prefix)) {
         throw SqlError.unsupported(
-            "a permanent view of a temporary relation", "use CREATE TEMPORARY VIEW");
+            "a use of a temporary relation by " + one.name() + ", which is permanent,",
+            "make both temporary");
       }
     }
+  }
+
+  private static boolean usesTemporary(Definition.Named relation, Catalog catalog, String prefix) {
+    if (relation instanceof ViewDefinition view) {
+      return view.query().contains(prefix);
+    }
+    return relation instanceof TableDefinition table
+        && (table.expressions().anyMatch(sql -> sql.contains(prefix))
+            || table.columns().stream()
+                .anyMatch(column -> has(catalog, column.declared().ownedSequences(), true)));
   }
 
   private static boolean has(Catalog catalog, List<Long> numbers, boolean isTemporary) {
