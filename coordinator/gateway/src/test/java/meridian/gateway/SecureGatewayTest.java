@@ -261,6 +261,35 @@ class SecureGatewayTest {
   }
 
   @Test
+  void triggersAndFunctionsHaveTheCallersRights() throws Exception {
+    server.node().addUser("kim", SECRET, false, List.of());
+    try (Connection root = plain.sql("root", SECRET)) {
+      root.createStatement()
+          .execute(
+              """
+              create table note (id int primary key);
+              create table trail (id int primary key);
+              create function trace() returns trigger language plpgsql as
+                'begin insert into trail values (new.id); return null; end';
+              create function traced() returns bigint language sql as 'select count(*) from trail';
+              create trigger trace after insert on note for each row execute function trace()""");
+      root.createStatement().execute("grant all on note to kim");
+      try (Connection kim = plain.sql("kim", SECRET)) {
+        assertEquals("42501", Local.state(kim, "insert into note values (1)"));
+        assertEquals("42501", Local.state(kim, "select traced()"));
+        assertEquals("42501", Local.state(kim, "do 'begin delete from trail; end'"));
+        assertEquals("42501", Local.state(kim, "drop trigger trace on note"));
+
+        root.createStatement().execute("grant all on trail to kim");
+        kim.createStatement().execute("insert into note values (2)");
+        assertEquals(
+            List.of("2"),
+            Local.rows(kim.createStatement().executeQuery("select id * traced() from note")));
+      }
+    }
+  }
+
+  @Test
   void revokedRightsAndPasswordsEndOnOpenConnections() throws Exception {
     JsonClient eve = plain.client().as("eve", SECRET);
     try (Connection root = plain.sql("root", SECRET);
