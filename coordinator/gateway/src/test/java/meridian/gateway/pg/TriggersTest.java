@@ -236,6 +236,14 @@ class TriggersTest {
   }
 
   @Test
+  void aBodyWithABackslashNeedsStandardStrings() throws Exception {
+    String block = "do $$ begin insert into log(note) values ('a\\b'); end $$";
+    Local.each(client, block, "set standard_conforming_strings = off");
+    assertEquals("0A000", Local.state(client, block));
+    assertEquals("1", Local.rows(driver, "select count(*) from log"));
+  }
+
+  @Test
   void earlierDriversRefuseATableWithATriggerAndThoseConnectedToIt() throws Exception {
     Local.each(driver, "alter table item add foreign key (n) references total");
     assertEquals(List.of(1L, 1L, 1L), formats());

@@ -239,3 +239,8 @@ delete from history where id = 1 -- gateway
 select distinct id from history order by 1 -- gateway
 drop schema app cascade
 select count(*) from pg_proc where proname = 'inner_twice' -- gateway
+create trigger twice before update of n, n on history for each row execute function guard()
+create function bare() returns int language plpgsql as $$ begin return; end $$
+create function valued() returns void language plpgsql as $$ begin return 5; end $$
+create function unknown() returns int language plpgsql as $$ begin no such; return 1; end $$
+do $$ begin return 1; end $$

@@ -19,13 +19,13 @@ public record Program(Step body, Precedence precedence, List<Fragment> fragments
 
   /// @throws SqlError if the text is not a valid block
   public static Program ofBlock(String text) {
-    return ProgramParser.parse(text);
+    return ProgramParser.parse(text, false);
   }
 
   /// @throws SqlError if the body is not valid
   public static Program of(FunctionSource function) {
     if (!function.isSql()) {
-      return ofBlock(function.body());
+      return ProgramParser.parse(function.body(), !function.result().equals(FunctionTypes.VOID));
     }
     List<Fragment> statements = statements(function.body());
     var steps = new ArrayList<Step>();

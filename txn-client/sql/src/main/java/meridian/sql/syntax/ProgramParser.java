@@ -16,6 +16,11 @@ final class ProgramParser {
   private static final Set<String> ENDS = Token.words("END ELSE ELSIF ELSEIF WHEN EXCEPTION");
   private static final Set<String> TRANSACTIONS =
       Token.words("COMMIT ROLLBACK SAVEPOINT RELEASE START ABORT");
+  private static final Set<String> STATEMENTS =
+      Token.words(
+          "SELECT WITH VALUES TABLE ( INSERT UPDATE DELETE MERGE EXPLAIN CREATE ALTER DROP COMMENT"
+              + " TRUNCATE REFRESH REINDEX ANALYZE GRANT REVOKE SET RESET SHOW LOCK LISTEN"
+              + " UNLISTEN DISCARD DO");
   private static final Set<String> RAISE_OPTIONS =
       Token.words("MESSAGE DETAIL HINT ERRCODE COLUMN CONSTRAINT DATATYPE TABLE SCHEMA");
 
@@ -35,21 +40,23 @@ final class ProgramParser {
 
   private final ProgramText text;
   private final Tokens in;
+  private final boolean hasResult;
 
   /// The enclosing blocks and loops, innermost last.
   private final List<Enclosing> enclosing = new ArrayList<>();
 
   private record Enclosing(String label, boolean isLoop) {}
 
-  private ProgramParser(ProgramText text) {
+  private ProgramParser(ProgramText text, boolean hasResult) {
+    this.hasResult = hasResult;
     this.text = text;
     this.in = text.in;
   }
 
-  static Program parse(String body) {
+  static Program parse(String body, boolean hasResult) {
     String where = "";
     try {
-      var parser = new ProgramParser(new ProgramText(body));
+      var parser = new ProgramParser(new ProgramText(body), hasResult);
       try {
         return parser.program();
       } finally {
@@ -213,6 +220,9 @@ final class ProgramParser {
       case "OPEN", "FETCH", "MOVE", "CLOSE" -> throw cursor();
       default -> {
         in.seek(start);
+        if (!STATEMENTS.contains(verb)) {
+          throw in.expected("a statement that PL/pgSQL supports");
+        }
         ProgramText.Cut cut = text.statement();
         yield new Step.Run(
             new Step.Command(cut.statement(), false, List.of()), cut.into(), cut.isStrict());
@@ -390,7 +400,10 @@ final class ProgramParser {
     if (in.is("NEXT") || in.is("QUERY")) {
       throw SqlError.unsupported("RETURN " + in.peek().key(), "return one value");
     }
-    return new Step.Return(in.is(";") ? Optional.empty() : Optional.of(text.expression()));
+    if (!hasResult && !in.is(";")) {
+      throw new SqlError("42804", "RETURN cannot have a value in DO or a function returning void");
+    }
+    return new Step.Return(hasResult ? Optional.of(text.expression()) : Optional.empty());
   }
 
   private Step raise() {

@@ -298,6 +298,9 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       }
       if (event == TriggerSource.Event.UPDATE && in.take("OF")) {
         columns = in.list(in::name);
+        if (Set.copyOf(columns).size() < columns.size()) {
+          throw new SqlError("42701", "UPDATE OF names a column more than once");
+        }
       }
     } while (in.take("OR"));
     in.expect("ON");

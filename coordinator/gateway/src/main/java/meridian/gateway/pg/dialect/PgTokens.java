@@ -80,7 +80,15 @@ final class PgTokens {
   static String withEscapeStrings(String text) throws SQLException {
     var out = new StringBuilder();
     int copied = 0;
+    boolean isFirst = true;
+    boolean hasBody = false;
     for (Token token : SqlError.checked(text, () -> Lexer.tokens(text, Profile.GATEWAY))) {
+      hasBody = isFirst ? token.is("DO") : hasBody || token.is("FUNCTION");
+      isFirst = token.is(";");
+      if (hasBody && token.category() == Category.STRING && token.value().contains("\\")) {
+        throw SqlStates.unsupported(
+            "a backslash in DO or a function", "set standard_conforming_strings to on");
+      }
       if (token.category() == Category.STRING
           && "'nN".indexOf(text.charAt(token.start())) >= 0
           && token.value().contains("\\")) {
