@@ -74,7 +74,14 @@ public sealed interface Input {
         Optional<Clocks> clocks,
         Map<ShardId, Integer> configurations,
         List<ShardId> leaderless) {
-      this(map, directory, leading, clocks, configurations, leaderless, Map.of());
+      this(
+          map,
+          directory,
+          leading,
+          clocks,
+          configurations,
+          leaderless,
+          Collections.emptySortedMap());
     }
 
     /// Creates the input for a map without leaderless shards.

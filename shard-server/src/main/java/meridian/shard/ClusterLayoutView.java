@@ -38,7 +38,7 @@ final class ClusterLayoutView {
   private final Set<NodeId> recordedWithKeys = new TreeSet<>();
 
   private Map<ShardId, Integer> configurations = new TreeMap<>();
-  private Map<ShardId, List<NodeId>> preferredLeaders = Map.of();
+  private Map<ShardId, List<NodeId>> preferredLeaders = new TreeMap<>();
   private Settings closing;
   private Optional<Set<ShardId>> leaderless = Optional.empty();
 

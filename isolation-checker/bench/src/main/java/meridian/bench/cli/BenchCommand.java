@@ -150,6 +150,7 @@ public final class BenchCommand extends SuiteCommand {
   @Option(
       names = "--steady-seconds",
       paramLabel = "SECONDS",
+      converter = DurationConverter.Seconds.class,
       description = "With --then-rate-percent, add rounds of this length in the steady state")
   private Optional<Double> steadySeconds = Optional.empty();
 
