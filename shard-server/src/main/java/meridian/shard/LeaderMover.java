@@ -200,28 +200,31 @@ final class LeaderMover {
     replica
         .leader()
         .filter(leader -> isSettled(leader, now))
-        .ifPresent(leader -> escapeDamage(leader, source, now, out));
+        .ifPresent(leader -> escapeDamage(leader, source, RETRY_MICROS, now, out));
   }
 
   /// Lets another follower try a transfer that this leader's damage has stopped, unless one has
   /// just done so (rule M32).
   ///
+  /// @param mayDeclare whether this leader could declare a gap. If not, it tries again sooner, so
+  ///   that a follower which could is still within its own pause, instead of handing back forever
   /// @return whether a handover is under way
-  boolean yieldTransfer(NodeId receiver, Now now, Effects out) {
+  boolean yieldTransfer(NodeId receiver, boolean mayDeclare, Now now, Effects out) {
     Leader leader = replica.leader().orElseThrow();
     for (NodeId node : replica.membership().others()) {
       if (!node.equals(receiver) && !leader.isHandingOver()) {
-        escapeDamage(leader, node, now, out);
+        escapeDamage(leader, node, mayDeclare ? RETRY_MICROS : RETRY_MICROS / 2, now, out);
       }
     }
     return leader.isHandingOver();
   }
 
-  private void escapeDamage(Leader leader, NodeId successor, Now now, Effects out) {
+  private void escapeDamage(
+      Leader leader, NodeId successor, long pauseMicros, Now now, Effects out) {
     if (leader.isReady(successor, now)
         && leader.hasRoom(successor)
         && now.monotonicMicros() >= damageRetryMicros) {
-      damageRetryMicros = now.monotonicMicros() + RETRY_MICROS;
+      damageRetryMicros = now.monotonicMicros() + pauseMicros;
       handOver(successor, now, out);
     }
   }

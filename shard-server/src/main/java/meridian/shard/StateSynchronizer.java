@@ -100,8 +100,8 @@ final class StateSynchronizer {
   /// limit (rule M7). The sender might also need one of those versions to repair its own state, and
   /// repairs are served only from disk.
   ///
-  /// If damage prevents the flush, the replica waits until that is repaired, unless no peer may be
-  /// able to send the rows (rules H18, M33).
+  /// If damage prevents the flush, the replica waits until that is repaired, unless its peers have
+  /// refused the rows (rules H18, M33).
   ///
   /// A replica whose log reaches the bound of a gap first stores the state of that slot, since the
   /// transfer discards the log, and the gap could then never be filled (rule M32).
@@ -109,10 +109,13 @@ final class StateSynchronizer {
     if (!receiver.isReceiving()) {
       m.gaps().forEach(gap -> replica().applyThrough(gap.slot(), gap.origin(), now, out));
     }
-    long chosen = replica().acceptor().chosenThrough();
+    // A transfer that refusals have started must be able to turn to a new leader.
+    boolean isRefused =
+        repairer.isRefused(from) || (receiver.isReceiving() && repairer.mayNeedSnapshot());
+    long chosen = isRefused ? replica().applied() : replica().acceptor().chosenThrough();
     long stored = flusher.flushedMetadata().slot();
     boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
-    boolean isStuck = repairer.mayNeedSnapshot() && flusher.mayBeStalledBeforeBarrier();
+    boolean isStuck = isRefused && flusher.mayBeStalledBeforeBarrier();
     if ((flusher.bufferedBytes() == 0 && !mayFillGap) || isStuck) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {
@@ -182,8 +185,9 @@ final class StateSynchronizer {
   /// Declares a gap as a last resort. The receiver may have the last copy that fills an earlier
   /// gap, here or at a follower, and would lose it by inheriting a later one (rule M32).
   private void passOver(StateExtent damaged, NodeId receiving, Now now, Effects out) {
-    if (!owner.mover().yieldTransfer(receiving, now, out)
-        && !sender.hasGapIn(damaged, shardState().slot())
+    boolean mayDeclare = !sender.hasGapIn(damaged, shardState().slot());
+    if (!owner.mover().yieldTransfer(receiving, mayDeclare, now, out)
+        && mayDeclare
         && flusher.mayFlush()) {
       pendingGap = Optional.of(damaged);
       flusher.flush(now, out);

@@ -67,8 +67,13 @@ class DamageRandomSchedulesTest {
   private record Committed(Timestamp ts, Write write) {}
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(
-        Integer.getInteger("meridian.seeds.from", 1), Integer.getInteger("meridian.seeds.to", 20));
+    // With seed 121, only one of two possible leaders may declare the gap that a transfer needs.
+    return IntStream.concat(
+            IntStream.rangeClosed(
+                Integer.getInteger("meridian.seeds.from", 1),
+                Integer.getInteger("meridian.seeds.to", 20)),
+            IntStream.of(121))
+        .distinct();
   }
 
   private static Key key(int number) {

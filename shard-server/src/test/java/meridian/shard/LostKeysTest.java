@@ -112,6 +112,14 @@ class LostKeysTest {
         Optional.of(Value.number(2)), source(C).latest(Key.utf8("b")).orElseThrow().value());
   }
 
+  /// The gap is declared after the addition, in the same ballot, so C's log reaches its bound.
+  @Test
+  void aFollowerPassesAnAdditionWithoutAnElection() {
+    fixture.lost = letter -> letter.message() instanceof PaxosMessage.TakeOver;
+    aFollowerPassesAnAdditionToAKeyThatAllHaveLost();
+    assertTrue(fixture.leads(A));
+  }
+
   private void addWithoutC() {
     fixture.write(A, new Write.Add(Key.utf8("b"), 1), A, B);
     fixture.run(11_000_000, A, B);

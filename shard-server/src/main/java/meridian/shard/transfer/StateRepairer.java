@@ -80,7 +80,8 @@ public final class StateRepairer {
   /// The nearest position at which a peer's own damage ends, if one has refused the request.
   private Optional<Cursor> pastRefusal = Optional.empty();
 
-  /// The damage at which applying has stopped, and the peers that have lost its end too.
+  /// The damage at which applying has stopped, and the peers that have lost its end too, or the
+  /// next keys of a fetch.
   private Optional<StateExtent> blocking = Optional.empty();
 
   private final SortedSet<NodeId> refusers = new TreeSet<>();
@@ -136,6 +137,7 @@ public final class StateRepairer {
     if (fetch.isEmpty()) {
       var extent = new StateExtent.Versions(RowSpan.of(keys));
       fetch = Optional.of(new Fetch(slot, Optional.of(Repair.of(extent))));
+      refusers.clear();
       abandon();
     }
   }
@@ -152,6 +154,12 @@ public final class StateRepairer {
   /// Whether the next entry waits for rows that only a snapshot may be able to pass.
   public boolean mayNeedSnapshot() {
     return fetch.isPresent() || isBlockedByLoss;
+  }
+
+  /// Whether refusals have shown that the next entry's rows will not come. A fetch that is merely
+  /// slow or cut off may still succeed.
+  public boolean isRefused(NodeId leader) {
+    return isBlockedByLoss || (fetch.isPresent() && refusers.contains(leader));
   }
 
   private boolean isOfFetch() {
@@ -283,7 +291,9 @@ public final class StateRepairer {
     }
     Cursor end = m.next().get();
     StateExtent damaged = repair.orElseThrow().extent();
-    if (end.isWithin(damaged)) {
+    if (isOfFetch()) {
+      refusers.add(from);
+    } else if (end.isWithin(damaged)) {
       if (m.after().isBefore(end) && pastRefusal.map(end::isBefore).orElse(true)) {
         pastRefusal = Optional.of(end);
       }
@@ -306,6 +316,9 @@ public final class StateRepairer {
     }
     StateExtent damaged = repair.orElseThrow().extent();
     boolean isOfFetch = isOfFetch();
+    if (isOfFetch) {
+      refusers.clear();
+    }
     abandon();
     repair = m.next().filter(next -> next.isWithin(damaged)).map(next -> new Repair(damaged, next));
     fetch = fetch.map(running -> isOfFetch ? new Fetch(running.slot(), repair) : running);
