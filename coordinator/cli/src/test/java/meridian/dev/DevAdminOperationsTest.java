@@ -195,8 +195,10 @@ class DevAdminOperationsTest {
     try (DevCluster cluster = DevCluster.start(plan, Throwable::printStackTrace)) {
       assertEquals(List.of(), cluster.awaitLeaders(30_000));
       says("misspelt", admin(cluster, ExitCode.USAGE, "policy  --leader-region r4"));
+      admin(cluster, 0, "policy  --regions r1,r2,r3 --survive region");
       admin(cluster, 0, "policy  --leader-region r3");
-      says("r3", admin(cluster, 0, "policy"));
+      String listed = admin(cluster, 0, "policy");
+      assertTrue(listed.matches("(?s).*r1 r2 r3 +3 +region .* r3\\s*"), listed);
       admin(cluster, 0, "split s1 m");
       for (int shard = 1; shard <= 2; shard++) {
         while (!cluster.leader(new ShardId(shard)).equals(Optional.of(new NodeId(3)))) {

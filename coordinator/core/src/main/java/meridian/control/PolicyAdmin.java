@@ -25,15 +25,11 @@ public final class PolicyAdmin {
   /// enables no feature.
   public void set(PolicyChange change, boolean isDry) throws ChangeRefusedException {
     Policy expected = change.policyIn(local.map());
-    checkCommitMode(expected);
-    if (expected.leaderRegion().isPresent() && !host.isInUse(Feature.VERSION_5)) {
-      // A server of the previous release would drop the field when it rewrites the policy.
-      throw new ChangeRefusedException(
-          "a policy can name a leader region" + Feature.ONLY_ONCE_ENABLED);
-    }
+    checkSupported(expected);
     // Check placement only if it is new or changed, so that the commit mode can change while
     // servers are down.
     if (change.placement().isPresent()
+        || change.leaderRegion().isPresent()
         || !local.map().wishes().policies().containsKey(change.prefix())) {
       new ClusterAdmin(host, local).planner().check(expected);
     }
@@ -51,6 +47,16 @@ public final class PolicyAdmin {
           return map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
         });
     local.recordEvent("an operator has set the policy for " + describe(change.prefix()));
+  }
+
+  /// Refuses a new or restored policy whose commit mode or leader region this cluster cannot have.
+  public void checkSupported(Policy policy) throws ChangeRefusedException {
+    checkCommitMode(policy);
+    if (policy.leaderRegion().isPresent() && !host.isInUse(Feature.VERSION_5)) {
+      // A server of the previous release would drop the field when it rewrites the policy.
+      throw new ChangeRefusedException(
+          "a policy can name a leader region" + Feature.ONLY_ONCE_ENABLED);
+    }
   }
 
   public void checkCommitMode(Policy policy) throws ChangeRefusedException {

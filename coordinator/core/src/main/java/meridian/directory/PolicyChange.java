@@ -6,19 +6,19 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.RegionId;
 
-/// Sets the placement of a prefix, its commit mode, or both. An absent setting keeps its current
-/// value for these keys.
+/// Sets the placement of a prefix, its commit mode or its leader region. An absent setting keeps
+/// its current value for these keys, except that a new placement ends the leader region.
 public record PolicyChange(
-    Key prefix, Optional<Placement> placement, Optional<Boolean> isLeaderless) {
+    Key prefix,
+    Optional<Placement> placement,
+    Optional<Boolean> isLeaderless,
+    Optional<RegionId> leaderRegion) {
   /// The replica placement fields of a [Policy].
-  public record Placement(
-      List<RegionId> regions,
-      int replicas,
-      boolean survivesRegion,
-      Optional<RegionId> leaderRegion) {
-    public Placement(List<RegionId> regions, int replicas, boolean survivesRegion) {
-      this(regions, replicas, survivesRegion, Optional.empty());
-    }
+  public record Placement(List<RegionId> regions, int replicas, boolean survivesRegion) {}
+
+  /// A change that names no leader region.
+  public PolicyChange(Key prefix, Optional<Placement> placement, Optional<Boolean> isLeaderless) {
+    this(prefix, placement, isLeaderless, Optional.empty());
   }
 
   /// Whether a commit mode's name means leaderless.
@@ -37,18 +37,14 @@ public record PolicyChange(
     Policy present = map.wishes().policy(KeyRange.prefix(prefix)).orElseGet(() -> implicit(map));
     Placement next =
         placement.orElse(
-            new Placement(
-                present.regions(),
-                present.replicas(),
-                present.survivesRegion(),
-                present.leaderRegion()));
+            new Placement(present.regions(), present.replicas(), present.survivesRegion()));
     return new Policy(
         prefix,
         next.regions(),
         next.replicas(),
         next.survivesRegion(),
         isLeaderless.orElse(present.isLeaderless()),
-        next.leaderRegion());
+        leaderRegion.or(() -> present.leaderRegion().filter(_ -> placement.isEmpty())));
   }
 
   /// Returns the default for a prefix without a policy. Its replica count is high enough that no

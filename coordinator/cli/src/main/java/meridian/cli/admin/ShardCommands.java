@@ -199,7 +199,10 @@ final class ShardCommands {
         description = "The failure to survive. Default: node.")
     private Optional<String> survive = Optional.empty();
 
-    @Option(names = "--leader-region", paramLabel = "NAME", description = "Default: any.")
+    @Option(
+        names = "--leader-region",
+        paramLabel = "NAME",
+        description = "The region that leads. Alone, it keeps the placement. Default: any.")
     private Optional<String> leaderRegion = Optional.empty();
 
     @Option(
@@ -214,12 +217,8 @@ final class ShardCommands {
 
     @Override
     void run() throws AdminException, InterruptedException {
-      boolean places =
-          !regions.isEmpty()
-              || replicas.isPresent()
-              || survive.isPresent()
-              || leaderRegion.isPresent();
-      boolean sets = places || commit.isPresent();
+      boolean places = !regions.isEmpty() || replicas.isPresent() || survive.isPresent();
+      boolean sets = places || commit.isPresent() || leaderRegion.isPresent();
       boolean isLeaderless = commit.map(PolicyChange::parseCommitMode).orElse(false);
       if (prefix.isEmpty() && !sets && !removes) {
         list();
@@ -247,12 +246,6 @@ final class ShardCommands {
       if (isLeaderless && map().policies().stream().anyMatch(policy -> policy.commit().isEmpty())) {
         throw new IllegalArgumentException(
             "this server's release ignores --commit, and sets only the placement: upgrade all servers");
-      }
-      if (leaderRegion.isPresent()
-          && !isDry
-          && map().policies().stream().allMatch(policy -> policy.leaderRegion().isEmpty())) {
-        throw new IllegalArgumentException(
-            "this server's release ignores --leader-region, and sets only the replicas: upgrade all servers");
       }
       String what = "the policy for " + (key.size() == 0 ? "all keys" : key);
       boolean isMet = sets && await(what, map -> !map.unmetPolicies().contains(MapJson.hex(key)));

@@ -108,8 +108,7 @@ public final class DirectoryServices implements AutoCloseable {
     this.procedures = new ProcedureHandler(store::database);
     this.metadata =
         new MetadataHandler(
-            new MetadataStore(
-                store, node::join, policy -> policies.join().checkCommitMode(policy)));
+            new MetadataStore(store, node::join, policy -> policies.join().checkSupported(policy)));
   }
 
   private boolean leadsDirectory() {

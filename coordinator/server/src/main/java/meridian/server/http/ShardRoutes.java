@@ -116,16 +116,21 @@ final class ShardRoutes {
       Optional<Boolean> isLeaderless = request.commit().map(PolicyChange::parseCommitMode);
       keeper
           .policies()
-          .set(new PolicyChange(prefix, placement(request), isLeaderless), request.dry());
+          .set(
+              new PolicyChange(
+                  prefix,
+                  placement(request),
+                  isLeaderless,
+                  request.leaderRegion().map(RegionId::new)),
+              request.dry());
     }
     return Handlers.ACCEPTED;
   }
 
   private static Optional<PolicyChange.Placement> placement(ClusterRequest.SetPolicy request) {
-    if (request.commit().isPresent()
+    if ((request.commit().isPresent() || request.leaderRegion().isPresent())
         && request.regions().isEmpty()
         && request.replicas().isEmpty()
-        && request.leaderRegion().isEmpty()
         && request.survivesRegion().isEmpty()) {
       return Optional.empty();
     }
@@ -133,8 +138,7 @@ final class ShardRoutes {
         new PolicyChange.Placement(
             request.regions().stream().map(RegionId::new).toList(),
             request.replicas().orElseThrow(() -> Request.missing("replicas")),
-            request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion")),
-            request.leaderRegion().map(RegionId::new)));
+            request.survivesRegion().orElseThrow(() -> Request.missing("survivesRegion"))));
   }
 
   private SortedMap<String, String> settings(ClusterRequest.Settings request)

@@ -22,8 +22,10 @@ record LeaderRegionEpisode(ControlCluster cluster, SimOperator operator) {
     SeededRandom chance = cluster.world().chance("leader region");
     if (chance.percent(RUNS_PERCENT)) {
       RegionId region = cluster.machine(chance.pick(cluster.servers())).region();
-      var placement = new PolicyChange.Placement(List.of(), 3, false, Optional.of(region));
-      var change = new PolicyChange(Key.utf8("m"), Optional.of(placement), Optional.empty());
+      var placement = new PolicyChange.Placement(List.of(), 3, false);
+      var change =
+          new PolicyChange(
+              Key.utf8("m"), Optional.of(placement), Optional.empty(), Optional.of(region));
       operator
           .ask(
               server -> {
