@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /// No order of merges postpones the collection of garbage for long.
 class MergeQueueTest {
   private static final long HORIZON = 100;
-  private static final long LARGE = 100 << 20;
+  private static final long LARGE = 100L << 20;
 
   private final MergeQueue queue = new MergeQueue(new MergePolicy(TableOptions.DEFAULT));
   private final List<Run> runs = new ArrayList<>();

@@ -54,7 +54,7 @@ record RoutineCalls(Binder binder) {
     }
     var all = new ArrayList<Expr>();
     for (Expr value : values) {
-      if (value instanceof Expr.Member(_, Expr.Call call, String name)
+      if (value instanceof Expr.Member(var at, Expr.Call call, String name)
           && name.equals("*")
           && call.name().equals(RECORD)) {
         all.addAll(everyOther(call.arguments(), 1));
@@ -108,7 +108,7 @@ record RoutineCalls(Binder binder) {
             .names()
             .functions(isQualified ? List.of(call.schema(), call.name()) : List.of(call.name()))) {
       byCost
-          .computeIfAbsent(cost(function.source(), arguments), _ -> new ArrayList<>())
+          .computeIfAbsent(cost(function.source(), arguments), any -> new ArrayList<>())
           .add(function);
     }
     if (byCost.isEmpty()) {

@@ -33,11 +33,12 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
   /// keeps a driver that would not run a table's triggers or functions from using the table.
   static ToIntFunction<Definition> of(Collection<Definition> definitions) {
     Set<Long> second = second(definitions);
-    Set<Long> third = connected(definitions, _ -> false);
+    Set<Long> third = connected(definitions, any -> false);
     return definition ->
         switch (definition) {
-          case Definition.Routine _, Definition.Trigger _ -> 3;
-          case Definition.Auxiliary _ -> 2;
+          case Definition.Routine routine -> 3;
+          case Definition.Trigger trigger -> 3;
+          case Definition.Auxiliary auxiliary -> 2;
           default ->
               third.contains(definition.number())
                   ? 3

@@ -241,7 +241,7 @@ final class NestedStatements implements Host {
     routines.checkCancelled();
     rounds = (rounds + 1) % UNCONFIRMED_ROUNDS_MAX;
     try {
-      speculativeRun().filter(_ -> rounds == 0).ifPresent(SpeculativeRun::requireConfirmed);
+      speculativeRun().filter(any -> rounds == 0).ifPresent(SpeculativeRun::requireConfirmed);
     } catch (DbException wrongGuess) {
       throw wrongGuess.getSQLException();
     }

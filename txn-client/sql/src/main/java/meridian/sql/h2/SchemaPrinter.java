@@ -126,8 +126,8 @@ public final class SchemaPrinter {
       case Definition.Extension extension ->
           "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
               .formatted(name(extension.name()), name(extension.schema()));
-      case Definition.Routine _, Definition.Trigger _ ->
-          throw new IllegalArgumentException("only its catalog can print " + definition.name());
+      case Definition.Routine routine -> throw needsCatalog(routine);
+      case Definition.Trigger trigger -> throw needsCatalog(trigger);
       case Definition.Domain domain ->
           "CREATE DOMAIN "
               + name(domain.name())
@@ -149,6 +149,10 @@ public final class SchemaPrinter {
                       .map(SchemaPrinter::literal)
                       .collect(Collectors.joining(", ")));
     };
+  }
+
+  private static IllegalArgumentException needsCatalog(Definition.Auxiliary definition) {
+    return new IllegalArgumentException("only its catalog can print " + definition.name());
   }
 
   /// Returns the statements that make the columns of a table own their sequences.

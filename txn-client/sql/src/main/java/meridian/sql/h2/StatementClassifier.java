@@ -84,7 +84,8 @@ final class StatementClassifier {
             CatalogReadDetector.occurIn(
                     translation.operators().isEmpty() ? sql : written.sql(), engine.catalog())
                 || (!translation.operators().isEmpty()
-                    && new RoutineCatalog(engine.catalog()).isAnyNamedIn(written.sql(), _ -> true)),
+                    && new RoutineCatalog(engine.catalog())
+                        .isAnyNamedIn(written.sql(), any -> true)),
             engine.database().getModificationMetaId());
       } finally {
         command.close();

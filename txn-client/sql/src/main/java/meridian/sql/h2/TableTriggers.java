@@ -137,7 +137,7 @@ final class TableTriggers {
           };
       for (Definition.Trigger trigger : occurs ? enabled : List.<Definition.Trigger>of()) {
         if (!trigger.source().isForRow() && trigger.source().events().contains(event)) {
-          var _ = unchecked(() -> announce(firing(trigger, event, null, null)));
+          unchecked(() -> announce(firing(trigger, event, null, null)));
         }
       }
     }
@@ -146,7 +146,7 @@ final class TableTriggers {
   private boolean announce(Firing firing) throws SQLException {
     boolean fires = applies(firing) && engine.triggers().announce(firing);
     if (fires && firing.trigger().source().isBefore()) {
-      var _ = engine.routines().fire(firing);
+      engine.routines().fire(firing);
     } else if (fires) {
       engine.triggers().addStatement(firing);
     }

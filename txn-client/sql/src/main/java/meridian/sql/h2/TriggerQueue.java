@@ -65,7 +65,7 @@ final class TriggerQueue {
     ofStatements.sort(Comparator.comparing(one -> LAST_EVENTS.indexOf(one.event())));
     for (List<Firing> queue : List.of(ofRows, ofCascades, ofStatements)) {
       for (Firing firing : queue) {
-        var _ = routines.fire(firing);
+        routines.fire(firing);
       }
       queue.clear();
     }
@@ -81,7 +81,7 @@ final class TriggerQueue {
     if (skipped.isEmpty() || !skipped.containsKey(List.of(row))) {
       return false;
     }
-    skipped.computeIfPresent(List.of(row), (_, count) -> count == 1 ? null : count - 1);
+    skipped.computeIfPresent(List.of(row), (values, count) -> count == 1 ? null : count - 1);
     return true;
   }
 

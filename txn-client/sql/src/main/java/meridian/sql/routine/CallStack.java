@@ -133,7 +133,7 @@ public final class CallStack {
       String language = source.isSql() ? "SQL" : "PL/pgSQL";
       return run(host, program, variables, language + " function " + function.signature());
     } finally {
-      source.options().searchPath().ifPresent(_ -> host.setSearchPath(callers));
+      source.options().searchPath().ifPresent(any -> host.setSearchPath(callers));
     }
   }
 

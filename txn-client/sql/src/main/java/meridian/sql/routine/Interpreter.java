@@ -57,7 +57,7 @@ final class Interpreter {
 
   /// Returns the value of RETURN, if the program gives one.
   Optional<Datum> run() throws SQLException {
-    var _ = run(program.body(), parameters);
+    run(program.body(), parameters);
     return result;
   }
 
@@ -191,7 +191,7 @@ final class Interpreter {
 
   private Iteration iteration(Step.Range range, Variables variables) throws SQLException {
     return switch (range) {
-      case Step.Range.Endless() -> _ -> true;
+      case Step.Range.Endless() -> any -> true;
       case Step.Range.Counted counted -> counted(counted, variables);
       case Step.Range.Rows(List<List<String>> into, Step.Command query) -> {
         Host.Rows rows = evaluator.run(query, variables);

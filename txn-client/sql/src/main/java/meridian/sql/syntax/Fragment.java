@@ -52,7 +52,7 @@ public final class Fragment {
     return references().stream()
         .findFirst()
         .filter(one -> one.start == SELECT.length() && one.end == sql.length() && !one.isStar)
-        .filter(_ -> sql.startsWith(SELECT))
+        .filter(any -> sql.startsWith(SELECT))
         .map(Reference::parts);
   }
 

@@ -57,7 +57,7 @@ public record FunctionSource(
             one ->
                 (one.name.isEmpty() ? "" : Identifiers.quotedIfNeeded(one.name) + " ")
                     + type.apply(one.type)
-                    + one.initial.filter(_ -> withDefaults).map(" DEFAULT "::concat).orElse(""))
+                    + one.initial.filter(any -> withDefaults).map(" DEFAULT "::concat).orElse(""))
         .collect(Collectors.joining(", "));
   }
 

@@ -58,7 +58,7 @@ public record Program(Step body, Precedence precedence, List<Fragment> fragments
     for (Fragment fragment : program.fragments) {
       try {
         if (fragment.isData()) {
-          var _ = fragment.references();
+          fragment.references();
         } else if (function.isTrigger()) {
           throw SqlError.unsupported(
               fragment.verb() + " in a trigger function", "it may only read and change rows");

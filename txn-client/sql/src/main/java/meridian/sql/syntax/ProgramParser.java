@@ -428,7 +428,7 @@ final class ProgramParser {
     } else if (!in.is("USING")) {
       in.take("SQLSTATE");
       String condition = in.next().value();
-      var _ = Conditions.state(condition);
+      Conditions.state(condition);
       options.put("ERRCODE", literal(condition));
     }
     for (boolean hasMore = in.take("USING"); hasMore; hasMore = in.take(",")) {

@@ -46,7 +46,7 @@ final class ProgramText {
   /// Reads the text before a semicolon or one of some keywords outside all brackets.
   String until(String... ends) {
     int start = in.offset();
-    skipTo(_ -> in.peek().isAny(Set.of(ends)));
+    skipTo(any -> in.peek().isAny(Set.of(ends)));
     if (in.offset() == start) {
       throw in.expected("an expression");
     }

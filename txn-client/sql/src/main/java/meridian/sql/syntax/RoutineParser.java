@@ -265,7 +265,9 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     }
     return new RoutineAction.AlterFunction(
         function,
-        old -> changes.stream().reduce(old, (options, next) -> next.apply(options), (_, b) -> b));
+        old ->
+            changes.stream()
+                .reduce(old, (options, next) -> next.apply(options), (earlier, later) -> later));
   }
 
   private String comment() {
