@@ -25,10 +25,6 @@ final class PendingClaim {
   final List<Key> granted = new ArrayList<>(1);
   final List<Key> busy = new ArrayList<>(0);
 
-  /// The turn in whose queue it has last waited: that of its next key, or one that conflicts with
-  /// it.
-  Key awaited = Key.EMPTY;
-
   /// When the claim began to wait for its current key.
   long queuedMicros;
 

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,10 +23,9 @@ import meridian.model.TxnPart;
 import meridian.model.Write;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.txn.Shares;
 import meridian.txn.Turns;
 
-/// A leader's turns, and the claims that wait for them (rules L10 to L14, and L21).
+/// A leader's turns, and the claims that wait for them (rules L10 to L14).
 public final class TurnQueues {
   /// The memory limit. Beyond it, claims are answered without a turn.
   static final long BYTES_MAX = 8 << 20;
@@ -59,11 +58,7 @@ public final class TurnQueues {
   private final SequencedMap<TxnId, Claimant> claimants = new LinkedHashMap<>();
 
   private final TreeMap<TxnId, Claimant> waiters = new TreeMap<>();
-  private final NavigableMap<Key, Turn> turns = new TreeMap<>();
-
-  /// How many of the turns are [Shares].
-  private int shares;
-
+  private final Map<Key, Turn> turns = new TreeMap<>();
   private List<Ready> ready = new ArrayList<>();
   private long bytes;
   private long nowMicros;
@@ -162,7 +157,6 @@ public final class TurnQueues {
           && (turn.holder.isFirm || own == null || !own.displacedFrom.contains(write.key()))) {
         taken.add(write.key());
       }
-      conflictingTurn(write.key(), part.txn()).ifPresent(share -> taken.add(write.key()));
     }
     return part.reads().stream()
         .map(Observed::range)
@@ -216,7 +210,7 @@ public final class TurnQueues {
   }
 
   private void review(Claimant waiter, PendingClaim pending, Effects out) {
-    Turn turn = turns.get(pending.awaited);
+    Turn turn = turns.get(pending.nextKey());
     if (turn == null || restorationEndMicros.isPresent()) {
       report(pending, List.of(), false, out);
       return;
@@ -234,8 +228,6 @@ public final class TurnQueues {
     if (patienceMicros == 0 || stalledMicros < patienceMicros) {
       boolean mayDeadlock = pending.claim.holdsTurns() && blockedMicros >= REVIEW_MICROS;
       report(pending, blockers(turn.holder), mayDeadlock, out);
-    } else if (!pending.awaited.equals(pending.nextKey())) {
-      giveUp(waiter); // Only the claimed turn itself can be taken over.
     } else if (waiter.isFirm || turn.holder.isFirm || !turn.queue.headMap(waiter.txn).isEmpty()) {
       giveUp(waiter);
     } else {
@@ -284,16 +276,11 @@ public final class TurnQueues {
           && pending.claim.terms().waits()) {
         takeOver(key, turn, claimant);
       }
-      Optional<Key> obstacle =
-          turn == null || claimant.held.contains(key)
-              ? conflictingTurn(key, claimant.txn)
-              : Optional.of(key);
-      if (obstacle.isEmpty()) {
+      if (turn == null || claimant.held.contains(key)) {
         grant(key, claimant);
         pending.granted.add(key);
       } else if (pending.claim.terms().waits()) {
-        pending.awaited = obstacle.get();
-        Objects.requireNonNull(turns.get(pending.awaited)).queue.put(claimant.txn, claimant);
+        turn.queue.put(claimant.txn, claimant);
         pending.queuedMicros = nowMicros;
         return;
       } else {
@@ -301,27 +288,6 @@ public final class TurnQueues {
       }
     }
     answer(claimant, pending);
-  }
-
-  /// Returns another transaction's share of a key or, for a share, its turn of the shared key (rule
-  /// L21).
-  private Optional<Key> conflictingTurn(Key key, TxnId txn) {
-    if (Shares.isShare(key)) {
-      return Optional.of(Shares.subject(key)).filter(subject -> isOfOther(subject, txn));
-    }
-    if (shares == 0) {
-      return Optional.empty();
-    }
-    Key prefix = Shares.prefix(key);
-    return turns.tailMap(prefix, true).keySet().stream()
-        .takeWhile(turn -> turn.startsWith(prefix))
-        .filter(share -> isOfOther(share, txn))
-        .findFirst();
-  }
-
-  private boolean isOfOther(Key key, TxnId txn) {
-    Turn turn = turns.get(key);
-    return turn != null && !turn.holder.txn.isSameTransaction(txn);
   }
 
   private void takeOver(Key key, Turn turn, Claimant waiter) {
@@ -343,7 +309,6 @@ public final class TurnQueues {
     if (turn == null) {
       turn = new Turn(to);
       turns.put(key, turn);
-      shares += Shares.isShare(key) ? 1 : 0;
       bytes += Turns.sizeBytes(key);
     }
     turn.queue.remove(to.txn);
@@ -360,8 +325,7 @@ public final class TurnQueues {
     if (claimant.pending.isPresent()) {
       PendingClaim pending = claimant.pending.get();
       Key key = pending.nextKey();
-      Optional.ofNullable(turns.get(pending.awaited))
-          .ifPresent(turn -> turn.queue.remove(claimant.txn));
+      Optional.ofNullable(turns.get(key)).ifPresent(turn -> turn.queue.remove(claimant.txn));
       pending.busy.add(key);
       answer(claimant, pending);
     }
@@ -394,21 +358,15 @@ public final class TurnQueues {
   /// Passes a turn to its oldest waiter, or ends it (rule L13).
   private void handOver(Key key) {
     Turn turn = Objects.requireNonNull(turns.get(key));
-    if (!turn.queue.isEmpty()) {
+    if (turn.queue.isEmpty()) {
+      turn.holder.held.remove(key);
+      turns.remove(key);
+      bytes -= Turns.sizeBytes(key);
+    } else {
       Claimant next = turn.queue.firstEntry().getValue();
-      if (next.pending.orElseThrow().nextKey().equals(key)
-          && conflictingTurn(key, next.txn).isEmpty()) {
-        grant(key, next);
-        proceed(next);
-        return;
-      }
+      grant(key, next);
+      proceed(next);
     }
-    turn.holder.held.remove(key);
-    turns.remove(key);
-    shares -= Shares.isShare(key) ? 1 : 0;
-    bytes -= Turns.sizeBytes(key);
-    // Shares are involved, so several waiters may go on, or none.
-    turn.queue.values().forEach(this::proceed);
   }
 
   private Claimant heard(TxnId txn) {

@@ -17,7 +17,6 @@ import meridian.model.TxnId;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.txn.Reading;
-import meridian.txn.Shares;
 import meridian.txn.Turns;
 import org.junit.jupiter.api.Test;
 
@@ -67,25 +66,6 @@ class TurnQueuesTest {
     assertEquals(List.of(KEY), claim(2).getFirst().granted());
   }
 
-  private List<Turns.Answer> share(int txn) {
-    return claim(txn, 1, Turns.Terms.FIRM, List.of(Shares.of(KEY, txn(txn))), START);
-  }
-
-  @Test
-  void sharesExcludeOnlyTheTurnOfTheirKey() {
-    assertEquals(1, share(1).size());
-    assertEquals(1, share(2).size());
-    assertEquals(List.of(), claim(3));
-    queues.committed(txn(1));
-    assertEquals(List.of(), queues.takeReady());
-    queues.committed(txn(2));
-    assertEquals(List.of(KEY), queues.takeReady().getFirst().answer().granted());
-    assertEquals(List.of(), share(4));
-    assertEquals(List.of(), share(5));
-    queues.committed(txn(3));
-    assertEquals(2, queues.takeReady().size());
-  }
-
   @Test
   void arbitraryMessagesLeaveNothingBehind() {
     var random = new Random(1);
@@ -96,9 +76,7 @@ class TurnQueuesTest {
       int txn = i / 40 + random.nextInt(8);
       int step = i / 8 + random.nextInt(2);
       List<Key> keys =
-          random.ints(random.nextInt(4), 0, 5).mapToObj(n -> Key.utf8("k" + n)).toList().stream()
-              .map(key -> random.nextInt(3) == 0 ? Shares.of(key, txn(txn)) : key)
-              .toList();
+          random.ints(random.nextInt(4), 0, 5).mapToObj(n -> Key.utf8("k" + n)).toList();
       switch (random.nextInt(20)) {
         case 0 -> queues.committed(txn(txn));
         case 1, 2, 3, 4 ->

@@ -128,12 +128,11 @@ final class AttemptLocks {
         return;
       }
       // A key that a full reply leaves out counts as changed.
-      List<Key> subjects = Loops.map(keys, Shares::subject);
-      var unconfirmed = new TreeSet<>(subjects);
+      var unconfirmed = new TreeSet<>(keys);
       fetch =
           Optional.of(
               attempt.fetchAside(
-                  Loops.map(subjects, Reading.Range::point),
+                  Loops.map(keys, Reading.Range::point),
                   Timestamp.ZERO,
                   page -> take(page, unconfirmed),
                   () -> answered(keys, unconfirmed),
@@ -153,7 +152,7 @@ final class AttemptLocks {
     }
 
     private void answered(List<Key> keys, Set<Key> unconfirmed) {
-      keys.stream().filter(key -> unconfirmed.contains(Shares.subject(key))).forEach(changed::add);
+      changed.addAll(unconfirmed);
       // An unbounded wait ends without its key only if this client has missed its renewals.
       boolean mustRepeat =
           terms.waits()

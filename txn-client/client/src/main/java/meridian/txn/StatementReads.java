@@ -183,11 +183,6 @@ public final class StatementReads {
     run.turns().stop(LockResult.End.TIMED_OUT);
   }
 
-  /// Returns the key under which this transaction claims a shared lock.
-  public Key share(Key key) {
-    return Shares.of(key, attempt.txn());
-  }
-
   public boolean holds(Key key) {
     return run.turns().held().contains(key);
   }
@@ -213,8 +208,7 @@ public final class StatementReads {
             .map(TxnReadSet.ReadInterval::range)
             .flatMap(
                 range ->
-                    run.turns().held().tailSet(range.start()).stream()
-                        .takeWhile(turn -> range.contains(Shares.subject(turn))))
+                    run.turns().held().tailSet(range.start()).stream().takeWhile(range::contains))
             .toList());
   }
 

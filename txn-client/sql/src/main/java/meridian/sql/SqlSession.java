@@ -54,7 +54,6 @@ public final class SqlSession implements AutoCloseable {
   private final ControlStatements controls;
   private final StreamingQuery openQuery;
   private final TableMaintenance upkeep;
-  private final TemporaryObjects temporary;
   private final LockSettings locking = new LockSettings();
   private Optional<List<Type.Member>> resultColumns = Optional.empty();
   private OptionalLong requiredSchema = OptionalLong.empty();
@@ -92,7 +91,6 @@ public final class SqlSession implements AutoCloseable {
     this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);
     this.openQuery = new StreamingQuery(kv, engine, known);
     this.planner = new StatementPlanner(engine, transaction, openQuery);
-    this.temporary = new TemporaryObjects(this, engine);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
       Catalog common = kv.read(ReadOptions.SESSION, tx -> CatalogIndex.read(tx, id, Extent.COMMON));
@@ -238,7 +236,6 @@ public final class SqlSession implements AutoCloseable {
   /// as `round(?)`.
   public ClassifiedStatement plan(StatementText sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
-    temporary.willPlan(sql);
     return planner.plan(sql, parameters);
   }
 
@@ -382,7 +379,7 @@ public final class SqlSession implements AutoCloseable {
       throws SQLException {
     executionListener.run();
     openQuery.displace();
-    return temporary.observing(plan, () -> dispatcher.execute(plan, timeout, work));
+    return dispatcher.execute(plan, timeout, work);
   }
 
   /// Translates an error thrown by an H2 result set, unwrapping the store error that caused it, if
@@ -407,7 +404,6 @@ public final class SqlSession implements AutoCloseable {
     openQuery.displace();
     dispatcher.resetCost();
     advisoryLocks().requireAlive();
-    temporary.requireAlive();
     return openQuery.open(owner, plan.asOf(), transaction.heldSnapshot(), work);
   }
 
@@ -460,7 +456,7 @@ public final class SqlSession implements AutoCloseable {
 
   public void commit() throws SQLException {
     try {
-      commitSoFar();
+      transaction.commit();
     } finally {
       locking.endTransaction();
       advisoryLocks().keepTransactionHolds(0);
@@ -469,17 +465,10 @@ public final class SqlSession implements AutoCloseable {
 
   /// Commits the open transaction, but keeps its advisory locks until [#commit] or [#rollback].
   public void commitSoFar() throws SQLException {
-    try {
-      temporary.willCommit();
-    } catch (SQLException failed) {
-      transaction.rollback();
-      throw failed;
-    }
     transaction.commit();
   }
 
   public void rollback() throws SQLException {
-    temporary.didRollBack();
     try {
       transaction.rollback();
     } finally {
@@ -550,11 +539,6 @@ public final class SqlSession implements AutoCloseable {
     engine.setBulkLoad(on);
   }
 
-  /// Drops the session's temporary relations.
-  public void discardTemporary() throws SQLException {
-    temporary.discard();
-  }
-
   public ToolNotes notes() {
     return new ToolNotes(kv, transaction, known);
   }
@@ -574,7 +558,6 @@ public final class SqlSession implements AutoCloseable {
   public void close() throws SQLException {
     try {
       openQuery.close();
-      temporary.close();
       transaction.close();
     } catch (MeridianException endsByItsDeadline) {
       // The open transaction expires without writing anything.

@@ -114,7 +114,7 @@ class RefusalTest {
             "set lazy_query_execution 1",
             "drop schema main cascade",
             "drop all objects",
-            "create local temporary linked table tt(x int)",
+            "create local temporary table tt(x int)",
             "create memory table information_schema.x(a int)",
             "select * from information_schema.users, information_schema.rights where 1/0=1",
             "select 1; drop all objects")) {

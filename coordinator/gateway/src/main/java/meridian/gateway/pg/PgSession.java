@@ -238,7 +238,6 @@ final class PgSession implements AutoCloseable {
               List.of(texts(settings.show(name))));
       case Command.ShowAll() -> showAll();
       case Command.DiscardAll() -> done("DISCARD ALL", this::discardAll);
-      case Command.DiscardTemporary() -> done("DISCARD TEMP", transaction::discardTemporary);
       case Command.Listen(String name) -> done("LISTEN", () -> transaction.listener().listen(name));
       case Command.Unlisten(var name) ->
           done("UNLISTEN", () -> transaction.listener().unlisten(name));
@@ -388,7 +387,6 @@ final class PgSession implements AutoCloseable {
       throw new SQLException("DISCARD ALL cannot run inside a transaction block", "25001");
     }
     sql.advisoryLocks().unlockAll();
-    transaction.discardTemporary();
     foreignKeys.restore(Set.of());
     transaction.listener().unlisten(Optional.empty());
     names.closePortals();

@@ -187,16 +187,6 @@ final class TransactionBlock {
     forbidReplay(); // a replay would read a newer snapshot
   }
 
-  void discardTemporary() throws SQLException {
-    if (sql.searchPath().temporary().isPresent()) {
-      if (isExplicit()) {
-        open();
-      }
-      forbidReplay();
-      sql.discardTemporary();
-    }
-  }
-
   void forbidReplay() {
     journal.ifPresent(ReplayJournal::discard);
   }

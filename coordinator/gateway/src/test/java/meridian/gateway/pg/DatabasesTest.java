@@ -22,7 +22,6 @@ import meridian.model.KeyRange;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -176,41 +175,5 @@ class DatabasesTest {
       assertTrue(kv.read(ReadOptions.STRICT, id::catalog).isOfOtherEpoch(before));
       assertEquals("1", ask(other, "select id from t5"));
     }
-  }
-
-  @Test
-  void aTemporaryTableIsPrivateAndEndsWithItsSession() throws Exception {
-    run(admin, "create schema kept");
-    try (Connection first = DriverManager.getConnection("jdbc:" + server.uri());
-        Connection second = DriverManager.getConnection("jdbc:" + server.uri())) {
-      run(
-          first,
-          "create temp table t as select 1 as a",
-          "create function kept.f() returns trigger language plpgsql as 'begin return new; end'",
-          "create trigger private before insert on t for each row execute function kept.f()");
-      assertEquals("42P01", ask(admin, "table t"));
-      assertEquals("", ask(admin, "select nspname from pg_namespace where nspname ~ 'temp'"));
-      run(second, "create temp table t as select 2 as a");
-      assertEquals("1 2", ask(first, "table t") + " " + ask(second, "table t"));
-      try (Connection third = DriverManager.getConnection("jdbc:" + server.uri())) {
-        run(third, "create temp table t(a int)", "begin", "insert into t values (3)");
-        // Without its note, a schema counts as that of a dead session.
-        kv.delete(SqlKeyLayout.note(schemas().get(2)));
-      }
-      assertEquals(2, schemas().size());
-      assertEquals("1", ask(first, "table t"));
-    }
-    assertEquals(List.of("kept"), schemas());
-    // Only the permanent schema and its function remain.
-    assertEquals(2, kv.read(ReadOptions.STRICT, DatabaseId.DEFAULT::catalog).definitions().size());
-  }
-
-  private List<String> schemas() {
-    return kv
-        .read(ReadOptions.STRICT, DatabaseId.DEFAULT::catalog)
-        .all(Definition.Schema.class)
-        .stream()
-        .map(Definition.Schema::name)
-        .toList();
   }
 }

@@ -17,7 +17,6 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.TestServer;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
@@ -38,28 +37,16 @@ class QueriesAsPostgresTest {
         "migrations.sql",
         "conventions.sql",
         "types.sql",
-        "results.sql"
+        "results.sql",
+        "applications.sql"
       })
   void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
-    compare(file, TestGateway.inMemory());
-  }
-
-  /// Temporary tables need the leases of a real server.
-  @Test
-  void deferredConstraintsAndTemporaryTablesDoNotDiffer(@TempDir Path directory) throws Exception {
-    try (var server = new TestServer(directory)) {
-      compare("applications.sql", server.callers());
-    }
-  }
-
-  private static void compare(String file, CallerConnectionPool callers)
-      throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
     var wrong = new ArrayList<String>();
     try (var server = new Postgres(programs.get());
         Connection theirs = server.connect();
-        var gateway = new TestGateway(callers);
+        var gateway = new TestGateway();
         Connection ours = gateway.connect()) {
       for (String sql :
           Files.readAllLines(Path.of("src/test/resources/meridian/gateway/pg", file))) {

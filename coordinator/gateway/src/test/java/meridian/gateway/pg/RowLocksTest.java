@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -42,8 +41,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs concurrent sessions without retry code against a real server, through two gateways and the
 /// JDBC driver.
@@ -145,110 +142,6 @@ class RowLocksTest {
     Future<String> result = threads.submit(statement);
     assertThrows(TimeoutException.class, () -> result.get(200, TimeUnit.MILLISECONDS));
     return result;
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {READ_COMMITTED, "set lock_timeout = '20s'"})
-  void sharersPassEachOtherAndAWriterWaitsForTheLast(String setting) throws Exception {
-    everywhere(setting);
-    String share = "select v from t where k = %d for share";
-    each(first, "begin", share.formatted(0));
-    each(second, "begin", share.formatted(1), share.formatted(0) + " nowait");
-    each(first, share.formatted(1) + " skip locked");
-    Connection writer = sessions.get(1);
-    assertEquals(
-        "55P03",
-        assertThrows(
-                SQLException.class,
-                () -> each(writer, "select v from t where k = 1 for update nowait"))
-            .getSQLState());
-    each(writer, "begin");
-    Future<String> update = blocked(() -> rows(writer, INCREMENT + " returning v"));
-    each(first, "insert into job values (1, 1, 1)", "commit");
-    assertThrows(TimeoutException.class, () -> update.get(200, TimeUnit.MILLISECONDS));
-    each(second, INCREMENT, "commit"); // the last sharer may write, although another waits
-    assertEquals("2", update.get());
-    each(first, "begin");
-    Future<String> read = blocked(() -> rows(first, share.formatted(0)));
-    each(writer, "commit");
-    assertEquals("2", read.get());
-    each(first, "commit");
-  }
-
-  @Test
-  void twoSharersThatBothWriteDeadlock() throws Exception {
-    everywhere(READ_COMMITTED);
-    each(first, "begin", "select v from t where k = 0 for share");
-    each(second, "begin", "select v from t where k = 0 for key share");
-    Future<String> older = blocked(() -> rows(first, INCREMENT + " returning v"));
-    assertEquals(
-        "40P01", assertThrows(SQLException.class, () -> each(second, INCREMENT)).getSQLState());
-    assertEquals("1", older.get());
-    each(first, "commit");
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"(3, 9, 'new')", "(9, 9, 'row 3')", "(9, 9, 'row 3') on conflict do nothing"})
-  void anInsertWaitsForTheDeletionOfItsKey(String row) throws Exception {
-    everywhere(READ_COMMITTED);
-    each(second, "begin", "delete from t where k = 3");
-    Future<String> insert =
-        blocked(() -> rows(first, "insert into t values " + row + " returning v"));
-    each(second, "commit");
-    assertEquals("9", insert.get());
-  }
-
-  @Test
-  void anInsertFailsOnceTheDeletionOfItsKeyIsRolledBack() throws Exception {
-    each(second, "begin", "delete from t where k = 3");
-    Future<String> insert = blocked(() -> rows(first, "insert into t values (3) returning k"));
-    each(second, "rollback");
-    assertEquals(
-        "23505",
-        ((SQLException) assertThrows(ExecutionException.class, insert::get).getCause())
-            .getSQLState());
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {READ_COMMITTED, "set lock_timeout = 0"})
-  void deferredConstraintsHoldBetweenTransactions(String setting) throws Exception {
-    everywhere(setting);
-    each(
-        first,
-        "drop table if exists late",
-        "create table late(id int primary key, k int references t deferrable initially deferred, rank int unique deferrable initially deferred)",
-        "insert into late values (1, 0, 1)");
-    try {
-      // The parent that a deferred check has found is deleted before the commit.
-      each(
-          first,
-          "begin",
-          "insert into late values (2, 20, 2)",
-          "insert into t values (20)",
-          "update late set k = 5 where id = 2");
-      each(second, "delete from t where k = 5");
-      assertThrows(SQLException.class, () -> each(first, "commit"));
-      // Two transactions take the same key, which one of them frees.
-      each(
-          first,
-          "begin",
-          "insert into late values (2, 0, 1)",
-          "update late set rank = 7 where id = 1");
-      each(
-          second,
-          "begin",
-          "insert into late values (3, 0, 8)",
-          "insert into late values (4, 0, 8)");
-      each(first, "commit");
-      each(second, "update late set rank = 1 where id = 4");
-      assertThrows(SQLException.class, () -> each(second, "commit"));
-      assertEquals("9", rows(first, "select sum(rank) + count(*) - 1 from late"));
-      assertTrue(rows(first, "check table late").contains("all well"));
-    } finally {
-      everywhere("rollback");
-      each(first, "drop table late");
-    }
   }
 
   private String counter() throws SQLException {
@@ -554,7 +447,7 @@ class RowLocksTest {
                 List.of(
                         INCREMENT,
                         "select v from t where k = 0 for update",
-                        "select v from t where k = 0 for no key update")
+                        "select v from t where k = 0 for share")
                     .get(round % 3),
                 "insert into job select " + (10 * client + round) + ", count(*), 0 from job"));
     assertEquals("40", rows(first, "select count(distinct rank) from job"));

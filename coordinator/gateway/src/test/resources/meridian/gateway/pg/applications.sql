@@ -169,50 +169,6 @@ insert into seat values (9, 1) on conflict (place) do nothing
 insert into seat values (1, 9) on conflict (id) do nothing
 create table ticket(place int references seat(place))
 select indexrelid::regclass::text as name, indimmediate from pg_index where indrelid = 'seat'::regclass
--- Temporary tables
-create table note(id int, body text)
-insert into note values (1, 'permanent')
-create temp table note(id serial primary key, parent int references note, body text unique)
-insert into note(body) values ('temporary')
-select * from note
-select * from public.note
-select * from pg_temp.note
-create index on note(parent)
-alter table note add extra int
-create temporary view notes as select body from note
-select * from notes
-select relname, relpersistence from pg_class where relname like 'note%' and relkind in ('r', 'v')
-select relpersistence from pg_class where oid = 'note'::regclass
-select table_type from information_schema.tables where table_name = 'note'
-create table lasting(a int references note)
-create temp table public.misplaced(a int)
-create table lasting(a int) on commit drop
-create view lasting as select * from note -- differs: refused with 0A000
-create type pg_temp.mood as enum ('ok') -- differs: refused with 0A000
-create temp sequence counter
-create table counted(a int default nextval('counter')) -- differs: refused with 0A000
-drop table if exists counted
-create table beside(a int)
-select relpersistence, current_schema() from pg_class where relname = 'beside'
-drop table note cascade
-select * from note
-begin
-create local temporary table scratch on commit drop as select * from note
-select * from scratch
-commit
-select * from scratch
-create temp table scratch(a int) on commit drop
-select * from scratch
-create temp table scratch(a int) on commit preserve rows
-create temp table if not exists scratch(a int) on commit drop
-insert into scratch values (1)
-truncate scratch
-begin
-create temp table undone(a int)
-rollback
-select * from undone
-discard temp
-select * from scratch
 -- Indexes on JSONB
 create table zone(id int not null, name text, spec jsonb)
 insert into zone values (1, 'a', '{"a": 1, "b": [2]}'), (2, 'b', null), (3, 'c', null)
@@ -225,13 +181,6 @@ insert into zone values (4, 'd', '{"b": [3], "a": 1}')
 select id from zone where spec = '{"a": 1, "b": [3]}'
 select id from zone where md5(spec::text) = md5('{"a": 1, "b": [2]}')
 select pg_get_indexdef('one_spec'::regclass)
-create table doc(id int, body jsonb)
-create unique index on doc(id, body)
-insert into doc values (1, '{}')
-alter table doc rename body to content
-alter table doc alter content type text using content::text
-insert into doc values (1, '{}')
-select id from doc where id = 1 and content = '{}'
 -- Single statements
 select name from zone where name ~>~ 'a' and name ~<=~ 'c'
 select name from zone order by name using ~>~ limit 1
@@ -245,13 +194,3 @@ drop index zone_id
 drop index zone_id cascade
 insert into record values (77)
 insert into zone(id) values (1)
--- New JSONB columns sort their keys
-set meridian.conventions = postgres
-create table event(id int, data jsonb default '{"zz": 1, "y": 2}', text text generated always as (data::text) stored)
-insert into event values (1, '{"b": 1, "aa": [{"d": 1.50, "c": null}], "a": 2, "b": 3}'), (2, '{"a": 2, "b": 3, "aa": [{"c": null, "d": 1.50}]}'), (3, '"s"'), (4, null)
-insert into event(id) values (5)
-select count(distinct data::text) from event
-update event set data = data || '{"B": true}' where id = 1
-select id, data, data::text as again from event
-select text from event where id < 5
-select format_type(atttypid, atttypmod) from pg_attribute where attrelid = 'event'::regclass and attname = 'data'

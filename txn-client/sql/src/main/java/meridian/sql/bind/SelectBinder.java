@@ -43,7 +43,7 @@ final class SelectBinder {
     this.tail = tail;
 
     binder.locksRows |= !tail.lock().isEmpty();
-    block.lock = binder.isIn(Place.STATEMENT) ? tail.lock().encoded() : tail.lock().sql();
+    block.lock = tail.lock().sql();
   }
 
   BoundQuery bind(Query.Select select) {
@@ -54,7 +54,7 @@ final class SelectBinder {
       FromBinder.Item from = binder.tables.bind(select.from(), input);
       if (!binder.isGateway() && namesColumn(input.lock.tables(), from)) {
         // In H2, FOR UPDATE OF lists columns, and locks the rows of all tables.
-        input.lock = tail.lock().ofAllTables();
+        input.lock = new Query.Lock(tail.lock().sql(), List.of());
         from = binder.tables.bind(select.from(), input);
       }
       scope.add(from);

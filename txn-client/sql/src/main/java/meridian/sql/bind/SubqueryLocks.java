@@ -1,5 +1,6 @@
 package meridian.sql.bind;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
@@ -26,7 +27,11 @@ final class SubqueryLocks {
     if (subquery instanceof Query.Ordered ordered && ordered.limit().isPresent()) {
       return Optional.of(
           new Query.Ordered(
-              body, ordered.order(), ordered.offset(), ordered.limit(), lock.ofAllTables()));
+              body,
+              ordered.order(),
+              ordered.offset(),
+              ordered.limit(),
+              new Query.Lock(lock.sql(), List.of())));
     }
     if (lock.sql().matches(".*(NOWAIT|SKIP LOCKED)")) {
       throw SqlError.unsupported(

@@ -117,11 +117,7 @@ final class UtilityBinder {
     List<String> parts = name.parts();
     return switch (name.role()) {
       case SUBJECT -> subject;
-      case RELATION ->
-          parts.equals(statement.subject())
-                  || statement.subject().equals(List.of("pg_temp", String.join(".", parts)))
-              ? subject
-              : names.relation(parts);
+      case RELATION -> parts.equals(statement.subject()) ? subject : names.relation(parts);
       case INDEX -> names.index(parts);
       case SIBLING -> names.sibling(subject, parts);
       case CONSTRAINT -> names.constraint(subject, parts.getLast());

@@ -146,28 +146,6 @@ public record Catalog(
         : find(Definition.Schema.class, name).map(Definition.Schema::name);
   }
 
-  public boolean isTemporary(Definition.Named relation) {
-    return QualifiedName.isTemporary(relation.name())
-        && QualifiedName.isTemporary(qualified(relation.name()).schema());
-  }
-
-  /// Returns a copy without the temporary schemas and their contents, except for one schema.
-  public Catalog withoutTemporary(Optional<String> kept) {
-    var hidden = new ArrayList<Long>();
-    for (Definition.Schema schema : all(Definition.Schema.class)) {
-      if (QualifiedName.isTemporary(schema.name()) && !kept.equals(Optional.of(schema.name()))) {
-        hidden.add(schema.number());
-        all(Definition.Named.class).stream()
-            .filter(one -> one.name().startsWith(schema.name() + "."))
-            .forEach(one -> hidden.add(one.number()));
-        all(Definition.Trigger.class).stream()
-            .filter(one -> one.table().startsWith(schema.name() + "."))
-            .forEach(one -> hidden.add(one.number()));
-      }
-    }
-    return hidden.isEmpty() ? this : without(hidden);
-  }
-
   /// Splits a stored name.
   public QualifiedName qualified(String stored) {
     int dot = stored.indexOf('.');

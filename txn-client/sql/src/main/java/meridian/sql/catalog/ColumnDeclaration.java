@@ -15,9 +15,6 @@ public record ColumnDeclaration(String type, Optional<String> userType, List<Lon
   public static final ColumnDeclaration NONE =
       new ColumnDeclaration("", Optional.empty(), List.of());
 
-  /// The type of a JSONB column that stores the keys of objects as PostgreSQL does.
-  public static final String SORTED_JSONB = "jsonb sorted";
-
   public ColumnDeclaration {
     ownedSequences = List.copyOf(ownedSequences);
   }

@@ -2,14 +2,11 @@ package meridian.sql.catalog;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Resolves names, given as their dotted parts, to the stored names of a catalog.
 ///
 /// @param schemas the schemas in which to look for an unqualified name; they need not exist
-/// @param temporary the session's temporary schema, which precedes them
-public record SearchPath(
-    Catalog catalog, List<String> schemas, LetterCase letterCase, Optional<String> temporary) {
+public record SearchPath(Catalog catalog, List<String> schemas, LetterCase letterCase) {
   /// How the name of a relation matches one that differs only in letter case.
   public enum LetterCase {
     IGNORED,
@@ -24,12 +21,8 @@ public record SearchPath(
     this(catalog, schemas, LetterCase.IGNORED);
   }
 
-  public SearchPath(Catalog catalog, List<String> schemas, LetterCase letterCase) {
-    this(catalog, schemas, letterCase, Optional.empty());
-  }
-
   public SearchPath in(Catalog other) {
-    return new SearchPath(other, schemas, letterCase, temporary);
+    return new SearchPath(other, schemas, letterCase);
   }
 
   /// Whether the session has `meridian.conventions = postgres`, which alone requires exact names.
@@ -86,10 +79,7 @@ public record SearchPath(
 
   /// Returns the stored name for a new object, unless its schema does not exist.
   public Optional<String> created(List<String> name) {
-    if (QualifiedName.namesTemporary(name)) {
-      return temporary.map(schema -> new QualifiedName(schema, name.getLast()).stored());
-    }
-    return permanent(name).stream()
+    return searched(name).stream()
         .flatMap(schema -> catalog.schema(schema).stream())
         .findFirst()
         .map(schema -> new QualifiedName(schema, name.getLast()).stored());
@@ -108,17 +98,6 @@ public record SearchPath(
 
   /// The schemas in which a name is looked for.
   public List<String> searched(List<String> name) {
-    if (temporary.isPresent() && QualifiedName.namesTemporary(name)) {
-      return List.of(temporary.get());
-    }
-    // Only a name that it has leads to the temporary schema, so that errors do not mention it.
-    return temporary
-        .filter(schema -> name.size() == 1 && catalog.hasRelation(schema + "." + name.getLast()))
-        .map(schema -> Stream.concat(Stream.of(schema), permanent(name).stream()).toList())
-        .orElseGet(() -> permanent(name));
-  }
-
-  private List<String> permanent(List<String> name) {
     if (name.size() > 1) {
       return List.of(name.get(name.size() - 2));
     }

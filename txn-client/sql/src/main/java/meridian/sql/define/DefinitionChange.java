@@ -101,8 +101,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
     }
     var relations = new RelationEdits(this);
     var sequences = new SequenceEdits(this);
-    Catalog catalog =
-        relations.declare(sequences.dropOrphans(new TemporaryEdits(this).withSchema(extracted)));
+    Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
     new TypeChanges(this).check(catalog);
     RelationEdits.checkAddressKeys(catalog);
     for (SchemaAction action : bound.statement().actions()) {
@@ -122,7 +121,6 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
       }
     }
     TimingEdits.checkReferencedKeys(catalog);
-    new TemporaryEdits(this).check(catalog);
     catalog = new TriggerEdits(this, catalog).followingTables();
     return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));
   }

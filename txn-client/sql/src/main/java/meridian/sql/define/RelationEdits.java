@@ -149,13 +149,6 @@ record RelationEdits(DefinitionChange change) {
         default -> "";
       };
     }
-    if (declared.written().type().name().equals("jsonb")
-        && !column.isArray()
-        && (declared.written().isNew()
-            ? change.names().path().hasPostgresConventions()
-            : column.declared().type().equals(ColumnDeclaration.SORTED_JSONB))) {
-      return ColumnDeclaration.SORTED_JSONB;
-    }
     return change.profile() == Profile.GATEWAY && declared.type().enumName().isEmpty()
         ? declared.written().source()
         : "";

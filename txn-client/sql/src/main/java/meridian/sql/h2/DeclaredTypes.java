@@ -5,12 +5,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.function.DateFunctions;
-import meridian.sql.h2.function.JsonOrder;
 import meridian.sql.h2.function.NetworkLibrary;
 import meridian.sql.types.Kind;
 import org.h2.command.query.Query;
@@ -21,7 +19,6 @@ import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
-import org.h2.value.ValueJson;
 
 /// Enforces the column types that H2 does not know: enums, domains and network addresses.
 public final class DeclaredTypes {
@@ -103,10 +100,6 @@ public final class DeclaredTypes {
   }
 
   private void normalize(ColumnDefinition column, Row row, int index) {
-    if (row.getValue(index) instanceof ValueJson json
-        && column.declared().type().equals(ColumnDeclaration.SORTED_JSONB)) {
-      row.setValue(index, JsonOrder.withSortedKeys(json));
-    }
     column
         .declared()
         .network()

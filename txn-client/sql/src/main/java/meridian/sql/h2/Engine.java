@@ -92,7 +92,6 @@ public final class Engine implements AutoCloseable {
   private Optional<Catalog> installing = Optional.empty();
 
   private List<String> searchedSchemas = SearchPath.DEFAULT;
-  private Optional<String> temporarySchema = Optional.empty();
   private SearchPath.LetterCase letterCase = SearchPath.LetterCase.IGNORED;
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
@@ -219,11 +218,7 @@ public final class Engine implements AutoCloseable {
   }
 
   public SearchPath searchPath() {
-    return new SearchPath(catalog, searchedSchemas, letterCase, temporarySchema);
-  }
-
-  public void setTemporarySchema(String name) {
-    temporarySchema = Optional.of(name);
+    return new SearchPath(catalog, searchedSchemas, letterCase);
   }
 
   public void setLetterCase(SearchPath.LetterCase next) {

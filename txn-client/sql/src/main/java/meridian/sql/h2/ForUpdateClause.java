@@ -12,7 +12,6 @@ import meridian.model.Loops;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.lower.Source;
-import meridian.sql.syntax.Query;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
@@ -40,7 +39,6 @@ final class ForUpdateClause {
   private final Engine engine;
   private final Select select;
   private final ForUpdate.Type type;
-  private final boolean isShared;
   private final List<TableFilter> tables = new ArrayList<>();
   private final List<TableFilter> views = new ArrayList<>();
   private Optional<ViewRowLocks> viewLocks = Optional.empty();
@@ -49,13 +47,7 @@ final class ForUpdateClause {
   private ForUpdateClause(Select select, Engine engine) {
     this.engine = engine;
     this.select = select;
-    int share = Query.Lock.SHARE_CODES.indexOf(select.getForUpdate().getTimeoutMillis());
-    this.isShared = share >= 0;
-    this.type =
-        isShared
-            ? List.of(ForUpdate.Type.DEFAULT, ForUpdate.Type.NOWAIT, ForUpdate.Type.SKIP_LOCKED)
-                .get(share)
-            : select.getForUpdate().getType();
+    this.type = select.getForUpdate().getType();
   }
 
   static void install(Select select, Engine engine) {
@@ -147,11 +139,8 @@ final class ForUpdateClause {
                 engine.afterRun(() -> selection = Optional.empty());
               }
               selection = Optional.of(begun);
-              // A read that claims its row on the way takes an exclusive lock.
               locks.select(
-                  begun,
-                  isShared ? List.of() : Loops.map(tables, table -> (KvTable) table.getTable()),
-                  readsView);
+                  begun, Loops.map(tables, table -> (KvTable) table.getTable()), readsView);
             });
   }
 
@@ -167,11 +156,6 @@ final class ForUpdateClause {
     return keys;
   }
 
-  private List<Key> lockKeys() {
-    List<Key> rows = currentKeys(tables);
-    return isShared ? Loops.map(rows, engine.rowLocks().orElseThrow()::share) : rows;
-  }
-
   private boolean admitsRow() {
     boolean isAdmitted =
         selection.isEmpty()
@@ -179,7 +163,8 @@ final class ForUpdateClause {
             || engine
                 .rowLocks()
                 .orElseThrow()
-                .admits(selection.get(), new RowSelection.Candidate(lockKeys(), sortValues()));
+                .admits(
+                    selection.get(), new RowSelection.Candidate(currentKeys(tables), sortValues()));
     if (isAdmitted && selection.isPresent() && viewLocks.isPresent()) {
       viewLocks.get().addMatch(orderByColumns().isPresent() ? sortValues() : Value.EMPTY_VALUES);
     }

@@ -14,7 +14,6 @@ import meridian.sql.bind.StoredNames;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -68,8 +67,7 @@ public class H2Environment implements Environment {
   @Override
   public Optional<Table> table(List<String> name) {
     String written = name.size() > 1 ? name.get(name.size() - 2) : "public";
-    boolean isCurrent =
-        path.get().catalog().schema(written).isPresent() || QualifiedName.namesTemporary(name);
+    boolean isCurrent = path.get().catalog().schema(written).isPresent();
     String schema =
         isCurrent
             ? h2.getCurrentSchemaName()

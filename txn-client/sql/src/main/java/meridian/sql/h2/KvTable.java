@@ -13,7 +13,6 @@ import meridian.sql.h2.correct.CancellableRangeOffset;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
 import meridian.sql.syntax.TriggerSource.Event;
-import meridian.txn.Entry;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.command.query.AllColumnsForPlan;
@@ -217,18 +216,7 @@ final class KvTable extends TableBase {
 
   /// Returns whether a key exists. Optimized for keys that are expected to be absent.
   boolean isTaken(KvIndex index, Key key) {
-    if (isNew()) {
-      return !run().own(Wanted.key(key)).rows().isEmpty();
-    }
-    Optional<Entry> found = run().taken(index, key);
-    found.ifPresent(
-        entry ->
-            footprint()
-                .ifPresent(
-                    run ->
-                        run.duplicates.put(
-                            key, index.isRows() ? key : format.key(entry.value().unsafeBytes()))));
-    return found.isPresent();
+    return isNew() ? !run().own(Wanted.key(key)).rows().isEmpty() : run().isTaken(index, key);
   }
 
   /// Hides the rows from H2, so that a copy of the table can reuse them in place.

@@ -18,7 +18,6 @@ import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.txn.Shares;
 import meridian.txn.StatementReads;
 import meridian.txn.Turns;
 import org.h2.command.query.ForUpdate;
@@ -137,10 +136,6 @@ public final class RowLocks implements AutoCloseable {
     }
   }
 
-  Key share(Key row) {
-    return scope.query(reads -> reads.share(row));
-  }
-
   /// Returns the size of a scan's first page. A locking query with a limit needs few rows, and may
   /// read them several times.
   int firstPageRows() {
@@ -212,23 +207,8 @@ public final class RowLocks implements AutoCloseable {
       awaited.addAll(footprint.changedRows);
       awaited.addAll(insertsToLock());
     }
-    Set<Key> kept = Set.copyOf(taken);
-    // Another transaction may be about to free a key. Its row is awaited, but not kept.
-    var duplicates = new TreeSet<Key>();
-    if ((hasFailed || policy.isFirm()) && footprint.duplicates.size() <= LOCKED_INSERTS_MAX) {
-      footprint.duplicates.forEach(
-          (entry, row) -> {
-            if (!awaited.contains(row)
-                && !footprint.written.contains(row)
-                && !locker.isSettled(row)) {
-              duplicates.add(share(row));
-              duplicates.add(share(entry)); // its claim notices that the entry is gone
-            }
-          });
-    }
+    locker.await(awaited, taken, policy.terms().onlyIfNear(isOptional));
     taken.addAll(awaited);
-    awaited.addAll(duplicates);
-    locker.await(awaited, kept, policy.terms().onlyIfNear(isOptional));
     if (!isResultProvisional) {
       chosen.ifPresent(taken::addAll);
     }
@@ -305,7 +285,7 @@ public final class RowLocks implements AutoCloseable {
     footprint.checkedKeys.forEach(key -> validated.add(KeyRange.point(key)));
     var shown = new TreeSet<Key>();
     if (!policy.isRepeatable()) {
-      needed.forEach(lock -> shown.add(Shares.subject(lock)));
+      shown.addAll(needed);
       footprint.inserted().forEach(shown::remove);
       shown.addAll(footprint.changedRows);
     }
@@ -370,9 +350,7 @@ public final class RowLocks implements AutoCloseable {
   private void markRows() {
     boolean isExposed = policy.isReadCommitted() && !policy.isRepeatable();
     List<Key> unwritten =
-        Stream.concat(
-                needed.stream().filter(lock -> !Shares.isShare(lock)),
-                footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
+        Stream.concat(needed.stream(), footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
             .filter(row -> !footprint.written.contains(row))
             .sorted()
             .toList();
@@ -414,7 +392,7 @@ public final class RowLocks implements AutoCloseable {
   /// Returns the reads that the statement's writes and locks depend on.
   private List<KeyRange> keptRanges() {
     List<KeyRange> kept = new ArrayList<>(footprint.checkedRanges);
-    Stream.concat(footprint.written.stream(), needed.stream().map(Shares::subject))
+    Stream.concat(footprint.written.stream(), needed.stream())
         .map(KeyRange::point)
         .forEach(kept::add);
     return kept;

@@ -14,7 +14,7 @@ import org.h2.value.Value;
 final class RowSelection {
   static final long UNLIMITED = Long.MAX_VALUE;
 
-  /// A row of the result, with the keys of the table rows that it joins, or of their shares.
+  /// A row of the result, with the keys of the table rows that it joins.
   record Candidate(List<Key> keys, Value[] sortValues) {}
 
   final ForUpdate.Type type;

@@ -27,9 +27,6 @@ final class RunFootprint {
   /// The primary and unique keys that were checked for a duplicate.
   final Set<Key> uniqueKeys = new LinkedHashSet<>();
 
-  /// The primary and unique keys that were found taken, each with the key of its row.
-  final Map<Key, Key> duplicates = new TreeMap<>();
-
   /// The single keys that foreign key checks have looked for.
   final Set<Key> checkedKeys = new LinkedHashSet<>();
 

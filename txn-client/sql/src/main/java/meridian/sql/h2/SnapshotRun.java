@@ -42,8 +42,8 @@ final class SnapshotRun implements StatementRun {
   }
 
   @Override
-  public Optional<Entry> taken(KvIndex index, Key key) {
-    return then.get(key).map(value -> new Entry(key, value, Optional.empty()));
+  public boolean isTaken(KvIndex index, Key key) {
+    return then.get(key).isPresent();
   }
 
   @Override

@@ -151,17 +151,17 @@ public final class SpeculativeRun implements StatementRun {
   }
 
   @Override
-  public Optional<Entry> taken(KvIndex index, Key key) {
+  public boolean isTaken(KvIndex index, Key key) {
     footprint.uniqueKeys.add(key);
     if (!isKnown(key)) {
       if (mayGuess) {
         free.add(index, key);
         timesGuessed++;
-        return tx.own(Wanted.key(key).range(), false).stream().findFirst();
+        return !tx.own(Wanted.key(key).range(), false).isEmpty();
       }
       fetch(List.of(Wanted.key(key)));
     }
-    return known(key);
+    return known(key).isPresent();
   }
 
   @Override

@@ -6,7 +6,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -52,7 +51,7 @@ public final class SqlDumpWriter {
   /// @param engine an engine loaded with the snapshot's catalog
   public SqlDumpWriter(Engine engine, Snapshot then, PrintWriter out) {
     this.engine = engine;
-    this.catalog = engine.catalog().withoutTemporary(Optional.empty());
+    this.catalog = engine.catalog();
     this.then = then;
     this.out = out;
     this.text = new SchemaPrinter(catalog);

@@ -1,7 +1,6 @@
 package meridian.sql.h2;
 
 import java.util.List;
-import java.util.Optional;
 import meridian.client.Known;
 import meridian.client.Wanted;
 import meridian.model.Key;
@@ -18,8 +17,8 @@ sealed interface StatementRun permits SpeculativeRun, SnapshotRun {
   /// the run can assume for now that the checks pass.
   boolean isFirst(Object reader);
 
-  /// Returns the entry under an index key. Optimized for keys that are expected to be absent.
-  Optional<Entry> taken(KvIndex index, Key key);
+  /// Returns whether an index key exists. Optimized for keys that are expected to be absent.
+  boolean isTaken(KvIndex index, Key key);
 
   /// Returns the next rows of a range.
   ///

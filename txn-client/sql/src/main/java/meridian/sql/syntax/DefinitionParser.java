@@ -119,18 +119,13 @@ final class DefinitionParser {
     }
     boolean isForced = false;
     while (in.peek().isAny(MODIFIERS)) {
-      if (!out.omitAny("LOCAL", "GLOBAL")) {
-        isForced |= in.next().is("FORCE");
-      }
+      isForced |= in.next().is("FORCE");
     }
-    if (out.omitAny("TEMP", "TEMPORARY")) {
-      if (!verb.equals("CREATE") || !in.peek().isAny(Set.of("TABLE", "VIEW", "SEQUENCE"))) {
-        throw SqlError.unsupported(
-                verb + " TEMPORARY " + in.peek().key(),
-                "only tables, views and sequences can be temporary")
-            .at(in.offset());
-      }
-      out.makeTemporary();
+    if (in.is("TEMP") || in.is("TEMPORARY")) {
+      throw SqlError.unsupported(
+              verb + " " + in.peek().key() + " " + in.peek(1).key(),
+              "there are no temporary tables or other temporary objects")
+          .at(in.offset());
     }
     out.omitAny("UNLOGGED");
     UnsupportedFeatures.checkObject(verb, in);
@@ -193,8 +188,6 @@ final class DefinitionParser {
       if (in.is("WITH", "(")) {
         out.omitAny("WITH");
         out.omit(out::storageParameters);
-      } else if (in.is("ON", "COMMIT")) {
-        out.omit(this::onCommit);
       } else if (!out.omitAny("WITHOUT OIDS")) {
         in.skip();
       }
@@ -208,16 +201,6 @@ final class DefinitionParser {
                   kind == ObjectKind.VIEW,
                   hasColumns,
                   isForced ? Optional.of(in.textSince(start)) : Optional.empty()));
-    }
-  }
-
-  private void onCommit() {
-    if (!out.isTemporary()) {
-      throw new SqlError("42P16", "ON COMMIT can only be used on temporary tables").at(in.offset());
-    }
-    in.refuse("ON COMMIT DELETE ROWS", "use ON COMMIT DROP, or delete the rows");
-    if (in.expectAny("ON COMMIT DROP", "ON COMMIT PRESERVE ROWS").endsWith("DROP")) {
-      out.act(new SchemaAction.DropAtCommit());
     }
   }
 

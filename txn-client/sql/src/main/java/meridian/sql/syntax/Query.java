@@ -46,25 +46,8 @@ public sealed interface Query {
   record Order(Expr key, String direction) {}
 
   /// The locking clause in H2's syntax, and the tables after its OF.
-  ///
-  /// @param isShared whether it has only FOR SHARE and FOR KEY SHARE
-  record Lock(String sql, List<String> tables, boolean isShared) {
-    public static final Lock NONE = new Lock("", List.of(), false);
-
-    /// H2 has no FOR SHARE. These timeouts in milliseconds stand for it: plain, with NOWAIT, and
-    /// with SKIP LOCKED.
-    public static final List<Integer> SHARE_CODES =
-        List.of(2_147_481_000, 2_147_482_000, 2_147_483_000);
-
-    public Lock ofAllTables() {
-      return new Lock(sql, List.of(), isShared);
-    }
-
-    /// The clause for H2, with its strength.
-    public String encoded() {
-      int wait = sql.endsWith("NOWAIT") ? 1 : sql.endsWith("SKIP LOCKED") ? 2 : 0;
-      return isShared ? " FOR UPDATE WAIT " + SHARE_CODES.get(wait) / 1_000 : sql;
-    }
+  record Lock(String sql, List<String> tables) {
+    public static final Lock NONE = new Lock("", List.of());
 
     public boolean isEmpty() {
       return sql.isEmpty();

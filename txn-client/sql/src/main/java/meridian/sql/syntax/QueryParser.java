@@ -294,15 +294,14 @@ final class QueryParser {
         new Query.Limit(count, isPercent, !in.expectAny("ONLY", "WITH TIES").equals("ONLY")));
   }
 
-  /// Reads the locking clauses. The strongest applies to all their tables.
+  /// Reads the locking clauses. Every strength is FOR UPDATE.
   private Query.Lock lock() {
     var tables = new ArrayList<String>();
     boolean locksAll = false;
-    boolean isShared = true;
     in.takeAny("FOR READ ONLY", "FOR FETCH ONLY");
     String lock = "";
     while (in.take("FOR")) {
-      isShared &= in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE").endsWith("SHARE");
+      in.expectAny("UPDATE", "NO KEY UPDATE", "SHARE", "KEY SHARE");
       if (in.take("OF")) {
         tables.addAll(in.list(() -> in.qualifiedName().getLast()));
       } else {
@@ -312,6 +311,6 @@ final class QueryParser {
           " FOR UPDATE "
               + (in.take("WAIT") ? "WAIT " + in.next().sql() : in.takeAny("NOWAIT", "SKIP LOCKED"));
     }
-    return new Query.Lock(lock, locksAll ? List.of() : tables, isShared && !lock.isEmpty());
+    return new Query.Lock(lock, locksAll ? List.of() : tables);
   }
 }

@@ -114,9 +114,6 @@ public sealed interface SchemaAction {
   /// RENAME TO, or SET SCHEMA, which gives a qualified name.
   record Rename(ObjectKind kind, List<String> to) implements SchemaAction {}
 
-  /// ON COMMIT DROP, of a temporary table.
-  record DropAtCommit() implements SchemaAction {}
-
   /// RENAME COLUMN.
   record RenameColumn(String from, String to) implements SchemaAction {}
 

@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 /// Collects the parts of a [Statement.Utility] while it is parsed. Tokens that are read and not
 /// replaced are copied, for H2 to accept or refuse.
 final class UtilityBuilder {
-  private static final String TEMPORARY_SCHEMA = "pg_temp";
-
   private final Tokens in;
   private final List<Statement.Part> parts = new ArrayList<>();
   private final List<SchemaAction> actions = new ArrayList<>();
@@ -19,7 +17,6 @@ final class UtilityBuilder {
   private List<String> subject = List.of();
   private boolean createsSubject;
   private boolean isConditional;
-  private boolean isTemporary;
   private boolean isForH2 = true;
 
   /// The index of the first token that `parts` does not cover.
@@ -50,26 +47,8 @@ final class UtilityBuilder {
             in.take("ONLY");
           }
         });
-    int at = in.offset();
     subject = name(Statement.Role.SUBJECT);
-    boolean namesTemporary =
-        subject.size() > 1 && subject.get(subject.size() - 2).equalsIgnoreCase(TEMPORARY_SCHEMA);
-    if (isTemporary && subject.size() > 1 && !namesTemporary) {
-      throw new SqlError("42P16", "cannot create temporary relation in non-temporary schema")
-          .at(at);
-    }
-    isTemporary |= isNew && namesTemporary;
-    subject = isTemporary ? List.of(TEMPORARY_SCHEMA, subject.getLast()) : subject;
     return subject;
-  }
-
-  /// Puts the subject, which is yet to be read, into the session's temporary schema.
-  void makeTemporary() {
-    isTemporary = true;
-  }
-
-  boolean isTemporary() {
-    return isTemporary;
   }
 
   List<String> name(Statement.Role role) {

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import meridian.sql.catalog.QualifiedName;
 
 /// Collects rows for the system tables, and makes those that several kinds of objects need.
 final class RowCollector {
@@ -48,14 +47,6 @@ final class RowCollector {
         .set("relnamespace", schema)
         .set("relname", name)
         .set("relkind", kind)
-        .set(
-            "relpersistence",
-            of("pg_namespace").stream()
-                    .anyMatch(
-                        one ->
-                            one.oid() == schema && QualifiedName.isTemporary(one.text("nspname")))
-                ? "t"
-                : "p")
         .set("relnatts", columns);
   }
 

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
@@ -21,13 +20,8 @@ record VisibleNames(Catalog catalog, List<String> path, boolean areForDump) {
     // `public`.
     boolean isEmpty =
         values.settings().getOrDefault("search_path", "public").matches("[\" ]*|pg_catalog");
-    Optional<String> own = session.searchPath().temporary();
-    Catalog catalog = session.catalog().withoutTemporary(own);
-    List<String> path = isEmpty ? List.of() : session.searchPath().existing();
     return new VisibleNames(
-        catalog,
-        Stream.concat(own.flatMap(catalog::schema).stream(), path.stream()).toList(),
-        isEmpty);
+        session.catalog(), isEmpty ? List.of() : session.searchPath().existing(), isEmpty);
   }
 
   String relation(String stored) {

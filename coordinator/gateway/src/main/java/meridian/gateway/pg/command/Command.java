@@ -57,8 +57,6 @@ public sealed interface Command {
 
   record DiscardAll() implements Command {}
 
-  record DiscardTemporary() implements Command {}
-
   record Listen(String channel) implements Command {}
 
   /// UNLISTEN of the named channel, or of all if `channel` is empty.
@@ -67,7 +65,7 @@ public sealed interface Command {
   /// @param query the equivalent call of `pg_notify`
   record Notify(List<Node> query) implements Command {}
 
-  /// A command that resets state which sessions here never have, such as DISCARD PLANS. Connection
+  /// A command that resets state which sessions here never have, such as DISCARD TEMP. Connection
   /// pools send these.
   record NoOp(String tag) implements Command {}
 

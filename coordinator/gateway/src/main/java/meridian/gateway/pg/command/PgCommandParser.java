@@ -161,7 +161,7 @@ public final class PgCommandParser {
 
   private static Command discard(CommandTokenReader in) throws SQLException {
     if (in.acceptAny("temp", "temporary")) {
-      return new Command.DiscardTemporary();
+      return new Command.NoOp("DISCARD TEMP");
     }
     if (in.accept("plans")) {
       return new Command.NoOp("DISCARD PLANS");

@@ -12,10 +12,8 @@ import org.h2.util.json.JSONNumber;
 import org.h2.util.json.JSONObject;
 import org.h2.util.json.JSONString;
 import org.h2.util.json.JSONValue;
-import org.h2.util.json.JSONValueTarget;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
-import org.h2.value.ValueJson;
 import org.jspecify.annotations.Nullable;
 
 /// Implements the sort order of PostgreSQL's `jsonb`. H2 compares JSON as text, so that 10 would
@@ -40,35 +38,6 @@ public final class JsonOrder {
       write(value, key);
     }
     return key.toBytes();
-  }
-
-  /// Sorts the keys of all objects, shorter ones first, and keeps only the last of equal keys.
-  public static ValueJson withSortedKeys(ValueJson json) {
-    var out = new JSONValueTarget();
-    copySorted(json.getDecomposition(), out);
-    return ValueJson.fromJson(out.getResult());
-  }
-
-  private static void copySorted(JSONValue value, JSONValueTarget out) {
-    switch (value) {
-      case JSONObject object -> {
-        out.startObject();
-        JsonFunctions.members(object).entrySet().stream()
-            .sorted(Map.Entry.comparingByKey(NAMES))
-            .forEachOrdered(
-                member -> {
-                  out.member(member.getKey());
-                  copySorted(member.getValue(), out);
-                });
-        out.endObject();
-      }
-      case JSONArray array -> {
-        out.startArray();
-        JsonFunctions.elements(array).forEach(element -> copySorted(element, out));
-        out.endArray();
-      }
-      default -> value.addTo(out);
-    }
   }
 
   /// Writes the rank of the value's type, and then the value.
