@@ -172,7 +172,11 @@ class BackupServiceTest {
         "alter table orders add states state[] default '{new}'",
         "create unique index by_code on orders(upper(code)) where total > 0",
         "create table heap(n int)",
-        "insert into heap values (1)");
+        "insert into heap values (1)",
+        "create function twice() returns trigger language plpgsql as 'begin new.total := 2 * new.total; return new; end'",
+        "create trigger doubling before update on orders for each row execute function twice()",
+        "create trigger idle before update on orders for each row execute function twice()",
+        "alter table orders disable trigger idle");
     try (var service = service("1d", "7d")) {
       service.awaitMatch("(following)");
       sql("alter table orders add note text default 'old'");
@@ -186,6 +190,7 @@ class BackupServiceTest {
       String late = TimestampText.text(db.put(COUNTER, Value.EMPTY));
       assertHas("2 rows", restore(0, "--table=orders"));
       assertEquals(rows, sql("select * from orders"));
+      assertEquals("6", sql("update orders set total = 3 where id = 1 returning total"));
       assertHas("omit --at", restore(ExitCode.USAGE, "--table=orders", "--at", late));
       assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders", "--at", early));
       assertHas("--table", restore(ExitCode.CANNOT_CREATE, "--at", early));

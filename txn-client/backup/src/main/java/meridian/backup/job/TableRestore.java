@@ -33,6 +33,7 @@ import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RestoredTable;
+import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.RowDecoder;
@@ -95,11 +96,23 @@ public final class TableRestore {
           reconcile(live, saved, taken, isCopy);
         }
       }
+      var routines = new RoutineCatalog(source.catalog());
+      List<String> triggers =
+          routines.triggersOf(source.table().name()).stream()
+              .flatMap(one -> routines.create(one).stream())
+              .toList();
       // Print these first: once the table is published, the command cannot be repeated.
       for (String statement : foreignKeys) {
         err.println(
             (isCopy
                     ? "note: to give the copy its foreign key, run "
+                    : "note: if this command is interrupted after the table appears, run ")
+                + statement);
+      }
+      for (String statement : triggers) {
+        err.println(
+            (isCopy
+                    ? "note: the copy has no triggers; the original had "
                     : "note: if this command is interrupted after the table appears, run ")
                 + statement);
       }
@@ -110,7 +123,8 @@ public final class TableRestore {
             epoch.confirm(); // A later recovery invalidates the reads of this transaction.
           });
       if (!isCopy) {
-        foreignKeys.forEach(this::addForeignKey);
+        triggers.forEach(sql -> add("a trigger", sql));
+        foreignKeys.forEach(sql -> add("a foreign key", sql));
       }
       return copied.getFirst();
     }
@@ -252,14 +266,14 @@ public final class TableRestore {
     }
   }
 
-  private void addForeignKey(String sql) {
+  private void add(String object, String sql) {
     try (Connection connection = MeridianDriver.connect(database, id);
         var statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException failure) {
       err.printf(
-          "warning: cannot add a foreign key: %s%n  correct that, and run %s%n",
-          failure.getMessage(), sql);
+          "warning: cannot add %s: %s%n  correct that, and run %s%n",
+          object, failure.getMessage(), sql);
     }
   }
 }
