@@ -244,3 +244,36 @@ create function bare() returns int language plpgsql as $$ begin return; end $$
 create function valued() returns void language plpgsql as $$ begin return 5; end $$
 create function unknown() returns int language plpgsql as $$ begin no such; return 1; end $$
 do $$ begin return 1; end $$
+
+-- A BEFORE trigger sees the earlier rows of a join, and the join does not
+create table ranked(id int primary key, place int)
+create index on ranked(place)
+insert into ranked select g, 0 from generate_series(1, 6) g
+create function rank_last() returns trigger language plpgsql as $$ begin new.place := (select max(place) + 1 from ranked); return new; end $$
+create trigger rank_last before insert or update on ranked for each row execute function rank_last()
+update ranked set place = 0 from generate_series(1, 3) g where id = g
+select place from ranked order by 1
+merge into ranked using generate_series(4, 8) g on id = g when matched and id = 4 then delete when matched then update set place = 0 when not matched then insert values (g, 0)
+select place from ranked order by 1
+merge into ranked using (values (20), (20)) s(g) on id = g when matched then delete when not matched then insert values (g, 0)
+merge into ranked using (values (1), (1)) s(g) on id = g when matched then update set place = 0
+create function unchanged() returns trigger language plpgsql as $$ begin return new; end $$
+create table shifted(id int primary key, n int)
+create index on shifted(n)
+insert into shifted select g, g from generate_series(1, 5) g
+create trigger unchanged before insert on shifted for each row execute function unchanged()
+update shifted set n = earlier.n + 10 from shifted earlier where earlier.id = shifted.id - 1
+select * from shifted order by 1
+merge into shifted using (values (1, 11), (11, 12), (12, 13)) s(a, b) on n = a when matched then update set n = b
+select * from shifted order by 1
+
+-- A deferrable key is checked at the end of the statement, also with a BEFORE trigger
+create table seat(id int primary key, n int unique deferrable)
+insert into seat values (1, 1), (2, 2), (3, 3)
+create trigger unchanged before update on seat for each row execute function unchanged()
+update seat set n = n + 1
+update seat set n = 6 - n from generate_series(1, 3) g where id = g
+update seat set n = 2
+insert into seat values (4, 2)
+do $$ begin update seat set n = 2; exception when unique_violation then update seat set n = n + 1; end $$
+select n, id from seat where n > 0 order by 1

@@ -153,9 +153,13 @@ public final class DeferredConstraints {
   }
 
   /// Returns the name of the deferred constraint that lets an index take a duplicate, if any.
+  /// BEFORE triggers make a statement write row by row, so there any deferrable one does.
   Optional<String> allowingDuplicates(KvIndex index) {
     List<ConstraintDefinition.Unique> keys = deferrableKeys(index);
-    return state.isPresent() && !engine.isDefining() && keys.stream().allMatch(this::isDeferred)
+    return state.isPresent()
+            && !engine.isDefining()
+            && (keys.stream().allMatch(this::isDeferred)
+                || ((KvTable) index.getTable()).triggers().precedeAny())
         ? keys.stream().map(ConstraintDefinition::name).findFirst()
         : Optional.empty();
   }
@@ -168,6 +172,19 @@ public final class DeferredConstraints {
     state.orElseThrow().violations.add(violation);
     if (violation instanceof Violation.Duplicate duplicate) {
       state.orElseThrow().duplicated.add(duplicate.key());
+      var index = (KvIndex) duplicate.constraint(engine).getIndex();
+      if (!deferrableKeys(index).stream().allMatch(this::isDeferred)) {
+        engine
+            .triggers()
+            .addCheck(() -> engine.run().orElseThrow().check(() -> require(duplicate)));
+      }
+    }
+  }
+
+  private void require(Violation violation) {
+    Optional<DbException> error = violation.recheck(engine);
+    if (error.isPresent()) {
+      throw error.get();
     }
   }
 

@@ -12,7 +12,7 @@ import org.h2.value.Value;
 
 /// The writes of `MERGE ... USING` and `UPDATE ... FROM`. H2 changes each row as soon as it has
 /// joined it, so later rows would see the change, and one row could change twice. These writes wait
-/// until the join is complete.
+/// until the join is complete, unless BEFORE triggers must see them.
 final class MergeWrites extends WriteStrategy {
   private final List<Runnable> deletes = new ArrayList<>();
   private final List<Runnable> inserts = new ArrayList<>();
@@ -30,14 +30,14 @@ final class MergeWrites extends WriteStrategy {
 
   @Override
   void add(KvTable table, Row row) {
-    inserts.add(() -> super.add(table, row));
+    write(table, inserts, () -> super.add(table, row));
   }
 
   @Override
   void remove(KvTable table, Row row) {
     if (isJoining) {
       claim(table, row);
-      deletes.add(() -> super.remove(table, row));
+      write(table, deletes, () -> super.remove(table, row));
     } else {
       super.remove(table, row);
     }
@@ -47,6 +47,8 @@ final class MergeWrites extends WriteStrategy {
   void replace(KvTable table, List<RowWriter.Update> rows, Runnable cancellationCheck) {
     if (isJoining) {
       rows.forEach(row -> claim(table, row.old()));
+    }
+    if (isJoining && waits(table)) {
       updates.addAll(rows);
       update = () -> super.replace(table, updates, cancellationCheck);
     } else {
@@ -73,6 +75,23 @@ final class MergeWrites extends WriteStrategy {
       checks.forEach(Runnable::run);
       clear();
     }
+  }
+
+  private static void write(KvTable table, List<Runnable> waiting, Runnable write) {
+    if (waits(table)) {
+      waiting.add(write);
+    } else {
+      write.run();
+    }
+  }
+
+  /// Returns whether a table's writes wait. Otherwise the join reads their before images.
+  private static boolean waits(KvTable table) {
+    boolean isWatched = table.triggers().precedeAny();
+    if (isWatched) {
+      table.beforeImages().keep();
+    }
+    return !isWatched;
   }
 
   private void clear() {

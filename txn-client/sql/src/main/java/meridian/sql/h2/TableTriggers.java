@@ -101,6 +101,10 @@ final class TableTriggers {
     return !of(event, true, true).isEmpty();
   }
 
+  boolean precedeAny() {
+    return enabled().stream().anyMatch(one -> one.source().isBefore() && one.source().isForRow());
+  }
+
   /// Converts a row that BEFORE triggers may still complete, so that NOT NULL does not apply yet.
   void convert(Event event, Runnable conversion) {
     List<Column> required =

@@ -18,6 +18,7 @@ import meridian.sql.routine.Firing;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TriggerSource.Event;
+import org.h2.message.DbException;
 import org.h2.value.Value;
 
 /// What the triggers of one statement still have to do, and which rows they have skipped.
@@ -26,6 +27,7 @@ final class TriggerQueue {
   private static final List<Event> LAST_EVENTS = List.of(Event.DELETE, Event.UPDATE, Event.INSERT);
 
   private Optional<ClassifiedStatement> plan = Optional.empty();
+  private final List<Runnable> checks = new ArrayList<>();
 
   /// The firings of AFTER triggers, in the order in which they run.
   private final List<Firing> ofRows = new ArrayList<>();
@@ -61,7 +63,19 @@ final class TriggerQueue {
     ofStatements.add(firing);
   }
 
+  /// Queues the check of a constraint, which precedes the AFTER triggers.
+  void addCheck(Runnable check) {
+    checks.add(check);
+  }
+
   void fireAll(Routines routines) throws SQLException {
+    try {
+      checks.forEach(Runnable::run);
+    } catch (DbException violated) {
+      throw DbException.toSQLException(violated);
+    } finally {
+      checks.clear();
+    }
     ofStatements.sort(Comparator.comparing(one -> LAST_EVENTS.indexOf(one.event())));
     for (List<Firing> queue : List.of(ofRows, ofCascades, ofStatements)) {
       for (Firing firing : queue) {
