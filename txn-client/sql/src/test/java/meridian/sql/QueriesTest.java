@@ -6,9 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import meridian.model.Key;
 import meridian.sql.catalog.TableFormats;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
 import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -182,6 +186,23 @@ class QueriesTest extends Cases {
     assertEquals(
         Set.of(1L),
         TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
+  }
+
+  /// Release 0.4.0 would discard the timing when it alters the table.
+  @Test
+  void aDeferrableConstraintGivesItsTablesTheThirdFormat() throws SQLException {
+    run("create table parent(id int primary key)");
+    run("create table child(id int constraint up references parent deferrable)");
+    assertEquals(List.of(3L, 3L), List.of(storedFormat(1), storedFormat(2)));
+    run("alter table child alter constraint up not deferrable");
+    assertEquals(List.of(1L, 1L), List.of(storedFormat(1), storedFormat(2)));
+  }
+
+  private long storedFormat(long table) throws SQLException {
+    byte[] key =
+        new TupleWriter().raw(new byte[] {'s', 'q', 'l'}).integer(0).integer(table).toBytes();
+    var stored = c.unwrap(SqlSession.class).database().get(Key.wrap(key));
+    return new TupleReader(stored.orElseThrow().unsafeBytes()).integer();
   }
 
   @Test

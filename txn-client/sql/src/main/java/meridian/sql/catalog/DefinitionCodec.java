@@ -128,8 +128,7 @@ final class DefinitionCodec {
       out.text(table.contents().name());
     }
     out.integer(DIALECT);
-    // Earlier releases ignore the timings, and check every constraint at once.
-    boolean hasTimings = table.constraints().stream().anyMatch(one -> one.timing().isDeferrable());
+    boolean hasTimings = table.hasDeferrableConstraint();
     if (hasTimings
         || table.columns().stream()
             .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {

@@ -186,6 +186,10 @@ public record TableDefinition(
         .findFirst();
   }
 
+  boolean hasDeferrableConstraint() {
+    return constraints.stream().anyMatch(one -> one.timing().isDeferrable());
+  }
+
   /// Returns the unique constraints that an index enforces, or none unless all that depends on its
   /// uniqueness is deferrable.
   public List<ConstraintDefinition.Unique> deferrableKeys(int indexNumber) {

@@ -30,7 +30,8 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
   private TableFormats() {}
 
   /// Returns the format of each definition of a catalog. Format 3 has the layout of format 2. It
-  /// keeps a driver that would not run a table's triggers or functions from using the table.
+  /// keeps a driver that would not run a table's triggers or functions, or would discard the
+  /// timings of its constraints, from using the table.
   static ToIntFunction<Definition> of(Collection<Definition> definitions) {
     Set<Long> second = second(definitions);
     Set<Long> third = connected(definitions, any -> false);
@@ -51,9 +52,9 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
     return connected(definitions, TableFormats::needsSecond);
   }
 
-  /// Returns the numbers of the tables that run code or pass a test, and of those connected to
-  /// them. An earlier driver would ignore the foreign key of a child that it cannot read, and could
-  /// not load a table whose parent or subquery it cannot read.
+  /// Returns the numbers of the tables that run code, can defer or pass a test, and of those
+  /// connected to them. An earlier driver would ignore the foreign key of a child that it cannot
+  /// read, and could not load a table whose parent or subquery it cannot read.
   private static Set<Long> connected(
       Collection<Definition> definitions, Predicate<TableDefinition> test) {
     List<TableDefinition> tables =
@@ -62,7 +63,9 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
             .map(TableDefinition.class::cast)
             .toList();
     var numbers = new TreeSet<>(RoutineCatalog.tablesWithCode(definitions));
-    tables.stream().filter(test).forEach(table -> numbers.add(table.number()));
+    tables.stream()
+        .filter(test.or(TableDefinition::hasDeferrableConstraint))
+        .forEach(table -> numbers.add(table.number()));
     if (numbers.isEmpty()) {
       return numbers;
     }
