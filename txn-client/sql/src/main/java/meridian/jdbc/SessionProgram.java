@@ -136,9 +136,4 @@ final class SessionProgram implements Host {
   public SearchPath searchPath() {
     return session.searchPath();
   }
-
-  @Override
-  public void setSearchPath(List<String> schemas) {
-    session.setSearchPath(schemas);
-  }
 }

@@ -18,7 +18,7 @@ final class ErrorResponses {
   static final String STALE_PLAN = "cached plan must not change result type";
 
   /// The codes of the options of RAISE.
-  static final Map<String, Character> FIELDS =
+  private static final Map<String, Character> FIELDS =
       Map.of(
           "DETAIL", 'D',
           "HINT", 'H',

@@ -155,15 +155,9 @@ final class PgPrograms implements Host, Routines.Gateway {
 
   @Override
   public Report describe(SQLException error) {
-    if (error instanceof Report.Raised raised) {
-      return raised.report();
-    }
     BackendMessage.Report sent =
         ErrorResponses.of(BackendMessage.Severity.ERROR, error, sql.knownCatalog());
-    var fields = new HashMap<String, String>();
-    ErrorResponses.FIELDS.forEach(
-        (name, code) -> fields.put(name, sent.fields().getOrDefault(code, "")));
-    return new Report(Report.EXCEPTION, sent.state(), sent.message(), fields);
+    return new Report(Report.EXCEPTION, sent.state(), sent.message(), Map.of());
   }
 
   @Override
@@ -184,11 +178,5 @@ final class PgPrograms implements Host, Routines.Gateway {
   @Override
   public SearchPath searchPath() {
     return sql.searchPath();
-  }
-
-  @Override
-  public void setSearchPath(List<String> schemas) {
-    session.transaction().forbidReplay(); // a replay would resolve names differently
-    sql.setSearchPath(schemas);
   }
 }

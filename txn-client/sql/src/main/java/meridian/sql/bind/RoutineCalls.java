@@ -13,12 +13,8 @@ import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Program;
-import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Statement;
-import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.TypeName;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Signatures;
@@ -140,9 +136,7 @@ record RoutineCalls(Binder binder) {
 
   private int cost(FunctionSource function, List<Typed> arguments) {
     List<FunctionSource.Parameter> parameters = function.parameters();
-    if (arguments.size() > parameters.size()
-        || (arguments.size() < parameters.size()
-            && parameters.get(arguments.size()).initial().isEmpty())) {
+    if (arguments.size() != parameters.size()) {
       return MISMATCH;
     }
     int sum = 0;
@@ -184,11 +178,8 @@ record RoutineCalls(Binder binder) {
     FunctionSource source = function.source();
     checkPlace(function);
     var values = new ArrayList<>(List.of(Typed.string(function.signature())));
-    for (int i = 0; i < source.parameters().size(); i++) {
-      FunctionSource.Parameter parameter = source.parameters().get(i);
-      Typed value =
-          i < arguments.size() ? arguments.get(i) : initial(parameter.initial().orElseThrow());
-      values.add(binder.casts.written(value, typeName(parameter.type()), false));
+    for (int i = 0; i < arguments.size(); i++) {
+      values.add(binder.casts.written(arguments.get(i), typeName(source.types().get(i)), false));
     }
     binder.changesRows |= function.mayWrite() && binder.isIn(Place.STATEMENT);
     binder.readsAfterWriting |= !source.isVolatile();
@@ -196,17 +187,6 @@ record RoutineCalls(Binder binder) {
     Typed call = Typed.of(type, "MERIDIAN_ROUTINE(#)", values);
     call = type.isMixedInterval() ? binder.library("interval", type, call) : call.cast(type);
     return source.isVolatile() ? SessionCalls.sequenceValue(call) : call.marked(Sql.Trait.STABLE);
-  }
-
-  private Typed initial(String text) {
-    var read =
-        (Statement.Read) StatementParser.parse("SELECT " + text, Profile.GATEWAY).statement();
-    try {
-      return binder.expressions.bind(
-          ((Query.Select) read.query()).items().getFirst().value(), Scope.outermost());
-    } catch (SqlError invalid) { // its offset is not one of this statement
-      throw new SqlError(invalid.state(), invalid.getMessage() + ", in the default " + text);
-    }
   }
 
   private void checkPlace(StoredNames.Function function) {

@@ -5,9 +5,11 @@ import java.util.Optional;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TriggerSource;
 
-/// Encodes the fields of functions and triggers; see [DefinitionCodec].
+/// Encodes the fields of functions and triggers; see [DefinitionCodec]. The layout has room for
+/// clauses that are not supported.
 final class RoutineCodec {
   private RoutineCodec() {}
 
@@ -15,36 +17,36 @@ final class RoutineCodec {
     FunctionSource source = function.source();
     out.text(function.name());
     DefinitionCodec.writeAll(
-        out,
-        source.parameters(),
-        one -> {
-          out.text(one.name()).text(one.type());
-          one.initial().ifPresentOrElse(out::text, out::nullValue);
-        });
+        out, source.parameters(), one -> out.text(one.name()).text(one.type()).nullValue());
     out.text(source.result()).bool(source.isSql()).text(source.body());
-    out.text(source.options().volatility().name()).bool(source.options().isStrict());
-    source
-        .options()
-        .searchPath()
-        .ifPresentOrElse(path -> DefinitionCodec.writeAll(out, path, out::text), out::nullValue);
+    out.text(source.volatility().name()).bool(source.isStrict()).nullValue();
     out.text(function.comment());
   }
 
   static Definition.Routine function(long number, TupleReader in) {
-    return new Definition.Routine(
-        number,
-        in.text(),
+    String name = in.text();
+    var source =
         new FunctionSource(
-            DefinitionCodec.readAll(
-                in, () -> new FunctionSource.Parameter(in.text(), in.text(), optionalText(in))),
+            DefinitionCodec.readAll(in, () -> parameter(in)),
             in.text(),
             in.bool(),
             in.text(),
-            new FunctionSource.Options(
-                FunctionSource.Volatility.valueOf(in.text()),
-                in.bool(),
-                in.skipIfNull() ? Optional.empty() : Optional.of(texts(in)))),
-        in.text());
+            FunctionSource.Volatility.valueOf(in.text()),
+            in.bool());
+    requireAbsent(in.skipIfNull(), "SET");
+    return new Definition.Routine(number, name, source, in.text());
+  }
+
+  private static FunctionSource.Parameter parameter(TupleReader in) {
+    var parameter = new FunctionSource.Parameter(in.text(), in.text());
+    requireAbsent(in.skipIfNull(), "DEFAULT");
+    return parameter;
+  }
+
+  private static void requireAbsent(boolean isAbsent, String clause) {
+    if (!isAbsent) {
+      throw SqlError.unsupported("a stored " + clause, "use the build that created it");
+    }
   }
 
   static void write(TupleWriter out, Definition.Trigger trigger) {
@@ -70,7 +72,7 @@ final class RoutineCodec {
             texts(in).stream().map(TriggerSource.Event::valueOf).toList(),
             texts(in),
             in.bool(),
-            optionalText(in),
+            in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
             texts(in)),
         in.bool(),
         in.text());
@@ -78,9 +80,5 @@ final class RoutineCodec {
 
   private static List<String> texts(TupleReader in) {
     return DefinitionCodec.readAll(in, in::text);
-  }
-
-  private static Optional<String> optionalText(TupleReader in) {
-    return in.skipIfNull() ? Optional.empty() : Optional.of(in.text());
   }
 }

@@ -22,38 +22,30 @@ record FunctionEdits(DefinitionChange change, Catalog catalog) {
     var source =
         new FunctionSource(
             written.parameters().stream()
-                .map(
-                    one ->
-                        new FunctionSource.Parameter(one.name(), type(one.type()), one.initial()))
+                .map(one -> new FunctionSource.Parameter(one.name(), type(one.type())))
                 .toList(),
             type(written.result()),
             written.isSql(),
             written.body(),
-            written.options());
+            written.volatility(),
+            written.isStrict());
     String name = change.names().created(create.name());
-    Optional<Definition.Routine> same = withTypes(name, source);
+    Optional<Definition.Routine> same =
+        new RoutineCatalog(catalog)
+            .named(name).stream()
+                .filter(one -> one.source().types().equals(source.types()))
+                .findFirst();
     if (same.isEmpty()) {
       return catalog.with(new Definition.Routine(catalog.numberLast() + 1, name, source, ""));
     }
     Definition.Routine old = same.get();
     if (!create.replaces()) {
-      throw exists(old);
+      throw new SqlError("42723", "function " + old.signature() + " already exists");
     }
     if (!old.source().result().equals(source.result())) {
       throw new SqlError("42P13", "cannot change return type of existing function: drop it first");
     }
     return catalog.with(new Definition.Routine(old.number(), old.name(), source, old.comment()));
-  }
-
-  private Optional<Definition.Routine> withTypes(String name, FunctionSource source) {
-    return new RoutineCatalog(catalog)
-        .named(name).stream()
-            .filter(one -> one.source().types().equals(source.types()))
-            .findFirst();
-  }
-
-  private static SqlError exists(Definition.Routine function) {
-    return new SqlError("42723", "function " + function.signature() + " already exists");
   }
 
   /// Qualifies the name of a user's type, so that it does not depend on the search path.
@@ -112,35 +104,8 @@ record FunctionEdits(DefinitionChange change, Catalog catalog) {
 
   Catalog alter(RoutineAction.AlterFunction alter) {
     Definition.Routine old = require(alter.function());
-    FunctionSource source = old.source().with(alter.change().apply(old.source().options()));
-    return catalog.with(new Definition.Routine(old.number(), old.name(), source, old.comment()));
-  }
-
-  Catalog comment(RoutineAction.CommentOnFunction comment) {
-    Definition.Routine old = require(comment.function());
-    return catalog.with(
-        new Definition.Routine(old.number(), old.name(), old.source(), comment.text()));
-  }
-
-  Catalog rename(RoutineAction.RenameFunction rename) {
-    Definition.Routine old = require(rename.function());
-    String name = change.names().sibling(old.name(), rename.to());
-    Optional<Definition.Routine> other = withTypes(name, old.source());
-    if (other.isPresent()) {
-      throw exists(other.get());
-    }
-    refuseCallers(old);
-    return catalog.with(new Definition.Routine(old.number(), name, old.source(), old.comment()));
-  }
-
-  private void refuseCallers(Definition.Routine function) {
-    Optional<Definition.Named> caller = new RoutineCatalog(catalog).caller(function);
-    if (caller.isPresent()) {
-      throw new SqlError(
-          "2BP01",
-          "the definition of %s calls function %s: drop that view, default or check first"
-              .formatted(caller.get().name(), function.signature()));
-    }
+    String comment = alter.comment().orElse(old.comment());
+    return catalog.with(new Definition.Routine(old.number(), old.name(), old.source(), comment));
   }
 
   Catalog drop(RoutineAction.DropFunction drop) {
@@ -150,7 +115,13 @@ record FunctionEdits(DefinitionChange change, Catalog catalog) {
   }
 
   private Catalog drop(Definition.Routine function, boolean cascades) {
-    refuseCallers(function);
+    Optional<Definition.Named> caller = new RoutineCatalog(catalog).caller(function);
+    if (caller.isPresent()) {
+      throw new SqlError(
+          "2BP01",
+          "the definition of %s calls function %s: drop that view, default or check first"
+              .formatted(caller.get().name(), function.signature()));
+    }
     var numbers = new ArrayList<>(List.of(function.number()));
     for (Definition.Trigger trigger : catalog.all(Definition.Trigger.class)) {
       if (trigger.function() == function.number()) {

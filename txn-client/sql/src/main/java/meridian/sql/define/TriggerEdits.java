@@ -24,19 +24,12 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     return switch (action) {
       case RoutineAction.CreateFunction create -> functions.create(create);
       case RoutineAction.AlterFunction alter -> functions.alter(alter);
-      case RoutineAction.RenameFunction rename -> functions.rename(rename);
-      case RoutineAction.CommentOnFunction comment -> functions.comment(comment);
       case RoutineAction.DropFunction drop -> functions.drop(drop);
       case RoutineAction.CreateTrigger create ->
           create(
               create,
               functions.require(
                   new RoutineAction.Signature(create.function(), Optional.of(List.of()))));
-      case RoutineAction.RenameTrigger(String name, String to) -> {
-        Definition.Trigger old = require(name);
-        refuseTaken(to);
-        yield catalog.with(old.on(old.table(), old.source().named(to)));
-      }
       case RoutineAction.CommentOnTrigger(String name, String text) ->
           catalog.with(require(name).with(require(name).isEnabled(), text));
       case RoutineAction.EnableTrigger(Optional<String> name, boolean isEnabled) -> {
@@ -75,12 +68,6 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
                         .formatted(name, change.subject())));
   }
 
-  private void refuseTaken(String name) {
-    if (find(name).isPresent()) {
-      throw new SqlError("42710", described(require(name)) + " already exists");
-    }
-  }
-
   private Catalog create(RoutineAction.CreateTrigger create, Definition.Routine function) {
     TriggerSource source = create.source();
     TableDefinition table =
@@ -91,12 +78,12 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     if (!function.source().isTrigger()) {
       throw new SqlError("42P17", "function " + function.name() + " must return type trigger");
     }
-    if (!create.replaces()) {
-      refuseTaken(source.name());
+    Optional<Definition.Trigger> old = find(source.name());
+    if (old.isPresent() && !create.replaces()) {
+      throw new SqlError("42710", described(old.get()) + " already exists");
     }
     source.condition().ifPresent(text -> checkCondition(text, source));
     columns(source).forEach(column -> CatalogNames.column(table, column));
-    Optional<Definition.Trigger> old = find(source.name());
     return catalog.with(
         new Definition.Trigger(
             old.map(Definition::number).orElse(catalog.numberLast() + 1),

@@ -695,11 +695,6 @@ public final class Engine implements AutoCloseable {
     environment = nested;
   }
 
-  /// Like [#setSearchPath], but keeps the plans, of which some are running.
-  void useSearchPath(List<String> schemas) {
-    searchedSchemas = schemas;
-  }
-
   void noteCatalogRead() {
     hasReadCatalog = true;
   }

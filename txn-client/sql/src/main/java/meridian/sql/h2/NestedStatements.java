@@ -251,9 +251,4 @@ final class NestedStatements implements Host {
   public SearchPath searchPath() {
     return engine.searchPath();
   }
-
-  @Override
-  public void setSearchPath(List<String> schemas) {
-    engine.useSearchPath(schemas);
-  }
 }

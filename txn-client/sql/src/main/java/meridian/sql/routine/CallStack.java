@@ -28,7 +28,7 @@ public final class CallStack {
   /// The most calls that an error lists.
   private static final int CONTEXTS_MAX = 20;
 
-  private final Map<FunctionSource, Program> programs = new IdentityHashMap<>();
+  private final IdentityHashMap<FunctionSource, Program> programs = new IdentityHashMap<>();
   private final Map<String, Fragment> conditions = new HashMap<>();
   private int depth;
   private int triggerDepth;
@@ -47,7 +47,7 @@ public final class CallStack {
   public Value call(Host host, Definition.Routine function, List<Value> arguments)
       throws SQLException {
     FunctionSource source = function.source();
-    if (source.options().isStrict() && arguments.contains(ValueNull.INSTANCE)) {
+    if (source.isStrict() && arguments.contains(ValueNull.INSTANCE)) {
       return ValueNull.INSTANCE;
     }
     var variables = new Variables(label(host, function));
@@ -127,14 +127,8 @@ public final class CallStack {
       programs.clear();
     }
     Program program = SqlError.checked("", () -> programs.computeIfAbsent(source, Program::of));
-    List<String> callers = host.searchPath().schemas();
-    source.options().searchPath().ifPresent(host::setSearchPath);
-    try {
-      String language = source.isSql() ? "SQL" : "PL/pgSQL";
-      return run(host, program, variables, language + " function " + function.signature());
-    } finally {
-      source.options().searchPath().ifPresent(any -> host.setSearchPath(callers));
-    }
+    String language = source.isSql() ? "SQL" : "PL/pgSQL";
+    return run(host, program, variables, language + " function " + function.signature());
   }
 
   private Optional<Datum> run(Host host, Program program, Variables variables, String name)

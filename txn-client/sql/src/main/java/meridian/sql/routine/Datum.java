@@ -42,10 +42,6 @@ sealed interface Datum {
     public boolean isNull() {
       return value.getValueType() == Value.NULL;
     }
-
-    Scalar holding(Value other) {
-      return new Scalar(type, other);
-    }
   }
 
   /// A record. If it is NULL, so are its fields.

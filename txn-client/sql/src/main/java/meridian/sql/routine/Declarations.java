@@ -34,7 +34,6 @@ record Declarations(Evaluator evaluator, Variables variables) {
     }
     Variables.Variable variable = variables.declare(declaration.name(), blank);
     variable.takesAnyRow = declaration.shape() instanceof Step.Shape.AnyRow;
-    variable.isNotNull = declaration.isNotNull();
     evaluator.assign(new Variables.Slot(variable, -1), initial);
     variable.isConstant = declaration.isConstant();
   }

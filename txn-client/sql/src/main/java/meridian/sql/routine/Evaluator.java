@@ -160,11 +160,6 @@ record Evaluator(Host host, Program.Precedence precedence) {
     if (variable.isConstant) {
       throw new SQLException("variable \"" + variable.name + "\" is declared CONSTANT", "22005");
     }
-    if (variable.isNotNull && target.field() < 0 && value.isNull()) {
-      throw new SQLException(
-          "null value cannot be assigned to variable \"" + variable.name + "\" declared NOT NULL",
-          "22004");
-    }
     variable.value =
         switch (target.value()) {
           case Datum.Scalar old when target.field() < 0 -> convert(value, old.type());
@@ -188,7 +183,7 @@ record Evaluator(Host host, Program.Precedence precedence) {
       fields.add(
           fields.size() < given.size()
               ? convert(given.get(fields.size()), old.type())
-              : old.holding(ValueNull.INSTANCE));
+              : new Datum.Scalar(old.type(), ValueNull.INSTANCE));
     }
     return new Datum.Composite(like.names(), fields, value.isNull());
   }
@@ -204,39 +199,5 @@ record Evaluator(Host host, Program.Precedence precedence) {
         assign(target, i < row.fields().size() ? row.fields().get(i) : Datum.NULL);
       }
     }
-  }
-
-  void assignElement(Variables.Slot target, int index, Datum value) throws SQLException {
-    if (!(target.value() instanceof Datum.Scalar array) || !array.type().endsWith("[]")) {
-      throw new SQLException(
-          "assignment to a subscript is supported only for an array: use jsonb_set", "0A000");
-    }
-    var elements = new ArrayList<>(elements(array));
-    if (index < 1 || index > Constants.MAX_ARRAY_CARDINALITY || (elements.isEmpty() && index > 1)) {
-      throw new SQLException(
-          "the subscript %d is not supported: an array starts at 1, and has at most %d elements"
-              .formatted(index, Constants.MAX_ARRAY_CARDINALITY),
-          "0A000");
-    }
-    while (elements.size() < index) {
-      elements.add(ValueNull.INSTANCE);
-    }
-    elements.set(index - 1, convert(value, elementType(array)).value());
-    assign(target, array.holding(ValueArray.get(elements.toArray(Value[]::new), null)));
-  }
-
-  /// Lists the elements of an array, through all its dimensions.
-  static List<Value> elements(Datum.Scalar array) {
-    return array.isNull() ? List.of() : flattened(array.value()).toList();
-  }
-
-  private static Stream<Value> flattened(Value value) {
-    return value instanceof ValueArray array
-        ? Stream.of(array.getList()).flatMap(Evaluator::flattened)
-        : Stream.of(value);
-  }
-
-  static String elementType(Datum.Scalar array) {
-    return array.type().replaceFirst("(\\[0?])+$", "");
   }
 }

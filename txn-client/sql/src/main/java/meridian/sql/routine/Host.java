@@ -45,6 +45,4 @@ public interface Host {
   void checkCancelled() throws SQLException;
 
   SearchPath searchPath();
-
-  void setSearchPath(List<String> schemas);
 }

@@ -1,4 +1,5 @@
 package meridian.sql.routine;
+import java.util.stream.Stream;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -24,9 +25,6 @@ final class Interpreter {
   /// The errors that OTHERS does not handle unless the program has raised them. They are Meridian's
   /// refusals, and PostgreSQL would have done the work.
   private static final Pattern REFUSAL = Pattern.compile("(0A|54|XX)...|42601");
-
-  private static final List<String> ERROR_FIELDS =
-      List.of("DETAIL", "HINT", "CONSTRAINT", "COLUMN", "TABLE", "SCHEMA");
 
   private final CallStack stack;
   private final Host host;
@@ -103,7 +101,7 @@ final class Interpreter {
       }
       case Step.ReturnFirst(Fragment query) ->
           result = Optional.of(evaluator.first(evaluator.run(query, variables)));
-      case Step.Assign assignment -> assign(assignment, variables);
+      case Step.Assign(List<String> target, Fragment value) -> evaluator.assign(variables.require(target), evaluator.value(value, variables));
       case Step.Raise raise -> raise(raise, variables);
       case Step.RaiseAgain() ->
           throw handled.orElseGet(
@@ -111,7 +109,7 @@ final class Interpreter {
                   new SQLException(
                       "RAISE without parameters cannot be used outside an exception handler",
                       "0Z002"));
-      case Step.Perform(Step.Command command) -> count(command, evaluator.run(command, variables));
+      case Step.Perform(Fragment statement) -> count(evaluator.run(statement, variables), statement.isData());
       case Step.Run statement -> statement(statement, variables);
     }
     return Optional.empty();
@@ -126,21 +124,10 @@ final class Interpreter {
     return choice.otherwise();
   }
 
-  private void assign(Step.Assign assignment, Variables variables) throws SQLException {
-    Variables.Slot target = variables.require(assignment.target());
-    Datum value = evaluator.value(assignment.value(), variables);
-    if (assignment.index().isPresent()) {
-      evaluator.assignElement(
-          target, evaluator.integer(assignment.index().get(), variables, "a subscript"), value);
-    } else {
-      evaluator.assign(target, value);
-    }
-  }
-
   private void statement(Step.Run step, Variables variables) throws SQLException {
     Step.Command command = step.command();
     Host.Rows rows = evaluator.run(command, variables);
-    count(command, rows);
+    count(rows, !command.isDynamic() && command.sql().isData());
     if (step.into().isEmpty()) {
       if (rows.columns().isPresent() && !command.isDynamic()) {
         throw new SQLException(
@@ -158,9 +145,9 @@ final class Interpreter {
     evaluator.assign(step.into(), evaluator.row(rows, 0), variables);
   }
 
-  private void count(Step.Command command, Host.Rows rows) {
+  private void count(Host.Rows rows, boolean setsFound) {
     rowCount.value = new Datum.Scalar("bigint", ValueBigint.get(rows.count()));
-    if (!command.isDynamic() && command.sql().isData()) {
+    if (setsFound) {
       found.value = Datum.Scalar.of(rows.count() > 0);
     }
   }
@@ -207,8 +194,8 @@ final class Interpreter {
             || !(array.value() instanceof ValueArray)) {
           throw new SQLException("FOREACH expression must be an array, and not null", "22004");
         }
-        List<Value> elements = Evaluator.elements(array);
-        String type = Evaluator.elementType(array);
+        List<Value> elements = flattened(array.value()).toList();
+        String type = array.type().replaceFirst("(\\[0?])+$", "");
         yield round -> {
           if (round < elements.size()) {
             evaluator.assign(
@@ -218,6 +205,12 @@ final class Interpreter {
         };
       }
     };
+  }
+
+  private static Stream<Value> flattened(Value value) {
+    return value instanceof ValueArray array
+        ? Stream.of(array.getList()).flatMap(Interpreter::flattened)
+        : Stream.of(value);
   }
 
   private Iteration counted(Step.Range.Counted range, Variables variables) throws SQLException {
@@ -280,10 +273,6 @@ final class Interpreter {
       throws SQLException {
     variables.declare("sqlstate", Datum.Scalar.of(report.state()));
     variables.declare("sqlerrm", Datum.Scalar.of(report.message()));
-    variables.declare("error CONTEXT", Datum.Scalar.of(Report.context(error)));
-    for (String field : ERROR_FIELDS) {
-      variables.declare("error " + field, Datum.Scalar.of(report.fields().getOrDefault(field, "")));
-    }
     Optional<SQLException> outer = handled;
     handled = Optional.of(error);
     try {

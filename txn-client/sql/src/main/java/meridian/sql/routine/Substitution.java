@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
@@ -26,7 +25,7 @@ final class Substitution {
   private final List<Value> parameters = new ArrayList<>();
 
   /// A variable keeps its parameter, so that GROUP BY recognizes a repeated expression.
-  private final Map<Datum.Scalar, Integer> numbers = new IdentityHashMap<>();
+  private final IdentityHashMap<Datum.Scalar, Integer> numbers = new IdentityHashMap<>();
 
   Substitution(Fragment source, Variables variables, Program.Precedence precedence)
       throws SQLException {

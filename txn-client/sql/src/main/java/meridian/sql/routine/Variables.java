@@ -17,7 +17,6 @@ final class Variables {
     final String name;
     Datum value;
     boolean isConstant;
-    boolean isNotNull;
 
     /// Whether it is a RECORD, which takes the fields of each row that is assigned.
     boolean takesAnyRow;

@@ -30,7 +30,7 @@ public record Program(Step body, Precedence precedence, List<Fragment> fragments
     List<Fragment> statements = statements(function.body());
     var steps = new ArrayList<Step>();
     for (Fragment statement : statements) {
-      steps.add(new Step.Perform(new Step.Command(statement, false, List.of())));
+      steps.add(new Step.Perform(statement));
     }
     if (!function.result().equals(FunctionTypes.VOID)) {
       if (statements.isEmpty() || !statements.getLast().isData()) {

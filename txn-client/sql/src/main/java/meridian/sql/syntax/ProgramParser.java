@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 final class ProgramParser {
   private static final String MANUAL = "see docs/sql/triggers.md";
   private static final String CASE_OPERAND = "case operand";
+  private static final Step NOTHING = new Step.If(List.of(), List.of());
   private static final Set<String> ENDS = Token.words("END ELSE ELSIF ELSEIF WHEN EXCEPTION");
   private static final Set<String> TRANSACTIONS =
       Token.words("COMMIT ROLLBACK SAVEPOINT RELEASE START ABORT");
@@ -23,20 +24,6 @@ final class ProgramParser {
               + " UNLISTEN DISCARD DO");
   private static final Set<String> RAISE_OPTIONS =
       Token.words("MESSAGE DETAIL HINT ERRCODE COLUMN CONSTRAINT DATATYPE TABLE SCHEMA");
-
-  /// The variables that hold the items of GET DIAGNOSTICS.
-  private static final Map<String, String> DIAGNOSTICS =
-      Map.of(
-          "ROW_COUNT", Program.ROW_COUNT,
-          "RETURNED_SQLSTATE", "sqlstate",
-          "MESSAGE_TEXT", "sqlerrm",
-          "PG_EXCEPTION_DETAIL", "error DETAIL",
-          "PG_EXCEPTION_HINT", "error HINT",
-          "PG_EXCEPTION_CONTEXT", "error CONTEXT",
-          "CONSTRAINT_NAME", "error CONSTRAINT",
-          "COLUMN_NAME", "error COLUMN",
-          "TABLE_NAME", "error TABLE",
-          "SCHEMA_NAME", "error SCHEMA");
 
   private final ProgramText text;
   private final Tokens in;
@@ -137,7 +124,7 @@ final class ProgramParser {
     String name = in.label();
     if (in.take("ALIAS", "FOR")) {
       return new Step.Declaration(
-          name, new Step.Shape.Alias(text.target()), false, false, Optional.empty());
+          name, new Step.Shape.Alias(text.target()), false, Optional.empty());
     }
     if (in.peek().isAny(Set.of("CURSOR", "SCROLL", "REFCURSOR")) || in.is("NO", "SCROLL")) {
       throw cursor();
@@ -145,15 +132,12 @@ final class ProgramParser {
     boolean isConstant = in.take("CONSTANT");
     Step.Shape shape = shape();
     in.refuse("COLLATE", "omit it");
-    boolean isNotNull = in.take("NOT", "NULL");
+    in.refuse("NOT NULL", "omit it");
     Optional<Fragment> initial =
         in.takeAny(":=", "=", "DEFAULT").isEmpty()
             ? Optional.empty()
             : Optional.of(text.expression());
-    if (isNotNull && initial.isEmpty()) {
-      throw new SqlError("22004", "variable \"" + name + "\" is NOT NULL, and needs a default");
-    }
-    return new Step.Declaration(name, shape, isConstant, isNotNull, initial);
+    return new Step.Declaration(name, shape, isConstant, initial);
   }
 
   private static SqlError cursor() {
@@ -200,7 +184,7 @@ final class ProgramParser {
       return assignment();
     }
     String verb = in.peek().key();
-    if (TRANSACTIONS.contains(verb) || verb.equals("CALL")) {
+    if (TRANSACTIONS.contains(verb) || verb.matches("CALL|ASSERT")) {
       throw SqlError.unsupported(verb + " in PL/pgSQL", MANUAL);
     }
     int start = in.index();
@@ -211,10 +195,9 @@ final class ProgramParser {
       case "EXIT", "CONTINUE" -> leave(verb.equals("EXIT"));
       case "RETURN" -> returned();
       case "RAISE" -> raise();
-      case "ASSERT" -> assertion();
-      case "NULL" -> sequence(List.of());
+      case "NULL" -> NOTHING;
       case "GET" -> diagnostics();
-      case "PERFORM" -> perform(text.expression());
+      case "PERFORM" -> new Step.Perform(text.expression());
       case "NOTIFY" -> notification();
       case "EXECUTE" -> execute();
       case "OPEN", "FETCH", "MOVE", "CLOSE" -> throw cursor();
@@ -230,16 +213,8 @@ final class ProgramParser {
     };
   }
 
-  private static Step sequence(List<Step> steps) {
-    return new Step.If(List.of(), steps);
-  }
-
   private static Step when(Fragment condition, Step step) {
     return new Step.If(List.of(new Step.Branch(condition, List.of(step))), List.of());
-  }
-
-  private static Step perform(Fragment query) {
-    return new Step.Perform(new Step.Command(query, false, List.of()));
   }
 
   private static Fragment literal(String value) {
@@ -256,12 +231,11 @@ final class ProgramParser {
 
   private Step assignment() {
     List<String> target = text.target();
-    Optional<Fragment> index = in.after("[", () -> text.expression("]", ":"));
-    if (index.isPresent() && (!in.take("]") || in.is("[") || in.is("."))) {
-      throw SqlError.unsupported("assignment to a slice or a nested element", "assign the whole");
+    if (in.is("[")) {
+      throw SqlError.unsupported("assignment to a subscript", "assign the whole value");
     }
     in.expectAny(":=", "=");
-    return new Step.Assign(target, index, text.expression());
+    return new Step.Assign(target, text.expression());
   }
 
   private Step choice() {
@@ -294,27 +268,15 @@ final class ProgramParser {
                           ? test
                           : Token.quoted(CASE_OPERAND) + " IN (" + test + ")"))));
     } while (in.is("WHEN"));
-    List<Step> otherwise =
-        in.after("ELSE", this::steps).orElse(List.of(error("20000", literal("case not found"))));
+    Step notFound = new Step.Raise("EXCEPTION", List.of("case not found"), List.of(), Map.of("ERRCODE", literal("20000")));
+    List<Step> otherwise = in.after("ELSE", this::steps).orElse(List.of(notFound));
     in.expect("END", "CASE");
     return new Step.Block(
         "",
         List.of(
-            new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, false, operand)),
+            new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, operand)),
         List.of(new Step.If(branches, otherwise)),
         List.of());
-  }
-
-  private static Step error(String state, Fragment message) {
-    return new Step.Raise(
-        "EXCEPTION", List.of(), List.of(), Map.of("ERRCODE", literal(state), "MESSAGE", message));
-  }
-
-  private Step assertion() {
-    Fragment condition = text.expression(",");
-    Fragment message = in.after(",", text::expression).orElse(literal("assertion failed"));
-    return new Step.If(
-        List.of(new Step.Branch(condition, List.of())), List.of(error("P0004", message)));
   }
 
   private Step loop(String label) {
@@ -461,21 +423,15 @@ final class ProgramParser {
   }
 
   private Step diagnostics() {
-    in.takeAny("CURRENT", "STACKED");
+    in.refuse("STACKED DIAGNOSTICS", "read SQLSTATE and SQLERRM");
+    in.take("CURRENT");
     in.expect("DIAGNOSTICS");
-    return sequence(
-        in.list(
-            () -> {
-              List<String> target = text.target();
-              in.expectAny("=", ":=");
-              String item = in.next().key();
-              String variable = DIAGNOSTICS.get(item);
-              if (variable == null) {
-                throw SqlError.unsupported("GET DIAGNOSTICS with " + item, MANUAL);
-              }
-              return new Step.Assign(
-                  target, Optional.empty(), Fragment.ofExpression(Token.quoted(variable)));
-            }));
+    List<String> target = text.target();
+    in.expectAny("=", ":=");
+    if (!in.take("ROW_COUNT") || in.is(",")) {
+      throw SqlError.unsupported("GET DIAGNOSTICS of more than ROW_COUNT", MANUAL);
+    }
+    return new Step.Assign(target, Fragment.ofExpression(Token.quoted(Program.ROW_COUNT)));
   }
 
   private Step notification() {
@@ -484,6 +440,6 @@ final class ProgramParser {
     // Unlike PERFORM, it leaves FOUND as it is.
     return when(
         text.noted(Fragment.ofExpression("pg_notify(" + channel + ", " + payload + ") IS NULL")),
-        sequence(List.of()));
+        NOTHING);
   }
 }

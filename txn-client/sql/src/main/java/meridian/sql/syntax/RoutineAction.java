@@ -2,7 +2,6 @@ package meridian.sql.syntax;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /// A change of a function, or of a trigger on the statement's subject.
 public sealed interface RoutineAction extends SchemaAction.OnRoutine {
@@ -15,15 +14,8 @@ public sealed interface RoutineAction extends SchemaAction.OnRoutine {
   record CreateFunction(List<String> name, FunctionSource source, boolean replaces)
       implements RoutineAction {}
 
-  /// ALTER FUNCTION with options, or with OWNER TO, which changes none.
-  record AlterFunction(Signature function, UnaryOperator<FunctionSource.Options> change)
-      implements RoutineAction {}
-
-  /// ALTER FUNCTION ... RENAME TO, or SET SCHEMA, which gives a qualified name.
-  record RenameFunction(Signature function, List<String> to) implements RoutineAction {}
-
-  /// COMMENT ON FUNCTION.
-  record CommentOnFunction(Signature function, String text) implements RoutineAction {}
+  /// COMMENT ON FUNCTION, or without a comment, ALTER FUNCTION ... OWNER TO, which changes nothing.
+  record AlterFunction(Signature function, Optional<String> comment) implements RoutineAction {}
 
   /// One function of DROP FUNCTION.
   record DropFunction(Signature function, boolean cascades) implements RoutineAction {}
@@ -31,9 +23,6 @@ public sealed interface RoutineAction extends SchemaAction.OnRoutine {
   /// CREATE TRIGGER.
   record CreateTrigger(TriggerSource source, List<String> function, boolean replaces)
       implements RoutineAction {}
-
-  /// ALTER TRIGGER ... RENAME TO.
-  record RenameTrigger(String name, String to) implements RoutineAction {}
 
   /// COMMENT ON TRIGGER.
   record CommentOnTrigger(String name, String text) implements RoutineAction {}

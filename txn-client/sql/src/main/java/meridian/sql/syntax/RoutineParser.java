@@ -1,13 +1,11 @@
 package meridian.sql.syntax;
 
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 
 /// Parses DO, and the statements on functions and triggers.
 record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) {
@@ -45,8 +43,8 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       out.act(
           switch (verb) {
             case "CREATE" -> createFunction(replaces);
-            case "ALTER" -> alterFunction(signature());
-            default -> new RoutineAction.CommentOnFunction(signature(), comment());
+            case "ALTER" -> owned(signature());
+            default -> new RoutineAction.AlterFunction(signature(), Optional.of(comment()));
           });
     }
     return true;
@@ -67,7 +65,8 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     String result = type();
     Optional<String> language = Optional.empty();
     Optional<String> body = Optional.empty();
-    FunctionSource.Options options = FunctionSource.Options.DEFAULT;
+    var volatility = FunctionSource.Volatility.VOLATILE;
+    boolean isStrict = false;
     while (!in.isAtEnd()) {
       in.refuse("BEGIN ATOMIC", "write the body as a string");
       if (in.take("LANGUAGE")) {
@@ -80,8 +79,12 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       } else if (in.take("RETURN")) {
         language = Optional.of("sql");
         body = Optional.of("SELECT " + in.rest());
+      } else if (in.peek().isAny(Set.of("IMMUTABLE", "STABLE", "VOLATILE"))) {
+        volatility = FunctionSource.Volatility.valueOf(in.next().key());
+      } else if (!in.takeAny("STRICT", "RETURNS NULL ON NULL INPUT").isEmpty()) {
+        isStrict = true;
       } else {
-        options = option().apply(options);
+        optionWithoutEffect();
       }
     }
     var source =
@@ -90,7 +93,8 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
             result,
             language.orElseThrow(() -> invalid("no language specified")).equals("sql"),
             body.orElseThrow(() -> invalid("no function body specified")),
-            options);
+            volatility,
+            isStrict);
     if (source.isTrigger() && (source.isSql() || !parameters.isEmpty())) {
       throw invalid("a trigger function must be in plpgsql, and cannot have declared arguments");
     }
@@ -108,18 +112,13 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
           "54023", "functions cannot have more than " + PARAMETERS_MAX + " arguments");
     }
     var names = new HashSet<String>();
-    boolean hasDefault = false;
     for (FunctionSource.Parameter one : parameters) {
       if (!one.name().isEmpty() && !names.add(one.name())) {
         throw invalid("parameter name \"" + one.name() + "\" used more than once");
       }
-      if (hasDefault && one.initial().isEmpty()) {
-        throw invalid("input parameters after one with a default value must also have defaults");
-      }
       if (one.type().equals(FunctionTypes.TRIGGER) || one.type().equals(FunctionTypes.VOID)) {
         throw SqlError.unsupported("a parameter of type " + one.type(), MANUAL);
       }
-      hasDefault = one.initial().isPresent();
     }
   }
 
@@ -136,10 +135,10 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       mode();
     }
     String type = type();
-    return new FunctionSource.Parameter(
-        name,
-        type,
-        in.takeAny("DEFAULT", "=").isEmpty() ? Optional.empty() : Optional.of(expression()));
+    if (in.is("DEFAULT") || in.is("=")) {
+      throw SqlError.unsupported("a parameter's DEFAULT", "add a function without that parameter");
+    }
+    return new FunctionSource.Parameter(name, type);
   }
 
   private boolean isTypeAlone() {
@@ -184,61 +183,20 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     return name;
   }
 
-  private UnaryOperator<FunctionSource.Options> option() {
+  private void optionWithoutEffect() {
     in.take("EXTERNAL");
     in.refuse("SECURITY DEFINER", "a function runs with its caller's rights");
-    for (String word : List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS", "DEPENDS")) {
+    if (in.take("SET")) {
+      throw SqlError.unsupported("SET " + in.label() + " in a function", "set it in the session");
+    }
+    for (String word : List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS")) {
       in.refuse(word, MANUAL);
     }
-    String word =
-        in.expectAny(
-            "IMMUTABLE",
-            "STABLE",
-            "VOLATILE",
-            "STRICT",
-            "RETURNS NULL ON NULL INPUT",
-            "CALLED ON NULL INPUT",
-            "SET",
-            "RESET",
-            "SECURITY INVOKER",
-            "PARALLEL",
-            "COST",
-            "LEAKPROOF",
-            "NOT LEAKPROOF");
-    return switch (word) {
-      case "IMMUTABLE", "STABLE", "VOLATILE" ->
-          old ->
-              new FunctionSource.Options(
-                  FunctionSource.Volatility.valueOf(word), old.isStrict(), old.searchPath());
-      case "STRICT", "RETURNS NULL ON NULL INPUT", "CALLED ON NULL INPUT" ->
-          old ->
-              new FunctionSource.Options(
-                  old.volatility(), !word.startsWith("CALLED"), old.searchPath());
-      case "SET", "RESET" -> {
-        Optional<List<String>> path = searchPath(word);
-        yield old -> new FunctionSource.Options(old.volatility(), old.isStrict(), path);
-      }
-      case "PARALLEL", "COST" -> {
-        in.next(); // these only guide PostgreSQL's planner
-        yield old -> old;
-      }
-      default -> old -> old;
-    };
-  }
-
-  private Optional<List<String>> searchPath(String verb) {
-    int at = in.offset();
-    String name = in.label();
-    if (verb.equals("RESET") && name.matches("(?i)all|search_path")) {
-      return Optional.empty();
+    if (in.take("PARALLEL") || in.take("COST")) {
+      in.next(); // these only guide PostgreSQL's planner
+    } else {
+      in.expectAny("CALLED ON NULL INPUT", "SECURITY INVOKER", "LEAKPROOF", "NOT LEAKPROOF");
     }
-    if (!name.equalsIgnoreCase("search_path")) {
-      throw SqlError.unsupported(verb + " " + name + " in a function", "set it in the session")
-          .at(at);
-    }
-    in.refuse("FROM CURRENT", "list the schemas");
-    in.expectAny("TO", "=");
-    return in.take("DEFAULT") ? Optional.empty() : Optional.of(in.list(() -> in.next().value()));
   }
 
   private RoutineAction.Signature signature() {
@@ -247,27 +205,12 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
         in.is("(") ? Optional.of(in.enclosedList(() -> parameter().type())) : Optional.empty());
   }
 
-  private RoutineAction alterFunction(RoutineAction.Signature function) {
-    if (in.take("RENAME", "TO")) {
-      return new RoutineAction.RenameFunction(function, List.of(in.name()));
+  private RoutineAction owned(RoutineAction.Signature function) {
+    if (!in.take("OWNER", "TO")) {
+      throw SqlError.unsupported("ALTER FUNCTION ... " + in.next().key(), "create it again");
     }
-    if (in.take("SET", "SCHEMA")) {
-      return new RoutineAction.RenameFunction(
-          function, List.of(in.name(), function.name().getLast()));
-    }
-    var changes = new ArrayList<UnaryOperator<FunctionSource.Options>>();
-    if (in.take("OWNER", "TO")) {
-      in.label();
-    } else {
-      do {
-        changes.add(option());
-      } while (!in.take("RESTRICT") && !in.isAtEnd());
-    }
-    return new RoutineAction.AlterFunction(
-        function,
-        old ->
-            changes.stream()
-                .reduce(old, (options, next) -> next.apply(options), (earlier, later) -> later));
+    in.label();
+    return new RoutineAction.AlterFunction(function, Optional.empty());
   }
 
   private String comment() {
@@ -334,10 +277,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
         in.takeAny("CASCADE", "RESTRICT");
         yield new RoutineAction.DropTrigger(name);
       }
-      case "ALTER" -> {
-        in.expect("RENAME", "TO");
-        yield new RoutineAction.RenameTrigger(name, in.name());
-      }
+      case "ALTER" -> throw SqlError.unsupported("ALTER TRIGGER", "drop it, and create it again");
       default -> new RoutineAction.CommentOnTrigger(name, comment());
     };
   }

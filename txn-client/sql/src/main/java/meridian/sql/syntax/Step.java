@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A statement of a [Program]. The parser reduces CASE, WHILE, ASSERT, NOTIFY and GET DIAGNOSTICS
+/// A statement of a [Program]. The parser reduces CASE, WHILE, NOTIFY and GET DIAGNOSTICS
 /// to these. An absent label is empty.
 public sealed interface Step {
   /// A step with its line in the program's text.
@@ -15,8 +15,8 @@ public sealed interface Step {
       String label, List<Declaration> declarations, List<Step> body, List<Handler> handlers)
       implements Step {}
 
-  /// An assignment to a variable, a field, or an element of either.
-  record Assign(List<String> target, Optional<Fragment> index, Fragment value) implements Step {}
+  /// An assignment to a variable or a field.
+  record Assign(List<String> target, Fragment value) implements Step {}
 
   /// IF. It runs the first branch whose condition holds.
   record If(List<Branch> branches, List<Step> otherwise) implements Step {}
@@ -46,7 +46,7 @@ public sealed interface Step {
   record RaiseAgain() implements Step {}
 
   /// A statement whose rows are discarded.
-  record Perform(Command command) implements Step {}
+  record Perform(Fragment statement) implements Step {}
 
   /// A statement whose first row goes to variables. Without any, a static one must return no rows.
   record Run(Command command, List<List<String>> into, boolean isStrict) implements Step {}
@@ -69,7 +69,6 @@ public sealed interface Step {
       String name,
       Shape shape,
       boolean isConstant,
-      boolean isNotNull,
       Optional<Fragment> initial) {}
 
   /// How a declaration gives the type of its variable.

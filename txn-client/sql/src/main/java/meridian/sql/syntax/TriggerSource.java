@@ -24,10 +24,6 @@ public record TriggerSource(
     UPDATE
   }
 
-  public TriggerSource named(String other) {
-    return new TriggerSource(other, isBefore, events, columns, isForRow, condition, arguments);
-  }
-
   public TriggerSource reading(List<String> otherColumns, Optional<String> otherCondition) {
     return new TriggerSource(
         name, isBefore, events, otherColumns, isForRow, otherCondition, arguments);

@@ -69,7 +69,7 @@ public final class CatalogFunctions {
   }
 
   public static @Nullable String pgGetFunctionIdentityArguments(long oid) {
-    return definition("pg_proc", oid, RoutineRows.IDENTITY_ARGUMENTS);
+    return definition("pg_proc", oid, RoutineRows.ARGUMENTS);
   }
 
   public static @Nullable String pgGetFunctionResult(long oid) {

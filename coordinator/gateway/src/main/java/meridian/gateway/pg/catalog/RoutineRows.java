@@ -15,7 +15,6 @@ import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.TriggerSource;
 import meridian.sql.syntax.TypeName;
 import org.h2.value.ValueVarbinary;
@@ -24,8 +23,7 @@ import org.h2.value.ValueVarbinary;
 record RoutineRows(RowCollector rows, VisibleNames names) {
   // The parts of a function's definition.
   static final int ARGUMENTS = 1;
-  static final int IDENTITY_ARGUMENTS = 2;
-  static final int RESULT = 3;
+  static final int RESULT = 2;
 
   // The parts of a trigger's.
   static final int PRETTY = 1;
@@ -59,34 +57,21 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
                 "prolang",
                 rows.find("pg_language", "lanname", source.isSql() ? "sql" : "plpgsql").oid())
             .set("procost", 100)
-            .set("proisstrict", source.options().isStrict())
-            .set(
-                "provolatile",
-                source.options().volatility().name().substring(0, 1).toLowerCase(Locale.ROOT))
+            .set("proisstrict", source.isStrict())
+            .set("provolatile", source.volatility().name().substring(0, 1).toLowerCase(Locale.ROOT))
             .set("proparallel", "u")
             .set("pronargs", parameters.size())
-            .set(
-                "pronargdefaults",
-                parameters.stream().filter(one -> one.initial().isPresent()).count())
             .set("prosrc", source.body())
             .definedAs(
                 List.of(
                     source.sql(name.sql()) + "\n",
-                    source.arguments(true, this::shownType),
-                    source.arguments(false, this::shownType),
+                    source.arguments(this::shownType),
                     shownType(source.result())));
     row.set("prorettype", type(row, source.result()))
         .set("proargtypes", source.types().stream().map(type -> type(row, type)).toArray());
     if (parameters.stream().anyMatch(one -> !one.name().isEmpty())) {
       row.set("proargnames", parameters.stream().map(FunctionSource.Parameter::name).toArray());
     }
-    source
-        .options()
-        .searchPath()
-        .map(
-            path ->
-                path.stream().map(Identifiers::quotedIfNeeded).collect(Collectors.joining(", ")))
-        .ifPresent(path -> row.set("proconfig", new Object[] {"search_path=" + path}));
     rows.dependency(row, 'n', "pg_namespace", schema);
     rows.comment(row, 0, function.comment());
   }
@@ -142,17 +127,10 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
         rows.add("pg_trigger")
             .set("oid", CatalogRows.oid(trigger))
             .set("tgrelid", CatalogRows.oid(table))
-            .set("tgparentid", 0)
             .set("tgname", source.name())
             .set("tgfoid", CatalogRows.oid(function))
             .set("tgtype", type)
             .set("tgenabled", trigger.isEnabled() ? "O" : "D")
-            .set("tgisinternal", false)
-            .set("tgconstrrelid", 0)
-            .set("tgconstrindid", 0)
-            .set("tgconstraint", 0)
-            .set("tgdeferrable", false)
-            .set("tginitdeferred", false)
             .set("tgnargs", source.arguments().size())
             .set(
                 "tgattr",
