@@ -57,10 +57,6 @@ final class Parameters {
     this.values = values;
   }
 
-  static Parameters of(List<Value> values) {
-    return new Parameters(values.toArray(Value[]::new));
-  }
-
   Parameters copy() {
     var copy = new Parameters(values.clone());
     copy.instants.putAll(instants);

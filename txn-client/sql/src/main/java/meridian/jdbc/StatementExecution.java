@@ -77,24 +77,6 @@ record StatementExecution(
   }
 
   Result one(H2Statement statement, Parameters values, boolean mayStream) throws SQLException {
-    try {
-      return run(statement, values, mayStream);
-    } catch (SessionCall call) {
-      if (session.profile() == Profile.GATEWAY) {
-        throw call; // a gateway runs more kinds of statements
-      }
-      var program = new SessionProgram(this, statement.settings());
-      Value value = program.atomically(() -> call.run(session.routines().stack(), program));
-      StatementText query = StatementText.of(call.result(), Profile.GATEWAY);
-      return run(
-          new H2Statement(session, query, statement.settings()),
-          Parameters.of(List.of(value)),
-          false);
-    }
-  }
-
-  private Result run(H2Statement statement, Parameters values, boolean mayStream)
-      throws SQLException {
     if (!statement.actions().isEmpty()) {
       return atomically(statement.actions(), values);
     }
@@ -217,15 +199,6 @@ record StatementExecution(
   }
 
   private Outcome control(H2Statement statement, ClassifiedStatement plan) throws SQLException {
-    if (plan.control().orElseThrow() instanceof Control.Do(String body)
-        && request.expected() != Expected.ROWS) {
-      var program = new SessionProgram(this, statement.settings());
-      return program.atomically(
-          () -> {
-            session.routines().stack().block(program, body);
-            return Outcome.NOTHING;
-          });
-    }
     Optional<String> query = session.control(plan);
     if (query.isEmpty() && request.expected() == Expected.ROWS) {
       throw noRows();

@@ -55,7 +55,7 @@ record ControlStatements(
       case Control.Restart restart -> restartSequence(plan, restart);
       case Control.Begin begin -> begin(begin);
       case Control.Do block ->
-          throw new SQLException("DO runs only through a JDBC statement or a gateway", "0A000");
+          throw new SQLException("DO is not supported by this driver: use a gateway", "0A000");
       case Control.Commit() -> session.commit();
       case Control.Rollback() -> session.rollback();
       case Control.Savepoint(String name) -> session.savepoint(name);

@@ -46,6 +46,8 @@ final class PgPrograms implements Host, Routines.Gateway {
   /// The commands of the running program, by their text.
   private final Map<String, Command> commands = new HashMap<>();
 
+  private long savepoints;
+
   PgPrograms(
       PgSession session,
       SqlSession sql,
@@ -145,7 +147,8 @@ final class PgPrograms implements Host, Routines.Gateway {
 
   @Override
   public Savepoint savepoint() throws SQLException {
-    return session.transaction().protect(sql.routines().stack().savepointName());
+    savepoints++; // after an error that no handler takes, earlier names remain
+    return session.transaction().protect("meridian: program " + savepoints);
   }
 
   @Override

@@ -45,7 +45,7 @@ class ProgramsTest {
   private static void compare(Connection meridian, boolean isGateway) throws Exception {
     assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
     List<String> script =
-        script().stream().filter(one -> isGateway || !one.endsWith("-- gateway")).toList();
+        script().stream().filter(one -> isGateway || !one.matches("do .*|.*-- gateway")).toList();
     List<String> expected;
     try (var server = new Postgres(Postgres.programs().orElseThrow());
         Connection postgres = server.connect()) {

@@ -178,9 +178,10 @@ class TriggersTest {
   void aLoopCanBeCancelled() throws Exception {
     String loop = "loop begin null; exception when others then null; end; end loop;";
     Local.each(driver, function("spin", loop), trigger("after insert", "spin"));
+    String insert = "insert into item values (1, 1)";
     for (Connection connection : List.of(client, driver)) {
       for (String sql :
-          List.of("do $$ begin " + loop + " end $$", "insert into item values (1, 1)")) {
+          connection.equals(client) ? List.of("do $$ begin " + loop + " end $$", insert) : List.of(insert)) {
         try (Statement statement = connection.createStatement()) {
           statement.setQueryTimeout(1);
           assertEquals(
@@ -193,15 +194,9 @@ class TriggersTest {
   }
 
   @Test
-  void aFailedBlockLeavesTheDriversTransactionAsItWas() throws Exception {
-    driver.setAutoCommit(false);
-    Local.each(driver, "insert into item values (1, 0)");
-    assertEquals(
-        "P0001",
-        Local.state(driver, "do $$ begin delete from item; drop table log; raise 'no'; end $$"));
-    driver.commit();
-    assertEquals(
-        "1 0", Local.rows(client, "select count(*), (select count(*) from log) from item"));
+  void theDriverRefusesDo() throws Exception {
+    assertEquals("0A000", Local.state(driver, "do $$ begin delete from total; end $$"));
+    assertEquals("0", firings());
   }
 
   @Test

@@ -142,7 +142,7 @@ final class NestedStatements implements Host {
     if (!new Fragment(key.sql).isData() && !text.verb().equals("TRUNCATE")) {
       throw new SQLException(
           text.verb()
-              + " is not supported within another statement: select the function by itself, or use DO",
+              + " is not supported within another statement: on a gateway, select the function by itself, or use DO",
           "0A000");
     }
     engine.useEnvironment(
@@ -238,12 +238,12 @@ final class NestedStatements implements Host {
 
   @Override
   public void checkCancelled() throws SQLException {
-    routines.checkCancelled();
     rounds = (rounds + 1) % UNCONFIRMED_ROUNDS_MAX;
     try {
+      engine.session().checkCanceled();
       speculativeRun().filter(any -> rounds == 0).ifPresent(SpeculativeRun::requireConfirmed);
-    } catch (DbException wrongGuess) {
-      throw wrongGuess.getSQLException();
+    } catch (DbException cancelledOrWrongGuess) {
+      throw cancelledOrWrongGuess.getSQLException();
     }
   }
 

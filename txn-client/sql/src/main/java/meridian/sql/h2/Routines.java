@@ -128,7 +128,7 @@ public final class Routines {
 
   private Value call(Definition.Routine function, List<Value> arguments) throws SQLException {
     Optional<ClassifiedStatement> plan = engine.triggers().plan();
-    if (!isNested()
+    if (gateway.isPresent() && !isNested()
         && plan.isPresent()
         && isSoleCall(plan.get())
         && new RoutineCatalog(engine.catalog()).needsSession(function)) {
@@ -182,14 +182,5 @@ public final class Routines {
   public void sendNotices() {
     gateway.ifPresent(client -> notices.forEach(client::notice));
     discardNotices();
-  }
-
-  /// Throws if the session's statement has been cancelled.
-  public void checkCancelled() throws SQLException {
-    try {
-      engine.session().checkCanceled();
-    } catch (DbException cancelled) {
-      throw cancelled.getSQLException();
-    }
   }
 }

@@ -33,7 +33,6 @@ public final class CallStack {
   private int depth;
   private int triggerDepth;
   private long startNanos;
-  private long savepoints;
 
   /// Runs the body of DO.
   public void block(Host host, String body) throws SQLException {
@@ -99,12 +98,6 @@ public final class CallStack {
     }
     throw new SQLException(
         "returned row structure does not match the structure of the triggering table", "42804");
-  }
-
-  /// Returns a new name for a savepoint. After an error that no handler takes, others remain.
-  public String savepointName() {
-    savepoints++;
-    return "meridian: program " + savepoints;
   }
 
   /// The result of `pg_trigger_depth`.
