@@ -1,4 +1,7 @@
 package meridian.sql.routine;
+import meridian.sql.syntax.Token;
+import meridian.sql.catalog.SearchPath;
+import java.util.stream.Collectors;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -199,5 +202,50 @@ record Evaluator(Host host, Program.Precedence precedence) {
         assign(target, i < row.fields().size() ? row.fields().get(i) : Datum.NULL);
       }
     }
+  }
+
+  /// Creates a variable. Its type is resolved each time, since tables may change.
+  void declare(Step.Declaration declaration, Variables variables) throws SQLException {
+    Datum initial =
+        declaration.initial().isPresent()
+            ? value(declaration.initial().get(), variables)
+            : Datum.NULL;
+    Datum blank =
+        switch (declaration.shape()) {
+          case Step.Shape.Named(String type, List<String> parts) ->
+              isRelation(type, parts)
+                  ? selected("*", parts)
+                  : new Datum.Scalar(type, ValueNull.INSTANCE);
+          case Step.Shape.Like(List<String> name) -> like(name, variables);
+          case Step.Shape.RowOf(List<String> table) -> selected("*", table);
+          case Step.Shape.AnyRow() -> Datum.Composite.UNASSIGNED;
+          case Step.Shape.Inferred() -> initial;
+        };
+    Variables.Variable variable = variables.declare(declaration.name(), blank);
+    variable.takesAnyRow = declaration.shape() instanceof Step.Shape.AnyRow;
+    assign(new Variables.Slot(variable, -1), initial);
+    variable.isConstant = declaration.isConstant();
+  }
+
+  private boolean isRelation(String type, List<String> parts) {
+    SearchPath path = host.searchPath();
+    return !FunctionTypes.isBuiltIn(type)
+        && !type.contains("(")
+        && !parts.isEmpty()
+        && path.catalog().named(path.relation(parts)).isPresent();
+  }
+
+  private Datum like(List<String> name, Variables variables) throws SQLException {
+    return name.size() == 1 || variables.find(name).isPresent()
+        ? variables.require(name).value()
+        : selected(Token.quoted(name.getLast()), name.subList(0, name.size() - 1))
+            .fields()
+            .getFirst();
+  }
+
+  private Datum.Composite selected(String columns, List<String> table) throws SQLException {
+    String name = table.stream().map(Token::quoted).collect(Collectors.joining("."));
+    return row(
+        host.run("SELECT " + columns + " FROM " + name + " WHERE FALSE", List.of()), 0);
   }
 }

@@ -87,7 +87,7 @@ final class Interpreter {
         return block(block, variables.inner(block.label()));
       }
       case Step.If choice -> {
-        return run(chosen(choice, variables), variables);
+        return run(evaluator.holds(choice.condition(), variables) ? choice.then() : choice.otherwise(), variables);
       }
       case Step.Loop loop -> {
         return loop(loop, variables.inner(loop.label()));
@@ -113,15 +113,6 @@ final class Interpreter {
       case Step.Run statement -> statement(statement, variables);
     }
     return Optional.empty();
-  }
-
-  private List<Step> chosen(Step.If choice, Variables variables) throws SQLException {
-    for (Step.Branch branch : choice.branches()) {
-      if (evaluator.holds(branch.condition(), variables)) {
-        return branch.body();
-      }
-    }
-    return choice.otherwise();
   }
 
   private void statement(Step.Run step, Variables variables) throws SQLException {
@@ -231,7 +222,7 @@ final class Interpreter {
 
   private Optional<Step> block(Step.Block block, Variables variables) throws SQLException {
     for (Step.Declaration declaration : block.declarations()) {
-      new Declarations(evaluator, variables).declare(declaration);
+      evaluator.declare(declaration, variables);
     }
     Optional<Step> jump =
         block.handlers().isEmpty() ? run(block.body(), variables) : protect(block, variables);

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class ProgramParser {
   private static final String MANUAL = "see docs/sql/triggers.md";
   private static final String CASE_OPERAND = "case operand";
-  private static final Step NOTHING = new Step.If(List.of(), List.of());
+  private static final Step NOTHING = new Step.Block("", List.of(), List.of(), List.of());
   private static final Set<String> ENDS = Token.words("END ELSE ELSIF ELSEIF WHEN EXCEPTION");
   private static final Set<String> TRANSACTIONS =
       Token.words("COMMIT ROLLBACK SAVEPOINT RELEASE START ABORT");
@@ -122,10 +122,7 @@ final class ProgramParser {
 
   private Step.Declaration declaration() {
     String name = in.label();
-    if (in.take("ALIAS", "FOR")) {
-      return new Step.Declaration(
-          name, new Step.Shape.Alias(text.target()), false, Optional.empty());
-    }
+    in.refuse("ALIAS FOR", "name the parameter");
     if (in.peek().isAny(Set.of("CURSOR", "SCROLL", "REFCURSOR")) || in.is("NO", "SCROLL")) {
       throw cursor();
     }
@@ -206,15 +203,9 @@ final class ProgramParser {
         if (!STATEMENTS.contains(verb)) {
           throw in.expected("a statement that PL/pgSQL supports");
         }
-        ProgramText.Cut cut = text.statement();
-        yield new Step.Run(
-            new Step.Command(cut.statement(), false, List.of()), cut.into(), cut.isStrict());
+        yield text.statement();
       }
     };
-  }
-
-  private static Step when(Fragment condition, Step step) {
-    return new Step.If(List.of(new Step.Branch(condition, List.of(step))), List.of());
   }
 
   private static Fragment literal(String value) {
@@ -239,43 +230,40 @@ final class ProgramParser {
   }
 
   private Step choice() {
-    var branches = new ArrayList<Step.Branch>();
-    do {
-      branches.add(branch(text.expression("THEN")));
-    } while (!in.takeAny("ELSIF", "ELSEIF").isEmpty());
+    Fragment condition = text.expression("THEN");
+    in.expect("THEN");
+    List<Step> then = steps();
+    if (!in.takeAny("ELSIF", "ELSEIF").isEmpty()) {
+      return new Step.If(condition, then, List.of(in.nested(this::choice)));
+    }
     List<Step> otherwise = in.after("ELSE", this::steps).orElse(List.of());
     in.expect("END", "IF");
-    return new Step.If(branches, otherwise);
+    return new Step.If(condition, then, otherwise);
   }
 
-  private Step.Branch branch(Fragment condition) {
+  /// Reads the remaining branches of CASE.
+  private List<Step> branches(boolean hasOperand) {
+    if (!in.take("WHEN")) {
+      Step notFound = new Step.Raise("EXCEPTION", List.of("case not found"), List.of(), Map.of("ERRCODE", literal("20000")));
+      return in.after("ELSE", this::steps).orElse(List.of(notFound));
+    }
+    String written = text.until("THEN");
+    String test = hasOperand ? Token.quoted(CASE_OPERAND) + " IN (" + written + ")" : written;
     in.expect("THEN");
-    return new Step.Branch(condition, steps());
+    Fragment condition = text.noted(Fragment.ofExpression(test));
+    return List.of(new Step.If(condition, steps(), in.nested(() -> branches(hasOperand))));
   }
 
   private Step caseChoice() {
     Optional<Fragment> operand =
         in.is("WHEN") ? Optional.empty() : Optional.of(text.expression("WHEN"));
-    var branches = new ArrayList<Step.Branch>();
-    do {
-      in.expect("WHEN");
-      String test = text.until("THEN");
-      branches.add(
-          branch(
-              text.noted(
-                  Fragment.ofExpression(
-                      operand.isEmpty()
-                          ? test
-                          : Token.quoted(CASE_OPERAND) + " IN (" + test + ")"))));
-    } while (in.is("WHEN"));
-    Step notFound = new Step.Raise("EXCEPTION", List.of("case not found"), List.of(), Map.of("ERRCODE", literal("20000")));
-    List<Step> otherwise = in.after("ELSE", this::steps).orElse(List.of(notFound));
+    List<Step> body = branches(operand.isPresent());
     in.expect("END", "CASE");
     return new Step.Block(
         "",
         List.of(
             new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, operand)),
-        List.of(new Step.If(branches, otherwise)),
+        body,
         List.of());
   }
 
@@ -285,7 +273,7 @@ final class ProgramParser {
     if (in.take("WHILE")) {
       body.add(
           new Step.If(
-              List.of(new Step.Branch(text.expression("LOOP"), List.of())),
+              text.expression("LOOP"), List.of(),
               List.of(new Step.Leave(true, ""))));
     } else if (in.take("FOREACH")) {
       List<String> into = text.target();
@@ -355,7 +343,7 @@ final class ProgramParser {
       throw new SqlError("42601", "EXIT or CONTINUE is not within a matching loop or block");
     }
     var leave = new Step.Leave(isExit, label);
-    return in.take("WHEN") ? when(text.expression(), leave) : leave;
+    return in.take("WHEN") ? new Step.If(text.expression(), List.of(leave), List.of()) : leave;
   }
 
   private Step returned() {
@@ -438,8 +426,7 @@ final class ProgramParser {
     String channel = Token.literal(in.label());
     String payload = in.take(",") ? in.next().sql() : "''";
     // Unlike PERFORM, it leaves FOUND as it is.
-    return when(
-        text.noted(Fragment.ofExpression("pg_notify(" + channel + ", " + payload + ") IS NULL")),
-        NOTHING);
+    Fragment call = Fragment.ofExpression("pg_notify(" + channel + ", " + payload + ") IS NULL");
+    return new Step.If(text.noted(call), List.of(), List.of());
   }
 }

@@ -17,9 +17,6 @@ final class ProgramText {
   /// The offset up to which `line` counts the line breaks.
   private int counted;
 
-  /// A statement without its INTO clause, and what that clause says.
-  record Cut(Fragment statement, List<List<String>> into, boolean isStrict) {}
-
   ProgramText(String text) {
     this.text = text;
     this.in = new Tokens(Lexer.tokens(text, Profile.GATEWAY), Profile.GATEWAY);
@@ -81,19 +78,18 @@ final class ProgramText {
     return mayHaveDot && text.startsWith("..", token.end() - 1) ? token.end() - 1 : -1;
   }
 
-  /// Reads an SQL statement.
-  Cut statement() {
+  /// Reads an SQL statement, and takes its INTO clause out.
+  Step statement() {
     int start = in.offset();
     boolean mayHaveInto = in.peek().isAny(Token.words("SELECT WITH INSERT UPDATE DELETE VALUES ("));
     skipTo(
         token -> mayHaveInto && token.is("INTO") && !in.peek(-1).isAny(Set.of("INSERT", "MERGE")));
     String head = text.substring(start, in.peek(-1).end());
-    if (!in.take("INTO")) {
-      return new Cut(noted(new Fragment(head)), List.of(), false);
-    }
-    boolean isStrict = in.take("STRICT");
-    List<List<String>> into = in.list(this::target);
-    return new Cut(noted(new Fragment(in.is(";") ? head : head + " " + until())), into, isStrict);
+    boolean hasInto = in.take("INTO");
+    boolean isStrict = hasInto && in.take("STRICT");
+    List<List<String>> into = hasInto ? in.list(this::target) : List.of();
+    Fragment sql = noted(new Fragment(in.is(";") ? head : head + " " + until()));
+    return new Step.Run(new Step.Command(sql, false, List.of()), into, isStrict);
   }
 
   /// Reads the name of a variable or of its field.

@@ -18,8 +18,8 @@ public sealed interface Step {
   /// An assignment to a variable or a field.
   record Assign(List<String> target, Fragment value) implements Step {}
 
-  /// IF. It runs the first branch whose condition holds.
-  record If(List<Branch> branches, List<Step> otherwise) implements Step {}
+  /// IF. An ELSIF is another within `otherwise`.
+  record If(Fragment condition, List<Step> then, List<Step> otherwise) implements Step {}
 
   /// A loop of any kind.
   record Loop(String label, Range range, List<Step> body) implements Step {}
@@ -56,9 +56,6 @@ public sealed interface Step {
   /// @param arguments those of USING
   record Command(Fragment sql, boolean isDynamic, List<Fragment> arguments) {}
 
-  /// A branch of IF.
-  record Branch(Fragment condition, List<Step> body) {}
-
   /// An exception handler.
   ///
   /// @param states SQLSTATEs, or [Conditions#OTHERS]
@@ -87,9 +84,6 @@ public sealed interface Step {
 
     /// The type of the initial value.
     record Inferred() implements Shape {}
-
-    /// ALIAS FOR.
-    record Alias(List<String> variable) implements Shape {}
   }
 
   /// What a loop goes through.
