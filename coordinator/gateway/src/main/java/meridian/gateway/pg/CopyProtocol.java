@@ -1,4 +1,5 @@
 package meridian.gateway.pg;
+import meridian.sql.routine.Report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -144,7 +145,7 @@ record CopyProtocol(
       return Result.of("COPY " + loader.finish());
     } catch (SQLException failure) {
       failure.addSuppressed(
-          new ErrorResponses.Context("COPY " + copy.table().getLast() + ", " + loader.position()));
+          new Report.Context("COPY " + copy.table().getLast() + ", " + loader.position()));
       throw failure;
     }
   }

@@ -28,16 +28,7 @@ final class ErrorResponses {
           "TABLE", 't',
           "SCHEMA", 's');
 
-  /// The location of an error, attached to it as a suppressed exception.
-  static final class Context extends Exception {
-    private static final long serialVersionUID = 1;
-
-    Context(String where) {
-      super(where, null, false, false);
-    }
-  }
-
-  /// The position of an error in the client's text, attached in the same way.
+  /// The position of an error in the client's text, attached to it as a suppressed exception.
   static final class Position extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -51,11 +42,9 @@ final class ErrorResponses {
   static BackendMessage.Report of(
       BackendMessage.Severity severity, SQLException failure, Catalog catalog) {
     var fields = new TreeMap<Character, String>();
-    Stream.concat(
-            Stream.of(Report.context(failure)).filter(calls -> !calls.isEmpty()),
-            Stream.of(failure.getSuppressed())
-                .filter(Context.class::isInstance)
-                .map(Throwable::getMessage))
+    Stream.of(failure.getSuppressed())
+        .filter(Report.Context.class::isInstance)
+        .map(Throwable::getMessage)
         .forEach(where -> fields.merge('W', where, (inner, outer) -> inner + "\n" + outer));
     if (failure instanceof Report.Raised raised) {
       return of(severity, raised.report(), fields);

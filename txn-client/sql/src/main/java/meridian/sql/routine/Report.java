@@ -31,11 +31,11 @@ public record Report(String level, String state, String message, Map<String, Str
     }
   }
 
-  /// A call through which an error has passed, attached to it as a suppressed exception.
+  /// A call or a COPY through which an error has passed, attached to it as a suppressed exception.
   public static final class Context extends Exception {
     private static final long serialVersionUID = 1;
 
-    Context(String where) {
+    public Context(String where) {
       super(where, null, false, false);
     }
   }
@@ -53,13 +53,5 @@ public record Report(String level, String state, String message, Map<String, Str
                 ? h2.getOriginalMessage()
                 : (error.getCause() instanceof SqlError cause ? cause : error).getMessage()),
         Map.of());
-  }
-
-  /// Lists the calls through which an error has passed, innermost first.
-  public static String context(SQLException error) {
-    return Stream.of(error.getSuppressed())
-        .filter(Context.class::isInstance)
-        .map(Throwable::getMessage)
-        .collect(Collectors.joining("\n"));
   }
 }
