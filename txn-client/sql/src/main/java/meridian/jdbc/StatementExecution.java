@@ -13,12 +13,7 @@ import meridian.jdbc.H2Statement.Request;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
-import meridian.sql.routine.SessionCall;
-import meridian.sql.syntax.Control;
-import meridian.sql.syntax.Profile;
-import meridian.sql.syntax.StatementText;
 import org.h2.jdbc.JdbcConnection;
-import org.h2.value.Value;
 
 /// One call of an `execute` method: it runs statements through the session.
 ///

@@ -1,5 +1,4 @@
 package meridian.gateway.pg;
-import meridian.sql.routine.Report;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -33,6 +32,7 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.routine.Report;
 import org.h2.value.Value;
 
 /// The subprotocols of COPY FROM STDIN and COPY TO STDOUT.

@@ -134,8 +134,7 @@ class TriggersTest {
         function("odd", "return case when new.id % 2 = 1 then new end;"),
         function("note", "insert into log(note) select count(*) from item; return null;"),
         trigger("before insert", "odd"),
-        trigger("after insert", "note"),
-        "create trigger once after insert on item execute function tally()");
+        trigger("after insert", "note"));
     assertEquals(
         2,
         client
@@ -143,7 +142,6 @@ class TriggersTest {
             .getCopyAPI()
             .copyIn("copy item(id) from stdin", new StringReader("1\n2\n3\n")));
     assertEquals("2;2", Local.rows(driver, "select note from log"));
-    assertEquals("1", firings());
   }
 
   @Test
@@ -181,7 +179,9 @@ class TriggersTest {
     String insert = "insert into item values (1, 1)";
     for (Connection connection : List.of(client, driver)) {
       for (String sql :
-          connection.equals(client) ? List.of("do $$ begin " + loop + " end $$", insert) : List.of(insert)) {
+          connection.equals(client)
+              ? List.of("do $$ begin " + loop + " end $$", insert)
+              : List.of(insert)) {
         try (Statement statement = connection.createStatement()) {
           statement.setQueryTimeout(1);
           assertEquals(
@@ -216,6 +216,17 @@ class TriggersTest {
             List.of(f + plain + "as 'begin commit; end'", "COMMIT"),
             List.of(f + plain + "as 'begin return to_tsvector(1); end'", "to_tsvector"),
             List.of(function("f", "drop table log;"), "DROP in a trigger function"),
+            List.of(f + "(a int = 1) returns int return a", "DEFAULT"),
+            List.of(f + plain + "set search_path = a as 'begin end'", "search_path"),
+            List.of(function("f", "declare a alias for new; begin end;"), "ALIAS"),
+            List.of(function("f", "assert true;"), "ASSERT"),
+            List.of(function("f", "new.a[1] := 1;"), "subscript"),
+            List.of(function("f", "declare a int not null := 1; begin end;"), "NOT NULL"),
+            List.of(function("f", "get stacked diagnostics a = message_text;"), "STACKED"),
+            List.of("alter function note() rename to other", "RENAME"),
+            List.of("alter trigger t on item rename to other", "ALTER TRIGGER"),
+            List.of(trigger("after update of n", "note"), "UPDATE OF"),
+            List.of("create trigger t after insert on item execute function note()", "STATEMENT"),
             List.of(trigger("after truncate", "note"), "TRUNCATE"),
             List.of(trigger("instead of insert", "note"), "INSTEAD OF"),
             List.of("create constraint trigger t after insert on item", "CONSTRAINT TRIGGER"),

@@ -1,6 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.List;
 import java.util.Optional;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
@@ -54,31 +53,22 @@ final class RoutineCodec {
     out.text(trigger.table()).integer(trigger.function());
     out.text(source.name()).bool(source.isBefore());
     DefinitionCodec.writeAll(out, source.events(), event -> out.text(event.name()));
-    DefinitionCodec.writeAll(out, source.columns(), out::text);
-    out.bool(source.isForRow());
+    out.integer(0).bool(true);
     source.condition().ifPresentOrElse(out::text, out::nullValue);
     DefinitionCodec.writeAll(out, source.arguments(), out::text);
     out.bool(trigger.isEnabled()).text(trigger.comment());
   }
 
   static Definition.Trigger trigger(long number, TupleReader in) {
-    return new Definition.Trigger(
-        number,
-        in.text(),
-        in.integer(),
-        new TriggerSource(
-            in.text(),
-            in.bool(),
-            texts(in).stream().map(TriggerSource.Event::valueOf).toList(),
-            texts(in),
-            in.bool(),
-            in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
-            texts(in)),
-        in.bool(),
-        in.text());
-  }
-
-  private static List<String> texts(TupleReader in) {
-    return DefinitionCodec.readAll(in, in::text);
+    String table = in.text();
+    long function = in.integer();
+    String name = in.text();
+    boolean isBefore = in.bool();
+    var events = DefinitionCodec.readAll(in, () -> TriggerSource.Event.valueOf(in.text()));
+    requireAbsent(in.integer() == 0 && in.bool(), "UPDATE OF or FOR EACH STATEMENT");
+    Optional<String> condition = in.skipIfNull() ? Optional.empty() : Optional.of(in.text());
+    var source =
+        new TriggerSource(name, isBefore, events, condition, DefinitionCodec.readAll(in, in::text));
+    return new Definition.Trigger(number, table, function, source, in.bool(), in.text());
   }
 }

@@ -3,7 +3,6 @@ package meridian.sql.define;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
@@ -104,23 +103,20 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
         throw new SqlError("42702", "a trigger's WHEN must qualify " + row + " with OLD or NEW");
       }
       var without = row.equals("old") ? TriggerSource.Event.INSERT : TriggerSource.Event.DELETE;
-      if (!source.isForRow() || source.events().contains(without)) {
+      if (source.events().contains(without)) {
         throw new SqlError(
             "42P17",
             "%s trigger's WHEN condition cannot reference %s values"
-                .formatted(
-                    source.isForRow() ? without : "statement", row.toUpperCase(Locale.ROOT)));
+                .formatted(without, row.toUpperCase(Locale.ROOT)));
       }
     }
   }
 
-  /// The columns that a trigger names outside its function.
+  /// The columns that a trigger's condition names.
   private static List<String> columns(TriggerSource source) {
-    return Stream.concat(
-            source.columns().stream(),
-            source.condition().stream()
-                .flatMap(text -> Fragment.ofExpression(text).references().stream())
-                .flatMap(reference -> reference.parts().stream().skip(1)))
+    return source.condition().stream()
+        .flatMap(text -> Fragment.ofExpression(text).references().stream())
+        .flatMap(reference -> reference.parts().stream().skip(1))
         .toList();
   }
 
@@ -156,12 +152,7 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     for (SchemaAction action : change.bound().statement().actions()) {
       cascades |= action instanceof SchemaAction.DropColumn drop && drop.cascades();
       if (action instanceof SchemaAction.RenameColumn(String from, String to)) {
-        source =
-            source.reading(
-                source.columns().stream()
-                    .map(one -> one.equalsIgnoreCase(from) ? to : one)
-                    .toList(),
-                source.condition().map(text -> renamed(text, from, to)));
+        source = source.when(source.condition().map(text -> renamed(text, from, to)));
       }
     }
     for (String column : columns(source)) {

@@ -348,9 +348,7 @@ final class KvTable extends TableBase {
 
   @Override
   public void fire(SessionLocal session, int type, boolean beforeAction) {
-    if (beforeAction) {
-      ownTriggers.beforeStatement(type);
-    } else {
+    if (!beforeAction) {
       engine.writes().finish();
     }
   }

@@ -18,7 +18,6 @@ import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.Statement;
-import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueInteger;
 
@@ -77,8 +76,7 @@ public final class Routines {
     return statements.isRunning();
   }
 
-  /// Makes the AFTER triggers of a batch wait for [#endBatch], and its statement triggers fire
-  /// once.
+  /// Makes the AFTER triggers of a batch wait for [#endBatch].
   public void setBatchOneStatement(boolean on) {
     isBatchOneStatement = on;
   }
@@ -128,7 +126,8 @@ public final class Routines {
 
   private Value call(Definition.Routine function, List<Value> arguments) throws SQLException {
     Optional<ClassifiedStatement> plan = engine.triggers().plan();
-    if (gateway.isPresent() && !isNested()
+    if (gateway.isPresent()
+        && !isNested()
         && plan.isPresent()
         && isSoleCall(plan.get())
         && new RoutineCatalog(engine.catalog()).needsSession(function)) {

@@ -19,7 +19,6 @@ import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.routine.Firing;
 import meridian.sql.syntax.TriggerSource.Event;
 import meridian.sql.types.Type;
-import org.h2.api.Trigger;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintReferential;
 import org.h2.engine.SessionLocal;
@@ -85,11 +84,10 @@ final class TableTriggers {
     return !enabled().isEmpty();
   }
 
-  private List<Definition.Trigger> of(Event event, boolean isBefore, boolean isForRow) {
+  private List<Definition.Trigger> of(Event event, boolean isBefore) {
     return exist()
         ? enabled.stream()
-            .filter(
-                one -> one.source().isBefore() == isBefore && one.source().isForRow() == isForRow)
+            .filter(one -> one.source().isBefore() == isBefore)
             .filter(one -> one.source().events().contains(event))
             .toList()
         : List.of();
@@ -98,11 +96,11 @@ final class TableTriggers {
   /// Whether BEFORE triggers may change or skip rows. Updated and deleted rows are then written one
   /// by one, so that each firing sees the earlier ones; H2 would write them all at the end.
   boolean precede(Event event) {
-    return !of(event, true, true).isEmpty();
+    return !of(event, true).isEmpty();
   }
 
   boolean precedeAny() {
-    return enabled().stream().anyMatch(one -> one.source().isBefore() && one.source().isForRow());
+    return enabled().stream().anyMatch(one -> one.source().isBefore());
   }
 
   /// Converts a row that BEFORE triggers may still complete, so that NOT NULL does not apply yet.
@@ -121,40 +119,6 @@ final class TableTriggers {
     } finally {
       required.forEach(column -> column.setNullable(false));
     }
-  }
-
-  /// Fires or queues the statement triggers, when H2 begins a change.
-  ///
-  /// @param types H2's mask of the kinds of changes
-  void beforeStatement(int types) {
-    if (!exist()) {
-      return;
-    }
-    boolean mayUpdate =
-        engine.writes() instanceof Upsert upsert && upsert.updates() && !isCascading();
-    for (Event event : List.of(Event.INSERT, Event.UPDATE, Event.DELETE)) {
-      boolean occurs =
-          switch (event) {
-            case INSERT -> (types & Trigger.INSERT) != 0;
-            case UPDATE -> (types & Trigger.UPDATE) != 0 || mayUpdate;
-            case DELETE -> (types & Trigger.DELETE) != 0;
-          };
-      for (Definition.Trigger trigger : occurs ? enabled : List.<Definition.Trigger>of()) {
-        if (!trigger.source().isForRow() && trigger.source().events().contains(event)) {
-          unchecked(() -> announce(firing(trigger, event, null, null)));
-        }
-      }
-    }
-  }
-
-  private boolean announce(Firing firing) throws SQLException {
-    boolean fires = applies(firing) && engine.triggers().announce(firing);
-    if (fires && firing.trigger().source().isBefore()) {
-      engine.routines().fire(firing);
-    } else if (fires) {
-      engine.triggers().addStatement(firing);
-    }
-    return fires;
   }
 
   /// Fires the BEFORE triggers of a row, and returns whether they skip it.
@@ -215,9 +179,9 @@ final class TableTriggers {
 
   private boolean fireBefore(Event event, @Nullable Row old, @Nullable Row next)
       throws SQLException {
-    for (Definition.Trigger trigger : of(event, true, true)) {
+    for (Definition.Trigger trigger : of(event, true)) {
       Firing firing = firing(trigger, event, old, next);
-      if (applies(firing)) {
+      if (engine.routines().holds(firing)) {
         Optional<List<Value>> returned = engine.routines().fire(firing);
         if (returned.isEmpty()) {
           return false;
@@ -264,9 +228,9 @@ final class TableTriggers {
     boolean isUpserted = upserted.remove(next);
     Event event = event(old, next);
     for (Definition.Trigger trigger :
-        isUpserted ? List.<Definition.Trigger>of() : of(event, false, true)) {
+        isUpserted ? List.<Definition.Trigger>of() : of(event, false)) {
       Firing firing = firing(trigger, event, old, next);
-      if (unchecked(() -> applies(firing))) {
+      if (unchecked(() -> engine.routines().holds(firing))) {
         engine.triggers().addRow(firing, isCascading());
       }
     }
@@ -292,39 +256,6 @@ final class TableTriggers {
                 Stream.of(table.getVisibleColumns())
                     .map(column -> one.getValue(column.getColumnId()))
                     .toList());
-  }
-
-  /// Whether UPDATE OF and WHEN let a trigger fire.
-  private boolean applies(Firing firing) throws SQLException {
-    List<String> watched = firing.trigger().source().columns();
-    if (firing.event() == Event.UPDATE && !watched.isEmpty()) {
-      List<String> assigned = assigned(firing);
-      if (watched.stream().noneMatch(one -> assigned.stream().anyMatch(one::equalsIgnoreCase))) {
-        return false;
-      }
-    }
-    return engine.routines().holds(firing);
-  }
-
-  /// Returns the columns that an update sets. A cascade or a generated column has no SET clause, so
-  /// there a changed value counts.
-  private List<String> assigned(Firing firing) throws SQLException {
-    var names = new ArrayList<String>();
-    if (!isCascading()) {
-      names.addAll(engine.triggers().assignedColumns(table.getName(), engine.searchPath()));
-    }
-    Column[] visible = table.getVisibleColumns();
-    for (int i = 0; i < visible.length; i++) {
-      int index = i;
-      if ((isCascading() || visible[i].isGenerated())
-          && !firing
-              .old()
-              .map(row -> row.get(index))
-              .equals(firing.next().map(row -> row.get(index)))) {
-        names.add(visible[i].getName());
-      }
-    }
-    return names;
   }
 
   /// H2 would take some errors of a trigger for its own, such as a duplicate key.

@@ -140,10 +140,6 @@ final class Upsert extends WriteStrategy {
         "table %s has no unique constraint %s".formatted(table.getName(), constraint), "42704");
   }
 
-  boolean updates() {
-    return update.isPresent();
-  }
-
   @Override
   void begin(IntFunction<Value> values) {
     parameters = values;

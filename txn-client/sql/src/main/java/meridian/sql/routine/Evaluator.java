@@ -1,7 +1,4 @@
 package meridian.sql.routine;
-import meridian.sql.syntax.Token;
-import meridian.sql.catalog.SearchPath;
-import java.util.stream.Collectors;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -11,17 +8,16 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import meridian.sql.catalog.SearchPath;
 import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.Program;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Step;
+import meridian.sql.syntax.Token;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
-import org.h2.engine.Constants;
-import org.h2.value.Value;
-import org.h2.value.ValueArray;
 import org.h2.value.ValueNull;
 import org.h2.value.ValueRow;
 
@@ -245,7 +241,6 @@ record Evaluator(Host host, Program.Precedence precedence) {
 
   private Datum.Composite selected(String columns, List<String> table) throws SQLException {
     String name = table.stream().map(Token::quoted).collect(Collectors.joining("."));
-    return row(
-        host.run("SELECT " + columns + " FROM " + name + " WHERE FALSE", List.of()), 0);
+    return row(host.run("SELECT " + columns + " FROM " + name + " WHERE FALSE", List.of()), 0);
   }
 }

@@ -17,8 +17,8 @@ import org.h2.value.ValueVarchar;
 /// An event for which a trigger fires.
 ///
 /// @param columns those of the rows
-/// @param old the row before an UPDATE or DELETE, for a row trigger
-/// @param next the row after an INSERT or UPDATE, for a row trigger
+/// @param old the row before an UPDATE or DELETE
+/// @param next the row after an INSERT or UPDATE
 public record Firing(
     Definition.Trigger trigger,
     TriggerSource.Event event,
@@ -41,7 +41,7 @@ public record Firing(
     Map.of(
             "tg_name", source.name(),
             "tg_when", source.timing(),
-            "tg_level", source.level(),
+            "tg_level", "ROW",
             "tg_op", event.name(),
             "tg_table_name", table.name(),
             "tg_relname", table.name(),

@@ -1,5 +1,4 @@
 package meridian.sql.routine;
-import java.util.stream.Stream;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -8,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.sql.syntax.Conditions;
 import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.Program;
@@ -87,7 +87,9 @@ final class Interpreter {
         return block(block, variables.inner(block.label()));
       }
       case Step.If choice -> {
-        return run(evaluator.holds(choice.condition(), variables) ? choice.then() : choice.otherwise(), variables);
+        return run(
+            evaluator.holds(choice.condition(), variables) ? choice.then() : choice.otherwise(),
+            variables);
       }
       case Step.Loop loop -> {
         return loop(loop, variables.inner(loop.label()));
@@ -101,7 +103,8 @@ final class Interpreter {
       }
       case Step.ReturnFirst(Fragment query) ->
           result = Optional.of(evaluator.first(evaluator.run(query, variables)));
-      case Step.Assign(List<String> target, Fragment value) -> evaluator.assign(variables.require(target), evaluator.value(value, variables));
+      case Step.Assign(List<String> target, Fragment value) ->
+          evaluator.assign(variables.require(target), evaluator.value(value, variables));
       case Step.Raise raise -> raise(raise, variables);
       case Step.RaiseAgain() ->
           throw handled.orElseGet(
@@ -109,7 +112,8 @@ final class Interpreter {
                   new SQLException(
                       "RAISE without parameters cannot be used outside an exception handler",
                       "0Z002"));
-      case Step.Perform(Fragment statement) -> count(evaluator.run(statement, variables), statement.isData());
+      case Step.Perform(Fragment statement) ->
+          count(evaluator.run(statement, variables), statement.isData());
       case Step.Run statement -> statement(statement, variables);
     }
     return Optional.empty();

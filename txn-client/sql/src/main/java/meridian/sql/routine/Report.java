@@ -3,8 +3,6 @@ package meridian.sql.routine;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import meridian.sql.syntax.Conditions;
 import meridian.sql.syntax.SqlError;
 import org.h2.jdbc.JdbcException;

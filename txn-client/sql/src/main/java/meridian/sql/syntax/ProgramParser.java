@@ -244,7 +244,12 @@ final class ProgramParser {
   /// Reads the remaining branches of CASE.
   private List<Step> branches(boolean hasOperand) {
     if (!in.take("WHEN")) {
-      Step notFound = new Step.Raise("EXCEPTION", List.of("case not found"), List.of(), Map.of("ERRCODE", literal("20000")));
+      Step notFound =
+          new Step.Raise(
+              "EXCEPTION",
+              List.of("case not found"),
+              List.of(),
+              Map.of("ERRCODE", literal("20000")));
       return in.after("ELSE", this::steps).orElse(List.of(notFound));
     }
     String written = text.until("THEN");
@@ -261,8 +266,7 @@ final class ProgramParser {
     in.expect("END", "CASE");
     return new Step.Block(
         "",
-        List.of(
-            new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, operand)),
+        List.of(new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, operand)),
         body,
         List.of());
   }
@@ -271,10 +275,7 @@ final class ProgramParser {
     var body = new ArrayList<Step>();
     Step.Range range = new Step.Range.Endless();
     if (in.take("WHILE")) {
-      body.add(
-          new Step.If(
-              text.expression("LOOP"), List.of(),
-              List.of(new Step.Leave(true, ""))));
+      body.add(new Step.If(text.expression("LOOP"), List.of(), List.of(new Step.Leave(true, ""))));
     } else if (in.take("FOREACH")) {
       List<String> into = text.target();
       in.refuse("SLICE", "arrays have one dimension");

@@ -232,8 +232,8 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     in.refuse("INSTEAD OF", "views cannot be changed");
     boolean isBefore = in.expectAny("BEFORE", "AFTER").equals("BEFORE");
     var events = EnumSet.noneOf(TriggerSource.Event.class);
-    List<String> columns = List.of();
     do {
+      in.refuse("UPDATE OF", "compare OLD and NEW in WHEN");
       if (in.is("TRUNCATE")) {
         throw SqlError.unsupported("a trigger on TRUNCATE", MANUAL).at(in.offset());
       }
@@ -241,20 +241,12 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       if (!events.add(event)) {
         throw new SqlError("42601", "duplicate trigger events specified").at(in.offset());
       }
-      if (event == TriggerSource.Event.UPDATE && in.take("OF")) {
-        columns = in.list(in::name);
-        if (Set.copyOf(columns).size() < columns.size()) {
-          throw new SqlError("42701", "UPDATE OF names a column more than once");
-        }
-      }
     } while (in.take("OR"));
     in.expect("ON");
     out.subject(false);
     in.refuse("REFERENCING", "use FOR EACH ROW");
-    boolean isForRow = false;
-    if (in.take("FOR")) {
-      in.take("EACH");
-      isForRow = in.expectAny("ROW", "STATEMENT").equals("ROW");
+    if (in.takeAny("FOR EACH ROW", "FOR ROW").isEmpty()) {
+      throw SqlError.unsupported("a trigger FOR EACH STATEMENT", "write FOR EACH ROW");
     }
     Optional<String> condition = in.after("WHEN", () -> in.enclosed(this::expression));
     in.refuse("BEGIN", "a trigger executes a function");
@@ -262,8 +254,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     List<String> function = in.qualifiedName();
     List<String> arguments = in.enclosedList(() -> in.next().value());
     return new RoutineAction.CreateTrigger(
-        new TriggerSource(
-            name, isBefore, List.copyOf(events), columns, isForRow, condition, arguments),
+        new TriggerSource(name, isBefore, List.copyOf(events), condition, arguments),
         function,
         replaces);
   }

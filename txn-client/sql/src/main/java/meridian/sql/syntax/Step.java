@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A statement of a [Program]. The parser reduces CASE, WHILE, NOTIFY and GET DIAGNOSTICS
-/// to these. An absent label is empty.
+/// A statement of a [Program]. The parser reduces CASE, WHILE, NOTIFY and GET DIAGNOSTICS to these.
+/// An absent label is empty.
 public sealed interface Step {
   /// A step with its line in the program's text.
   record Located(int line, Step step) implements Step {}
@@ -62,11 +62,7 @@ public sealed interface Step {
   record Handler(List<String> states, List<Step> body) {}
 
   /// The declaration of a variable.
-  record Declaration(
-      String name,
-      Shape shape,
-      boolean isConstant,
-      Optional<Fragment> initial) {}
+  record Declaration(String name, Shape shape, boolean isConstant, Optional<Fragment> initial) {}
 
   /// How a declaration gives the type of its variable.
   sealed interface Shape {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.gateway.pg.wire.PgType;
-import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.RoutineCatalog;
@@ -110,7 +109,7 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
     TriggerSource source = trigger.source();
     TableDefinition table = names.catalog().table(trigger.table()).orElseThrow();
     var function = (Definition.Routine) names.catalog().get(trigger.function());
-    int type = (source.isForRow() ? 1 : 0) | (source.isBefore() ? 2 : 0);
+    int type = source.isBefore() ? 3 : 1; // the lowest bit means FOR EACH ROW
     for (TriggerSource.Event event : source.events()) {
       type |=
           switch (event) {
@@ -119,7 +118,6 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
             case UPDATE -> 16;
           };
     }
-    List<ColumnDefinition> columns = CatalogRows.columns(table);
     String arguments =
         source.arguments().stream().map(one -> one + '\0').collect(Collectors.joining());
     String called = shown(function, names);
@@ -132,11 +130,7 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
             .set("tgtype", type)
             .set("tgenabled", trigger.isEnabled() ? "O" : "D")
             .set("tgnargs", source.arguments().size())
-            .set(
-                "tgattr",
-                source.columns().stream()
-                    .map(name -> columns.indexOf(table.columnNamed(name).orElseThrow()) + 1)
-                    .toArray())
+            .set("tgattr", new Object[0])
             .set("tgargs", ValueVarbinary.get(arguments.getBytes(StandardCharsets.UTF_8)))
             .definedAs(
                 List.of(
