@@ -219,6 +219,11 @@ class TriggersTest {
             List.of(f + "(a int = 1) returns int return a", "DEFAULT"),
             List.of(f + plain + "set search_path = a as 'begin end'", "search_path"),
             List.of(function("f", "declare a alias for new; begin end;"), "ALIAS"),
+            List.of("do '#variable_conflict use_column begin end'", "VARIABLE_CONFLICT"),
+            List.of("comment on trigger t on item is 'a'", "COMMENT ON TRIGGER"),
+            List.of(
+                "create trigger t after update on item for each row when (new.n > 0) execute function note(); alter table item rename n to m",
+                "renaming a column"),
             List.of(function("f", "assert true;"), "ASSERT"),
             List.of(function("f", "new.a[1] := 1;"), "subscript"),
             List.of(function("f", "declare a int not null := 1; begin end;"), "NOT NULL"),

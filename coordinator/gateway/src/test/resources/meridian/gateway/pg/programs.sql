@@ -24,7 +24,6 @@ do $$ declare a int; begin update log set what = what returning n into a; end $$
 do $$ declare a int; begin update log set what = what; get diagnostics a = row_count; perform 1 from log where false; raise notice '% %', a, found; end $$
 do $$ begin select 1; end $$
 do $$ declare n int := 1; begin perform 1 from log where n = 1; end $$
-do $$ #variable_conflict use_column declare n int := 0; begin perform 1 from log where n = 1; raise notice '%', found; end $$
 do $$ declare n int := 9; total int; begin select count(*) as total into total from log where log.n < 9 order by total; raise notice '%', total; end $$
 do $$ declare a int; r record; begin execute 'select $1 + $2' into a using 1, 2; raise notice '%', a; for r in execute format('select %I as x from log where n = $1', 'what') using 1 loop raise notice '%', r.x; end loop; end $$
 do $$ begin execute null; end $$
@@ -163,7 +162,7 @@ drop table thing
 -- Conditions, arguments and order
 create table t(id int primary key, a int, b int)
 create function tell() returns trigger language plpgsql as $$ begin raise notice '% % % % % % % % %', tg_name, tg_when, tg_level, tg_op, tg_table_schema, tg_nargs, tg_argv[0], old, new; return coalesce(new, old); end $$
-create trigger z before update on t for each row when (new.a > 0) execute function tell('x', 1)
+create trigger z before update on t for each row execute function tell('x', 1)
 create trigger y before update on t for each row when (old.* is distinct from new.*) execute function tell()
 create trigger x after update on t for each row when (new.b > old.b and pg_trigger_depth() = 0) execute function tell(word)
 create trigger s before insert or update or delete on t for each row execute function tell()
@@ -180,7 +179,6 @@ alter table t rename a to c
 alter table t drop b cascade
 update t set c = 3
 create or replace trigger z after update on t for each row when (new.c > 0) execute function tell('other')
-comment on trigger z on t is 'watches c'
 update t set c = 4
 select tgname, tgtype, tgenabled, tgnargs, tgattr::text, obj_description(oid, 'pg_trigger') from pg_trigger where tgrelid = 't'::regclass order by 1 -- gateway
 select pg_get_triggerdef(oid), pg_get_triggerdef(oid, true) from pg_trigger where tgname in ('d', 's') order by 1 -- gateway

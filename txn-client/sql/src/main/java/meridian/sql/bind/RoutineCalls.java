@@ -13,7 +13,6 @@ import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.syntax.Program;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TypeName;
 import meridian.sql.types.Kind;
@@ -33,10 +32,10 @@ record RoutineCalls(Binder binder) {
   /// Binds a name that a variable has.
   Typed variable(Expr.Name name, Optional<Field> column, Scope scope) {
     Expr.Variable variable = name.variable().orElseThrow();
-    if (column.isEmpty() || variable.precedence() == Program.Precedence.USE_VARIABLE) {
+    if (column.isEmpty()) {
       return binder.expressions.bind(variable.value(), scope);
     }
-    if (variable.precedence() == Program.Precedence.ERROR) {
+    if (!variable.prefersColumns()) {
       throw new SqlError(
           "42702", "column reference \"" + String.join(".", name.parts()) + "\" is ambiguous");
     }

@@ -102,25 +102,15 @@ public sealed interface Definition {
   ///
   /// @param table the stored name of its table, whose number may change
   /// @param function the number of its [Routine]
-  record Trigger(
-      long number,
-      String table,
-      long function,
-      TriggerSource source,
-      boolean isEnabled,
-      String comment)
+  record Trigger(long number, String table, long function, TriggerSource source, boolean isEnabled)
       implements Auxiliary {
     @Override
     public String name() {
       return source.name();
     }
 
-    public Trigger on(String otherTable, TriggerSource otherSource) {
-      return new Trigger(number, otherTable, function, otherSource, isEnabled, comment);
-    }
-
-    public Trigger with(boolean fires, String otherComment) {
-      return new Trigger(number, table, function, source, fires, otherComment);
+    public Trigger with(String otherTable, boolean fires) {
+      return new Trigger(number, otherTable, function, source, fires);
     }
   }
 

@@ -1,6 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -153,33 +152,23 @@ public record RoutineCatalog(Catalog catalog) {
   /// Returns the statements that recreate a function.
   public List<String> create(Definition.Routine function) {
     String name = catalog.qualified(function.name()).sql();
-    return withComment(
-        function.source().sql(name),
-        "FUNCTION " + name + "(" + String.join(", ", function.source().types()) + ")",
-        function.comment());
+    String create = function.source().sql(name);
+    String comment =
+        "COMMENT ON FUNCTION %s(%s) IS %s"
+            .formatted(
+                name,
+                String.join(", ", function.source().types()),
+                Ddl.literal(function.comment()));
+    return function.comment().isEmpty() ? List.of(create) : List.of(create, comment);
   }
 
   /// Returns the statements that recreate a trigger.
   public List<String> create(Definition.Trigger trigger) {
     String table = catalog.qualified(trigger.table()).sql();
-    String name = Identifiers.quotedIfNeeded(trigger.name());
     var function = (Definition.Routine) catalog.get(trigger.function());
-    List<String> all =
-        withComment(
-            trigger.source().sql(table, catalog.qualified(function.name()).sql()),
-            "TRIGGER " + name + " ON " + table,
-            trigger.comment());
-    if (!trigger.isEnabled()) {
-      all.add("ALTER TABLE " + table + " DISABLE TRIGGER " + name);
-    }
-    return all;
-  }
-
-  private static List<String> withComment(String create, String object, String comment) {
-    var all = new ArrayList<>(List.of(create));
-    if (!comment.isEmpty()) {
-      all.add("COMMENT ON " + object + " IS " + Ddl.literal(comment));
-    }
-    return all;
+    String create = trigger.source().sql(table, catalog.qualified(function.name()).sql());
+    String disable =
+        "ALTER TABLE " + table + " DISABLE TRIGGER " + Identifiers.quotedIfNeeded(trigger.name());
+    return trigger.isEnabled() ? List.of(create) : List.of(create, disable);
   }
 }

@@ -56,7 +56,7 @@ final class RoutineCodec {
     out.integer(0).bool(true);
     source.condition().ifPresentOrElse(out::text, out::nullValue);
     DefinitionCodec.writeAll(out, source.arguments(), out::text);
-    out.bool(trigger.isEnabled()).text(trigger.comment());
+    out.bool(trigger.isEnabled()).text("");
   }
 
   static Definition.Trigger trigger(long number, TupleReader in) {
@@ -69,6 +69,8 @@ final class RoutineCodec {
     Optional<String> condition = in.skipIfNull() ? Optional.empty() : Optional.of(in.text());
     var source =
         new TriggerSource(name, isBefore, events, condition, DefinitionCodec.readAll(in, in::text));
-    return new Definition.Trigger(number, table, function, source, in.bool(), in.text());
+    boolean isEnabled = in.bool();
+    requireAbsent(in.text().isEmpty(), "COMMENT ON TRIGGER");
+    return new Definition.Trigger(number, table, function, source, isEnabled);
   }
 }

@@ -144,21 +144,19 @@ record FunctionEdits(DefinitionChange change, Catalog catalog) {
     boolean cascades = action instanceof SchemaAction.DropAuxiliary drop && drop.cascades();
     Catalog next = catalog;
     for (Definition.Routine function : catalog.all(Definition.Routine.class)) {
-      Optional<String> lost =
-          lostSchema(function, action)
-              .or(
-                  () ->
-                      Stream.concat(
-                              function.source().types().stream(),
-                              Stream.of(function.source().result()))
-                          .filter(type -> storedType(type).isEmpty())
-                          .findFirst());
+      Optional<String> lost = lostSchema(function, action).or(() -> lostType(function.source()));
       if (lost.isPresent()) {
         requireCascade(cascades, "function " + function.signature(), lost.get());
         next = new FunctionEdits(change, next).drop(function, true);
       }
     }
     return next;
+  }
+
+  private Optional<String> lostType(FunctionSource source) {
+    return Stream.concat(source.types().stream(), Stream.of(source.result()))
+        .filter(type -> storedType(type).isEmpty())
+        .findFirst();
   }
 
   private Optional<String> lostSchema(Definition.Routine function, SchemaAction action) {

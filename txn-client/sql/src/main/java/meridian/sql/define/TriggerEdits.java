@@ -8,7 +8,6 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Fragment;
-import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.RoutineAction;
@@ -29,12 +28,10 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
               create,
               functions.require(
                   new RoutineAction.Signature(create.function(), Optional.of(List.of()))));
-      case RoutineAction.CommentOnTrigger(String name, String text) ->
-          catalog.with(require(name).with(require(name).isEnabled(), text));
       case RoutineAction.EnableTrigger(Optional<String> name, boolean isEnabled) -> {
         Catalog next = catalog;
         for (Definition.Trigger one : name.map(this::require).map(List::of).orElseGet(this::all)) {
-          next = next.with(one.with(isEnabled, one.comment()));
+          next = next.with(one.with(one.table(), isEnabled));
         }
         yield next;
       }
@@ -83,14 +80,9 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     }
     source.condition().ifPresent(text -> checkCondition(text, source));
     columns(source).forEach(column -> CatalogNames.column(table, column));
+    long number = old.map(Definition::number).orElse(catalog.numberLast() + 1);
     return catalog.with(
-        new Definition.Trigger(
-            old.map(Definition::number).orElse(catalog.numberLast() + 1),
-            table.name(),
-            function.number(),
-            source,
-            true,
-            old.map(Definition.Trigger::comment).orElse("")));
+        new Definition.Trigger(number, table.name(), function.number(), source, true));
   }
 
   private static void checkCondition(String condition, TriggerSource source) {
@@ -125,57 +117,37 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     Catalog next = catalog;
     for (Definition.Trigger trigger : catalog.all(Definition.Trigger.class)) {
       // A table keeps its name if it gets a new number, and its number if it gets a new name.
-      Optional<Definition.Trigger> kept =
-          catalog
-              .table(trigger.table())
-              .or(
-                  () ->
-                      change
-                          .before()
-                          .table(trigger.table())
-                          .flatMap(old -> catalog.table(old.number())))
-              .flatMap(table -> following(trigger, table));
-      if (!kept.equals(Optional.of(trigger))) {
-        next = kept.isPresent() ? next.with(kept.get()) : next.without(List.of(trigger.number()));
+      Optional<TableDefinition> old = change.before().table(trigger.table());
+      Optional<TableDefinition> table =
+          catalog.table(trigger.table()).or(() -> old.flatMap(one -> catalog.table(one.number())));
+      if (table.isEmpty() || losesColumn(trigger, table.get())) {
+        next = next.without(List.of(trigger.number()));
+      } else if (!table.get().name().equals(trigger.table())) {
+        next = next.with(trigger.with(table.get().name(), trigger.isEnabled()));
       }
     }
     return next;
   }
 
-  private Optional<Definition.Trigger> following(
-      Definition.Trigger trigger, TableDefinition table) {
-    TriggerSource source = trigger.source();
+  private boolean losesColumn(Definition.Trigger trigger, TableDefinition table) {
     if (!trigger.table().equalsIgnoreCase(change.subject())) {
-      return Optional.of(trigger.on(table.name(), source));
+      return false;
     }
+    List<String> columns = columns(trigger.source());
     boolean cascades = false;
     for (SchemaAction action : change.bound().statement().actions()) {
       cascades |= action instanceof SchemaAction.DropColumn drop && drop.cascades();
-      if (action instanceof SchemaAction.RenameColumn(String from, String to)) {
-        source = source.when(source.condition().map(text -> renamed(text, from, to)));
+      if (action instanceof SchemaAction.RenameColumn rename
+          && columns.stream().anyMatch(rename.from()::equalsIgnoreCase)) {
+        throw SqlError.unsupported("renaming a column in a WHEN", "drop " + described(trigger));
       }
     }
-    for (String column : columns(source)) {
+    for (String column : columns) {
       if (table.columnNamed(column).isEmpty()) {
         FunctionEdits.requireCascade(cascades, described(trigger), "column " + column);
-        return Optional.empty();
+        return true;
       }
     }
-    return Optional.of(trigger.on(table.name(), source));
-  }
-
-  private static String renamed(String condition, String from, String to) {
-    Fragment fragment = Fragment.ofExpression(condition);
-    var text = new StringBuilder(fragment.sql());
-    for (Fragment.Reference reference : fragment.references().reversed()) {
-      List<String> parts = reference.parts();
-      if (parts.size() == 2 && parts.getLast().equalsIgnoreCase(from)) {
-        text.replace(
-            reference.start(),
-            reference.end(),
-            parts.getFirst() + "." + Identifiers.quotedIfNeeded(to));
-      }
-    }
-    return new Fragment(text.toString()).expression();
+    return false;
   }
 }

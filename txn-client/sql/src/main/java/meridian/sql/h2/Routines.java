@@ -117,11 +117,8 @@ public final class Routines {
           .all(Definition.Routine.class)
           .forEach(one -> bySignature.put(one.signature(), one));
     }
-    Definition.Routine function = bySignature.get(signature);
-    if (function == null) {
-      throw new SQLException("function " + signature + " does not exist", "42883");
-    }
-    return function;
+    return Optional.ofNullable(bySignature.get(signature))
+        .orElseThrow(() -> new SQLException("function " + signature + " does not exist", "42883"));
   }
 
   private Value call(Definition.Routine function, List<Value> arguments) throws SQLException {

@@ -50,11 +50,6 @@ final class TableTriggers {
   /// The row that an upsert has turned into an update, although H2 takes it for inserted.
   private final Set<Row> upserted = Collections.newSetFromMap(new IdentityHashMap<>(1));
 
-  /// A step that may run a program.
-  private interface Work<T> {
-    T run() throws SQLException;
-  }
-
   TableTriggers(KvTable table, Engine engine) {
     this.table = table;
     this.engine = engine;
@@ -259,7 +254,7 @@ final class TableTriggers {
   }
 
   /// H2 would take some errors of a trigger for its own, such as a duplicate key.
-  private static <T> T unchecked(Work<T> work) {
+  private static <T> T unchecked(NestedStatements.Call<T> work) {
     try {
       return work.run();
     } catch (SQLException failed) {

@@ -59,7 +59,7 @@ public final class CallStack {
     if (source.result().equals(FunctionTypes.VOID)) {
       return ValueVarchar.EMPTY;
     }
-    return new Evaluator(host, Program.Precedence.ERROR)
+    return new Evaluator(host, false)
         .convert(result.orElseThrow(CallStack::noReturn), source.result())
         .value();
   }
@@ -71,7 +71,7 @@ public final class CallStack {
       conditions.clear();
     }
     return condition.isEmpty()
-        || new Evaluator(host, Program.Precedence.USE_VARIABLE)
+        || new Evaluator(host, false)
             .holds(
                 conditions.computeIfAbsent(condition.get(), Fragment::ofExpression),
                 firing.rows("", host.searchPath().catalog()));

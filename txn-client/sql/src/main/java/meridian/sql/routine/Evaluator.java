@@ -22,13 +22,13 @@ import org.h2.value.ValueNull;
 import org.h2.value.ValueRow;
 
 /// Evaluates the expressions and statements of a program, and assigns their results.
-record Evaluator(Host host, Program.Precedence precedence) {
+record Evaluator(Host host, boolean prefersColumns) {
   private static final Pattern LIMITED_TEXT =
       Pattern.compile("(?:var)?char(?:acter)?(?: varying)? ?\\((\\d{1,9})\\)");
   private static final Fragment OUTPUT = Fragment.ofExpression("concat($1)");
 
   Host.Rows run(Fragment statement, Variables variables) throws SQLException {
-    return new Substitution(statement, variables, precedence).runOn(host);
+    return new Substitution(statement, variables, prefersColumns).runOn(host);
   }
 
   Host.Rows run(Step.Command command, Variables variables) throws SQLException {

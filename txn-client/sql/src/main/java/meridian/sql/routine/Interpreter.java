@@ -47,7 +47,7 @@ final class Interpreter {
     this.stack = stack;
     this.host = host;
     this.program = program;
-    this.evaluator = new Evaluator(host, program.precedence());
+    this.evaluator = new Evaluator(host, program.prefersColumns());
     this.parameters = parameters;
     this.found = parameters.declare("found", Datum.Scalar.of(false));
     this.rowCount = parameters.declare(Program.ROW_COUNT, Datum.Scalar.of(0));

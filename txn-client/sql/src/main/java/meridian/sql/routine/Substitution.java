@@ -9,7 +9,6 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.syntax.Program;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import org.h2.value.Value;
@@ -27,8 +26,7 @@ final class Substitution {
   /// A variable keeps its parameter, so that GROUP BY recognizes a repeated expression.
   private final IdentityHashMap<Datum.Scalar, Integer> numbers = new IdentityHashMap<>();
 
-  Substitution(Fragment source, Variables variables, Program.Precedence precedence)
-      throws SQLException {
+  Substitution(Fragment source, Variables variables, boolean prefersColumns) throws SQLException {
     this.source = source;
     int copied = 0;
     for (Fragment.Reference reference : SqlError.checked(source.sql(), source::references)) {
@@ -44,7 +42,7 @@ final class Substitution {
         sql.append(source.sql(), copied, reference.start()).append('(' + whole(value.get()) + ')');
       } else if (!reference.isStar()) {
         sql.append(source.sql(), copied, reference.end())
-            .append(" MERIDIAN_VARIABLE(" + precedence + ", " + whole(value.get()) + ")");
+            .append(" MERIDIAN_VARIABLE(" + prefersColumns + ", " + whole(value.get()) + ")");
       } else if (value.get() instanceof Datum.Composite row) {
         sql.append(source.sql(), copied, reference.start()).append('(' + record(row) + ").*");
       } else {

@@ -26,8 +26,8 @@ public sealed interface Expr {
     }
   }
 
-  /// What `MERIDIAN_VARIABLE(precedence, value)` says about the name before it.
-  record Variable(Program.Precedence precedence, Expr value) {}
+  /// What `MERIDIAN_VARIABLE(prefersColumns, value)` says about the name before it.
+  record Variable(boolean prefersColumns, Expr value) {}
 
   /// `*` or `t.*`, without the columns of H2's EXCEPT.
   record Star(int at, List<String> table, List<Name> except) implements Expr {}

@@ -32,11 +32,6 @@ public final class Fragment {
     return sql;
   }
 
-  /// The text of the expression that it selects.
-  public String expression() {
-    return sql.substring(SELECT.length());
-  }
-
   /// The [key][Token#key] of the first token.
   public String verb() {
     return Lexer.of(sql, Profile.GATEWAY).next().key();

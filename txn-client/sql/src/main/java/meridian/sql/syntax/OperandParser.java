@@ -205,9 +205,9 @@ final class OperandParser {
   }
 
   private Expr.Variable variable() {
-    String precedence = in.expectAny("ERROR", "USE_COLUMN", "USE_VARIABLE");
+    boolean prefersColumns = in.expectAny("TRUE", "FALSE").equals("TRUE");
     in.expect(",");
-    return new Expr.Variable(Program.Precedence.valueOf(precedence), expressions.expression());
+    return new Expr.Variable(prefersColumns, expressions.expression());
   }
 
   private Expr keyword(int at) {

@@ -5,17 +5,11 @@ import java.util.List;
 
 /// The body of a function or of DO.
 ///
+/// @param prefersColumns whether a column hides a variable, rather than making its name ambiguous
 /// @param fragments all its statements and expressions
-public record Program(Step body, Precedence precedence, List<Fragment> fragments) {
+public record Program(Step body, boolean prefersColumns, List<Fragment> fragments) {
   /// The variable that holds the number of rows of the last statement. No word can name it.
   public static final String ROW_COUNT = "row count";
-
-  /// What a name means if both a column and a variable have it.
-  public enum Precedence {
-    ERROR,
-    USE_COLUMN,
-    USE_VARIABLE
-  }
 
   /// @throws SqlError if the text is not a valid block
   public static Program ofBlock(String text) {
@@ -38,8 +32,7 @@ public record Program(Step body, Precedence precedence, List<Fragment> fragments
       }
       steps.set(steps.size() - 1, new Step.ReturnFirst(statements.getLast()));
     }
-    return new Program(
-        new Step.Block("", List.of(), steps, List.of()), Precedence.USE_COLUMN, statements);
+    return new Program(new Step.Block("", List.of(), steps, List.of()), true, statements);
   }
 
   /// Splits an SQL text at its semicolons.

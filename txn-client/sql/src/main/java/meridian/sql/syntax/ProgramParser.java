@@ -58,17 +58,13 @@ final class ProgramParser {
   }
 
   private Program program() {
-    var precedence = Program.Precedence.ERROR;
-    while (in.take("#")) {
-      in.expect("VARIABLE_CONFLICT");
-      precedence = Program.Precedence.valueOf(in.expectAny("ERROR", "USE_COLUMN", "USE_VARIABLE"));
-    }
+    in.refuse("# VARIABLE_CONFLICT", "rename the variable");
     Step body = new Step.Located(text.line(), block(label()));
     in.take(";");
     if (!in.isAtEnd()) {
       throw in.unexpected();
     }
-    return new Program(body, precedence, text.fragments);
+    return new Program(body, false, text.fragments);
   }
 
   private String label() {

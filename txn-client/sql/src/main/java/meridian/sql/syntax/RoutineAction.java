@@ -24,9 +24,6 @@ public sealed interface RoutineAction extends SchemaAction.OnRoutine {
   record CreateTrigger(TriggerSource source, List<String> function, boolean replaces)
       implements RoutineAction {}
 
-  /// COMMENT ON TRIGGER.
-  record CommentOnTrigger(String name, String text) implements RoutineAction {}
-
   /// ENABLE TRIGGER or DISABLE TRIGGER, of all triggers if it names none.
   record EnableTrigger(Optional<String> name, boolean isEnabled) implements RoutineAction {}
 

@@ -34,7 +34,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       out.condition();
     }
     if (kind.equals("TRIGGER")) {
-      out.act(verb.equals("CREATE") ? createTrigger(replaces) : changeTrigger(verb));
+      out.act(verb.equals("CREATE") ? createTrigger(replaces) : dropTrigger(verb));
     } else if (verb.equals("DROP")) {
       List<RoutineAction.Signature> functions = in.list(this::signature);
       boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
@@ -259,17 +259,14 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
         replaces);
   }
 
-  private RoutineAction changeTrigger(String verb) {
+  private RoutineAction dropTrigger(String verb) {
+    if (!verb.equals("DROP")) {
+      throw SqlError.unsupported(verb.replace("COMMENT", "COMMENT ON") + " TRIGGER", MANUAL);
+    }
     String name = in.name();
     in.expect("ON");
     out.subject(false);
-    return switch (verb) {
-      case "DROP" -> {
-        in.takeAny("CASCADE", "RESTRICT");
-        yield new RoutineAction.DropTrigger(name);
-      }
-      case "ALTER" -> throw SqlError.unsupported("ALTER TRIGGER", "drop it, and create it again");
-      default -> new RoutineAction.CommentOnTrigger(name, comment());
-    };
+    in.takeAny("CASCADE", "RESTRICT");
+    return new RoutineAction.DropTrigger(name);
   }
 }

@@ -20,10 +20,6 @@ public record TriggerSource(
     UPDATE
   }
 
-  public TriggerSource when(Optional<String> other) {
-    return new TriggerSource(name, isBefore, events, other, arguments);
-  }
-
   public String timing() {
     return isBefore ? "BEFORE" : "AFTER";
   }

@@ -140,6 +140,5 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
     rows.find("pg_class", "oid", CatalogRows.oid(table)).set("relhastriggers", true);
     rows.dependency(row, 'a', "pg_class", CatalogRows.oid(table));
     rows.dependency(row, 'n', "pg_proc", CatalogRows.oid(function));
-    rows.comment(row, 0, trigger.comment());
   }
 }
