@@ -94,6 +94,10 @@ class LostKeysTest {
 
   @Test
   void aFollowerPassesAnAdditionToAKeyThatAllHaveLost() {
+    passAnAdditionToALostKey();
+  }
+
+  private void passAnAdditionToALostKey() {
     addWithoutC();
     damage("b", A, B, C);
     put(SHARD, "e");
@@ -116,7 +120,7 @@ class LostKeysTest {
   @Test
   void aFollowerPassesAnAdditionWithoutAnElection() {
     fixture.lost = letter -> letter.message() instanceof PaxosMessage.TakeOver;
-    aFollowerPassesAnAdditionToAKeyThatAllHaveLost();
+    passAnAdditionToALostKey();
     assertTrue(fixture.leads(A));
   }
 

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
+import meridian.commit.LeaderlessMessage;
 import meridian.commit.SequencerMessage;
 import meridian.model.Message;
 import meridian.model.NodeId;
@@ -149,7 +150,8 @@ public final class MessageFaults implements SimNetwork.Tampering {
     }
   }
 
-  /// Drops all Paxos messages of one shard until [#resume]. Other messages are unaffected.
+  /// Makes a shard unavailable until [#resume]: it drops its Paxos messages, and the votes by which
+  /// the fast path or leaderless commits would do without them.
   public void stall(ShardId shard) {
     world.tally().count("fault: stalled shard");
     stalled.add(shard);
@@ -190,7 +192,7 @@ public final class MessageFaults implements SimNetwork.Tampering {
         && repeated.contains(new RequestId(to, m.id()))) {
       return List.of();
     }
-    if (message instanceof PaxosMessage m && stalled.contains(m.shard())) {
+    if (isOfStalledShard(message)) {
       return List.of();
     }
     List<Long> delays = isActive ? drawDelays(from, to, message) : ON_TIME;
@@ -198,6 +200,12 @@ public final class MessageFaults implements SimNetwork.Tampering {
       lastArrivalMicros = Math.max(lastArrivalMicros, world.nowMicros() + micros);
     }
     return delays;
+  }
+
+  private boolean isOfStalledShard(Message message) {
+    return (message instanceof PaxosMessage paxos && stalled.contains(paxos.shard()))
+        || (message instanceof CoordinatorMessage.Voted voted && stalled.contains(voted.shard()))
+        || (message instanceof LeaderlessMessage other && stalled.contains(other.shard()));
   }
 
   private List<Long> drawDelays(NodeId from, NodeId to, Message message) {

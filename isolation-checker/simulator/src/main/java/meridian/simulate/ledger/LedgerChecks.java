@@ -49,8 +49,8 @@ public final class LedgerChecks implements Observer {
   private final SimLearner learner;
   private final SortedMap<ShardId, SortedMap<Long, Hash>> hashes = new TreeMap<>();
 
-  /// The shards for which any server has stored a certificate.
-  private final SortedSet<ShardId> certified = new TreeSet<>();
+  /// The servers that have stored a certificate of each shard.
+  private final SortedMap<ShardId, SortedSet<NodeId>> certified = new TreeMap<>();
 
   private final SortedMap<TxnId, Boolean> outcomes = new TreeMap<>();
 
@@ -81,7 +81,13 @@ public final class LedgerChecks implements Observer {
     if (flush.chain().isEmpty() || isRebuilt(flush.shard())) {
       return;
     }
-    flush.chain().get().index().head().ifPresent(_ -> certified.add(flush.shard()));
+    flush
+        .chain()
+        .get()
+        .index()
+        .head()
+        .ifPresent(
+            _ -> certified.computeIfAbsent(flush.shard(), _ -> new TreeSet<>()).add(machine));
     for (ArchivedBlock block : flush.chain().get().blocks()) {
       Header header = block.header();
       Hash first =
@@ -209,9 +215,15 @@ public final class LedgerChecks implements Observer {
     SortedMap<ShardId, List<NodeId>> keepers = new TreeMap<>();
     ShardMap map = cluster.map().shardMap();
     map.shards().forEach(shard -> keepers.put(shard.id(), shard.replicas()));
-    certified.stream()
-        .filter(map::isDissolved)
-        .forEach(shard -> keepers.put(shard, cluster.map().directory()));
+    certified.forEach(
+        (shard, holders) -> {
+          // A lost majority may have held every certificate, and a dissolved shard gets no new one.
+          boolean isLost =
+              isRebuilt(shard) && cluster.servers().stream().noneMatch(holders::contains);
+          if (map.isDissolved(shard) && !isLost) {
+            keepers.put(shard, cluster.map().directory());
+          }
+        });
     return keepers;
   }
 
