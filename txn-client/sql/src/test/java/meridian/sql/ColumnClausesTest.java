@@ -23,4 +23,14 @@ class ColumnClausesTest extends Cases {
     fails("23513", "positive", "insert into t(a, b) values (1, 0)");
     fails("23513", "", "insert into t(a, d) values (1, 9)");
   }
+
+  @Test
+  void aForeignKeyMayPrecedeTheKeyThatItRefersTo() throws SQLException {
+    run(
+        "create table queue(name text, fallback text references queue(name), twin int, code int, foreign key (twin) references queue(code), unique (code), primary key (name))",
+        "insert into queue values ('a', null, null, 1), ('b', 'a', 1, 2)");
+    fails("23506", "", "insert into queue values ('c', 'x', null, 3)");
+    fails("23506", "", "insert into queue values ('c', null, 9, 3)");
+    fails("23503", "", "delete from queue where name = 'a'");
+  }
 }

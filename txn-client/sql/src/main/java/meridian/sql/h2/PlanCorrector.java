@@ -13,6 +13,7 @@ import java.util.WeakHashMap;
 import java.util.function.UnaryOperator;
 import meridian.sql.h2.correct.ArrayElementTypeCorrector;
 import meridian.sql.h2.correct.ComputedColumnScaleGuard;
+import meridian.sql.h2.correct.ConstraintOrder;
 import meridian.sql.h2.correct.CorrelatedColumnsCondition;
 import meridian.sql.h2.correct.DateArithmeticChecks;
 import meridian.sql.h2.correct.FilteredAggregates;
@@ -138,13 +139,15 @@ final class PlanCorrector implements DatabaseEventListener {
               IndexOrder.apply(select);
             }
           }
-          case CreateTable table ->
-              H2Internals.<Query>read(AS_QUERY, table)
-                  .ifPresent(
-                      query -> {
-                        ComputedColumnScaleGuard.define(table, query, engine.session());
-                        apply(query);
-                      });
+          case CreateTable table -> {
+            ConstraintOrder.apply(table);
+            H2Internals.<Query>read(AS_QUERY, table)
+                .ifPresent(
+                    query -> {
+                      ComputedColumnScaleGuard.define(table, query, engine.session());
+                      apply(query);
+                    });
+          }
           default -> {}
         }
         if (command.getCommandType() != CommandInterface.EXPLAIN) {
