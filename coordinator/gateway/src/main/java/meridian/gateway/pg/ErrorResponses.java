@@ -19,14 +19,7 @@ final class ErrorResponses {
 
   /// The codes of the options of RAISE.
   private static final Map<String, Character> FIELDS =
-      Map.of(
-          "DETAIL", 'D',
-          "HINT", 'H',
-          "CONSTRAINT", 'n',
-          "COLUMN", 'c',
-          "DATATYPE", 'd',
-          "TABLE", 't',
-          "SCHEMA", 's');
+      Map.of("DETAIL", 'D', "HINT", 'H', "CONSTRAINT", 'n');
 
   /// The position of an error in the client's text, attached to it as a suppressed exception.
   static final class Position extends Exception {

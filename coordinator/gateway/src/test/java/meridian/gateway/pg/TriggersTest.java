@@ -224,6 +224,9 @@ class TriggersTest {
             List.of(
                 "create trigger t after update on item for each row when (new.n > 0) execute function note(); alter table item rename n to m",
                 "renaming a column"),
+            List.of(function("f", "<<a>> loop end loop;"), "label"),
+            List.of(function("f", "raise using table = 'a';"), "RAISE with TABLE"),
+            List.of(f + "() returns int return 1", "RETURN"),
             List.of(function("f", "assert true;"), "ASSERT"),
             List.of(function("f", "new.a[1] := 1;"), "subscript"),
             List.of(function("f", "declare a int not null := 1; begin end;"), "NOT NULL"),

@@ -9,12 +9,12 @@ do $$ declare b constant int := 1; begin b := 2; end $$
 do $$ declare s varchar(2); begin s := 'abc'; end $$
 do $$ declare i int; begin i := '12'; i := i * 1.5; raise notice '%', i; i := 'x'; end $$
 do $$ begin for i in 1..3 loop raise notice '%', i; end loop; for i in reverse 10 .. 1 by 4 loop raise notice '%', i; end loop; raise notice '%', found; end $$
-do $$ declare n int := 2; begin <<a>> for i in n..n+2 loop for j in 1..n loop continue a when j = 2; exit a when i = 4; raise notice '% %', i, j; end loop; end loop a; end $$
-do $$ declare n int := 0; begin while n < 3 loop n = n + 1; end loop; loop n := n + 1; exit when n > 5; end loop; <<b>> begin exit b; raise notice 'no'; end; raise notice '%', n; end $$
+do $$ declare n int := 2; begin for i in n..n+2 loop for j in 1..n loop continue when j = 2; exit when i = 4; raise notice '% %', i, j; end loop; end loop; end $$
+do $$ declare n int := 0; begin while n < 3 loop n = n + 1; end loop; loop n := n + 1; exit when n > 5; end loop; raise notice '%', n; end $$
 do $$ declare x int; a int[] := array[1, 2]; begin a := a || 7; foreach x in array a loop raise notice '%', x; end loop; raise notice '%', a; end $$
 do $$ begin for i in 1..4 loop case i when 1, 2 then raise notice 'low'; when 3 then raise notice 'three'; end case; end loop; end $$
 do $$ begin case when 1 > 2 then null; else raise warning 'else'; end case; if null then null; elsif 1 = 1 then raise info 'elsif'; else null; end if; end $$
-do $$ <<outer_block>> declare x int := 1; begin declare x int := 2; begin raise notice '% %', x, outer_block.x; end; end $$
+do $$ declare x int := 1; begin declare x int := 2; begin raise notice '%', x; end; raise notice '%', x; end $$
 do $$ declare r record; c int; begin select * into r from log; raise notice '% % %', r, r.what, found; select n into c from log where false; raise notice '% %', c, found; end $$
 do $$ declare r log%rowtype; w log.what%type; t log; begin r.n := 5; r.what := 'a b'; t := r; w := t.what; raise notice '% %', t, w; insert into log values (t.*); end $$
 do $$ declare a int; b text; begin for a, b in select n, what from log order by n loop raise notice '% %', a, b; end loop; end $$
@@ -66,7 +66,7 @@ create function fact(n integer) returns bigint language plpgsql as $$ begin if n
 select fact(i) from generate_series(1, 5) i where fact(i) > 1 order by 1
 create function endless(n int) returns int language plpgsql as $$ begin return endless(n + 1); end $$
 select endless(1)
-create function greet(name character varying(9), greeting text, times double precision) returns text stable parallel safe cost 5 return greeting || ' ' || name || times
+create function greet(name character varying(9), greeting text, times double precision) returns text stable parallel safe cost 5 language sql as $$ select greeting || ' ' || name || times $$
 select greet('c', 'Yo', 2)
 create function nothing() returns int language plpgsql as $$ begin null; end $$
 select nothing()

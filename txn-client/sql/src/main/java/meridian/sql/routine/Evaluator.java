@@ -215,7 +215,6 @@ record Evaluator(Host host, boolean prefersColumns) {
           case Step.Shape.Like(List<String> name) -> like(name, variables);
           case Step.Shape.RowOf(List<String> table) -> selected("*", table);
           case Step.Shape.AnyRow() -> Datum.Composite.UNASSIGNED;
-          case Step.Shape.Inferred() -> initial;
         };
     Variables.Variable variable = variables.declare(declaration.name(), blank);
     variable.takesAnyRow = declaration.shape() instanceof Step.Shape.AnyRow;

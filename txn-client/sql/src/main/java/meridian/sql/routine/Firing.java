@@ -47,14 +47,9 @@ public record Firing(
             "tg_relname", table.name(),
             "tg_table_schema", table.schema())
         .forEach((name, text) -> variables.declare(name, Datum.Scalar.of(text)));
-    variables.declare(
-        "tg_relid",
-        new Datum.Scalar(
-            "regclass",
-            ValueVarchar.get(
-                QualifiedName.isDefault(table.schema())
-                    ? Identifiers.quotedIfNeeded(table.name())
-                    : table.sql())));
+    boolean isDefault = QualifiedName.isDefault(table.schema());
+    String relation = isDefault ? Identifiers.quotedIfNeeded(table.name()) : table.sql();
+    variables.declare("tg_relid", new Datum.Scalar("regclass", ValueVarchar.get(relation)));
     variables.declare("tg_nargs", Datum.Scalar.of(source.arguments().size()));
     Value[] arguments = source.arguments().stream().map(ValueVarchar::get).toArray(Value[]::new);
     variables.declare(

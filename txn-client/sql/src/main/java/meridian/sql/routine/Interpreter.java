@@ -84,7 +84,7 @@ final class Interpreter {
         return run(located.step(), variables);
       }
       case Step.Block block -> {
-        return block(block, variables.inner(block.label()));
+        return block(block, variables.inner());
       }
       case Step.If choice -> {
         return run(
@@ -92,7 +92,7 @@ final class Interpreter {
             variables);
       }
       case Step.Loop loop -> {
-        return loop(loop, variables.inner(loop.label()));
+        return loop(loop, variables.inner());
       }
       case Step.Leave leave -> {
         return Optional.of(leave);
@@ -157,8 +157,7 @@ final class Interpreter {
       stack.checkRunning(host);
       rounds++;
       jump = run(loop.body(), variables);
-      if (jump.orElse(null) instanceof Step.Leave(boolean isExit, String label)
-          && (label.isEmpty() || label.equals(loop.label()))) {
+      if (jump.orElse(null) instanceof Step.Leave(boolean isExit)) {
         jump = Optional.empty();
         if (isExit) {
           break;
@@ -228,10 +227,7 @@ final class Interpreter {
     for (Step.Declaration declaration : block.declarations()) {
       evaluator.declare(declaration, variables);
     }
-    Optional<Step> jump =
-        block.handlers().isEmpty() ? run(block.body(), variables) : protect(block, variables);
-    return jump.filter(
-        one -> block.label().isEmpty() || !one.equals(new Step.Leave(true, block.label())));
+    return block.handlers().isEmpty() ? run(block.body(), variables) : protect(block, variables);
   }
 
   private Optional<Step> protect(Step.Block block, Variables variables) throws SQLException {
@@ -248,7 +244,7 @@ final class Interpreter {
       savepoint.end(false);
       for (Step.Handler handler : block.handlers()) {
         if (handler.states().stream().anyMatch(one -> covers(one, report.state(), isRaised))) {
-          return handle(handler, error, report, variables.inner(""));
+          return handle(handler, error, report, variables.inner());
         }
       }
       throw error;

@@ -45,8 +45,8 @@ final class Variables {
     this.label = label;
   }
 
-  Variables inner(String innerLabel) {
-    return new Variables(Optional.of(this), innerLabel);
+  Variables inner() {
+    return new Variables(Optional.of(this), "");
   }
 
   Variable declare(String name, Datum value) {
@@ -59,7 +59,7 @@ final class Variables {
     byName.put(name, variable);
   }
 
-  /// Resolves a name, which may begin with a label, and end with a field.
+  /// Resolves a name, which may begin with its function's, and end with a field.
   Optional<Slot> find(List<String> name) {
     return own(name)
         .or(

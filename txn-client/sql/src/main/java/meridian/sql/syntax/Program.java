@@ -32,7 +32,7 @@ public record Program(Step body, boolean prefersColumns, List<Fragment> fragment
       }
       steps.set(steps.size() - 1, new Step.ReturnFirst(statements.getLast()));
     }
-    return new Program(new Step.Block("", List.of(), steps, List.of()), true, statements);
+    return new Program(new Step.Block(List.of(), steps, List.of()), true, statements);
   }
 
   /// Splits an SQL text at its semicolons.

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 final class ProgramParser {
   private static final String MANUAL = "see docs/sql/triggers.md";
   private static final String CASE_OPERAND = "case operand";
-  private static final Step NOTHING = new Step.Block("", List.of(), List.of(), List.of());
+  private static final Step NOTHING = new Step.Block(List.of(), List.of(), List.of());
   private static final Set<String> ENDS = Token.words("END ELSE ELSIF ELSEIF WHEN EXCEPTION");
   private static final Set<String> TRANSACTIONS =
       Token.words("COMMIT ROLLBACK SAVEPOINT RELEASE START ABORT");
@@ -23,16 +23,14 @@ final class ProgramParser {
               + " TRUNCATE REFRESH REINDEX ANALYZE GRANT REVOKE SET RESET SHOW LOCK LISTEN"
               + " UNLISTEN DISCARD DO");
   private static final Set<String> RAISE_OPTIONS =
-      Token.words("MESSAGE DETAIL HINT ERRCODE COLUMN CONSTRAINT DATATYPE TABLE SCHEMA");
+      Token.words("MESSAGE DETAIL HINT ERRCODE CONSTRAINT");
 
   private final ProgramText text;
   private final Tokens in;
   private final boolean hasResult;
 
-  /// The enclosing blocks and loops, innermost last.
-  private final List<Enclosing> enclosing = new ArrayList<>();
-
-  private record Enclosing(String label, boolean isLoop) {}
+  /// The number of enclosing loops.
+  private int loops;
 
   private ProgramParser(ProgramText text, boolean hasResult) {
     this.hasResult = hasResult;
@@ -59,7 +57,7 @@ final class ProgramParser {
 
   private Program program() {
     in.refuse("# VARIABLE_CONFLICT", "rename the variable");
-    Step body = new Step.Located(text.line(), block(label()));
+    Step body = new Step.Located(text.line(), block());
     in.take(";");
     if (!in.isAtEnd()) {
       throw in.unexpected();
@@ -67,16 +65,10 @@ final class ProgramParser {
     return new Program(body, false, text.fragments);
   }
 
-  private String label() {
-    if (!in.take("<<")) {
-      return "";
+  private Step block() {
+    if (in.is("<<")) {
+      throw SqlError.unsupported("a label in PL/pgSQL", "use a variable to leave an outer loop");
     }
-    String label = in.label();
-    in.expect(">>");
-    return label;
-  }
-
-  private Step block(String label) {
     var declarations = new ArrayList<Step.Declaration>();
     while (in.take("DECLARE")) {
       while (!in.is("BEGIN") && !in.is("DECLARE")) {
@@ -85,7 +77,6 @@ final class ProgramParser {
       }
     }
     in.expect("BEGIN");
-    enclosing.add(new Enclosing(label, false));
     List<Step> body = steps();
     var handlers = new ArrayList<Step.Handler>();
     if (in.take("EXCEPTION")) {
@@ -100,15 +91,7 @@ final class ProgramParser {
       } while (in.is("WHEN"));
     }
     in.expect("END");
-    endLabel();
-    return new Step.Block(label, declarations, body, handlers);
-  }
-
-  private void endLabel() {
-    String label = enclosing.removeLast().label;
-    if (in.isName() && !in.name().equals(label)) {
-      throw new SqlError("42601", "the end label differs from the block's label");
-    }
+    return new Step.Block(declarations, body, handlers);
   }
 
   private String condition() {
@@ -166,12 +149,11 @@ final class ProgramParser {
   }
 
   private Step step() {
-    String label = label();
-    if (in.is("DECLARE") || in.is("BEGIN")) {
-      return block(label);
+    if (in.is("<<") || in.is("DECLARE") || in.is("BEGIN")) {
+      return block();
     }
-    if (!label.isEmpty() || in.peek().isAny(Set.of("LOOP", "WHILE", "FOR", "FOREACH"))) {
-      return loop(label);
+    if (in.peek().isAny(Set.of("LOOP", "WHILE", "FOR", "FOREACH"))) {
+      return loop();
     }
     if (isAssignment()) {
       return assignment();
@@ -261,17 +243,17 @@ final class ProgramParser {
     List<Step> body = branches(operand.isPresent());
     in.expect("END", "CASE");
     return new Step.Block(
-        "",
-        List.of(new Step.Declaration(CASE_OPERAND, new Step.Shape.Inferred(), true, operand)),
+        List.of(
+            new Step.Declaration(CASE_OPERAND, new Step.Shape.Named("", List.of()), true, operand)),
         body,
         List.of());
   }
 
-  private Step loop(String label) {
+  private Step loop() {
     var body = new ArrayList<Step>();
     Step.Range range = new Step.Range.Endless();
     if (in.take("WHILE")) {
-      body.add(new Step.If(text.expression("LOOP"), List.of(), List.of(new Step.Leave(true, ""))));
+      body.add(new Step.If(text.expression("LOOP"), List.of(), List.of(new Step.Leave(true))));
     } else if (in.take("FOREACH")) {
       List<String> into = text.target();
       in.refuse("SLICE", "arrays have one dimension");
@@ -281,11 +263,11 @@ final class ProgramParser {
       range = range(in.list(text::target));
     }
     in.expect("LOOP");
-    enclosing.add(new Enclosing(label, true));
+    loops++;
     body.addAll(steps());
     in.expect("END", "LOOP");
-    endLabel();
-    return new Step.Loop(label, range, body);
+    loops--;
+    return new Step.Loop(range, body);
   }
 
   private Step.Range range(List<List<String>> into) {
@@ -330,16 +312,10 @@ final class ProgramParser {
   }
 
   private Step leave(boolean isExit) {
-    String label = in.isName() ? in.name() : "";
-    if (enclosing.stream()
-        .noneMatch(
-            one ->
-                label.isEmpty()
-                    ? one.isLoop
-                    : (one.label.equals(label) && (isExit || one.isLoop)))) {
-      throw new SqlError("42601", "EXIT or CONTINUE is not within a matching loop or block");
+    if (loops == 0) {
+      throw new SqlError("42601", "EXIT or CONTINUE is not within a loop");
     }
-    var leave = new Step.Leave(isExit, label);
+    var leave = new Step.Leave(isExit);
     return in.take("WHEN") ? new Step.If(text.expression(), List.of(leave), List.of()) : leave;
   }
 
@@ -380,7 +356,7 @@ final class ProgramParser {
     }
     for (boolean hasMore = in.take("USING"); hasMore; hasMore = in.take(",")) {
       if (!in.peek().isAny(RAISE_OPTIONS)) {
-        throw in.expected("an option of RAISE");
+        throw SqlError.unsupported("RAISE with " + in.next().key(), "use DETAIL");
       }
       String name = in.next().key();
       in.expectAny("=", ":=");

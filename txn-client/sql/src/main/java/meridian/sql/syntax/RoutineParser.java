@@ -69,6 +69,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     boolean isStrict = false;
     while (!in.isAtEnd()) {
       in.refuse("BEGIN ATOMIC", "write the body as a string");
+      in.refuse("RETURN", "write the body as a string");
       if (in.take("LANGUAGE")) {
         language = Optional.of(language());
       } else if (in.take("AS")) {
@@ -76,9 +77,6 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
         if (in.take(",")) {
           string(); // of a function in C, whose language is refused
         }
-      } else if (in.take("RETURN")) {
-        language = Optional.of("sql");
-        body = Optional.of("SELECT " + in.rest());
       } else if (in.peek().isAny(Set.of("IMMUTABLE", "STABLE", "VOLATILE"))) {
         volatility = FunctionSource.Volatility.valueOf(in.next().key());
       } else if (!in.takeAny("STRICT", "RETURNS NULL ON NULL INPUT").isEmpty()) {

@@ -5,14 +5,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /// A statement of a [Program]. The parser reduces CASE, WHILE, NOTIFY and GET DIAGNOSTICS to these.
-/// An absent label is empty.
 public sealed interface Step {
   /// A step with its line in the program's text.
   record Located(int line, Step step) implements Step {}
 
   /// DECLARE ... BEGIN ... EXCEPTION ... END.
-  record Block(
-      String label, List<Declaration> declarations, List<Step> body, List<Handler> handlers)
+  record Block(List<Declaration> declarations, List<Step> body, List<Handler> handlers)
       implements Step {}
 
   /// An assignment to a variable or a field.
@@ -22,10 +20,10 @@ public sealed interface Step {
   record If(Fragment condition, List<Step> then, List<Step> otherwise) implements Step {}
 
   /// A loop of any kind.
-  record Loop(String label, Range range, List<Step> body) implements Step {}
+  record Loop(Range range, List<Step> body) implements Step {}
 
   /// EXIT or CONTINUE.
-  record Leave(boolean isExit, String label) implements Step {}
+  record Leave(boolean isExit) implements Step {}
 
   /// RETURN.
   record Return(Optional<Fragment> value) implements Step {}
@@ -66,7 +64,7 @@ public sealed interface Step {
 
   /// How a declaration gives the type of its variable.
   sealed interface Shape {
-    /// A type by its name, which may also be that of a table.
+    /// A type by its name, which may also be that of a table. An empty one takes any value.
     record Named(String type, List<String> parts) implements Shape {}
 
     /// `%TYPE` of a variable or a column.
@@ -77,9 +75,6 @@ public sealed interface Step {
 
     /// RECORD, which takes the fields of each row that is assigned.
     record AnyRow() implements Shape {}
-
-    /// The type of the initial value.
-    record Inferred() implements Shape {}
   }
 
   /// What a loop goes through.
