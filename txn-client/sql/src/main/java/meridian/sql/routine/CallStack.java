@@ -94,7 +94,7 @@ public final class CallStack {
       return Optional.empty();
     }
     if (result instanceof Datum.Composite row && row.fields().size() == firing.columns().size()) {
-      return Optional.of(row.values());
+      return Optional.of(row.fields().stream().map(Datum.Scalar::value).toList());
     }
     throw new SQLException(
         "returned row structure does not match the structure of the triggering table", "42804");

@@ -75,10 +75,6 @@ sealed interface Datum {
       changed.set(index, field);
       return new Composite(names, changed, false);
     }
-
-    List<Value> values() {
-      return fields.stream().map(Scalar::value).toList();
-    }
   }
 
   private static String typeName(Type type, Catalog catalog) {

@@ -84,7 +84,8 @@ final class ProgramParser {
         in.expect("WHEN");
         var states = new ArrayList<String>();
         do {
-          states.add(in.take("OTHERS") ? Conditions.OTHERS : condition());
+          in.take("SQLSTATE");
+          states.add(in.take("OTHERS") ? Conditions.OTHERS : Conditions.state(in.next().value()));
         } while (in.take("OR"));
         in.expect("THEN");
         handlers.add(new Step.Handler(states, steps()));
@@ -92,11 +93,6 @@ final class ProgramParser {
     }
     in.expect("END");
     return new Step.Block(declarations, body, handlers);
-  }
-
-  private String condition() {
-    in.take("SQLSTATE");
-    return Conditions.state(in.next().value());
   }
 
   private Step.Declaration declaration() {
