@@ -19,7 +19,7 @@ class MergeQueueTest {
 
   private void add(long bytes, long rows, long deletions, long slot) {
     var tree = new Table.Tree(new BlockRef(0, 1, 0), 0);
-    long id = runs.size() + 1;
+    long id = runs.size() + 1L;
     var table =
         new Table(
             id,
