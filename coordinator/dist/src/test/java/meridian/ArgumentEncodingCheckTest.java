@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
+@Tag("slow")
 class ArgumentEncodingCheckTest {
   /// `Zoë`, typed in UTF-8, whatever the locale of this test is.
   private static final String ZOE = "$(printf 'Zo\\303\\253')";

@@ -20,11 +20,13 @@ import java.util.stream.Stream;
 import meridian.cert.Authority.Validity;
 import meridian.tls.Own;
 import meridian.tls.Pem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests how a certificate authority renews and revokes certificates.
+@Tag("slow")
 class AuthorityTest {
   private static final Validity DAY = Validity.ofDays(1);
 

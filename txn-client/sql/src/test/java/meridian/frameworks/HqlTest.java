@@ -41,10 +41,12 @@ import org.hibernate.exception.DataException;
 import org.hibernate.type.SqlTypes;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests HQL that means something different under Hibernate's H2 dialect than under its PostgreSQL
 /// dialect.
+@Tag("slow")
 class HqlTest extends Served {
   @Entity(name = "Task")
   @Table(uniqueConstraints = @UniqueConstraint(name = "one_name", columnNames = "name"))

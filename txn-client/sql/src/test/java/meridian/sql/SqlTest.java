@@ -314,6 +314,7 @@ class SqlTest {
   }
 
   @Test
+  @Tag("slow")
   void aStreamThatReadsAheadReturnsEachRowOnce() throws SQLException {
     each(a, "create table t(id int primary key)");
     each(a, "insert into t select x from system_range(1, 2500)");

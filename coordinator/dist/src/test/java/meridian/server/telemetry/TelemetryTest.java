@@ -69,6 +69,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the metrics, statistics and traces of a three-server cluster through its second server.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class TelemetryTest {
   private static final Key KEY = Key.utf8("secret");
   private static final Key OTHER_SHARD = Key.utf8("another secret");
@@ -228,7 +229,6 @@ class TelemetryTest {
   }
 
   @Test
-  @Tag("slow")
   void measuresPeersAndShards() throws Exception {
     nodes.getFirst().server().clock().setWallOffsetMicros(80_000);
     await(

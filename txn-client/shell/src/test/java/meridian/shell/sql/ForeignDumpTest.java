@@ -14,10 +14,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests loading dumps written by `pg_dump` 15 and sqlite3 3.40. `shop.sql` is the source of the
 /// PostgreSQL dump.
+@Tag("slow")
 class ForeignDumpTest {
   private static final String POSTGRES = "SET client_encoding = 'UTF8';\n";
   private static final String PG_DUMP = "SELECT pg_catalog.set_config('search_path', '', false);\n";
