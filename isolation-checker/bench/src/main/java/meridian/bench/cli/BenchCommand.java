@@ -152,7 +152,7 @@ public final class BenchCommand extends SuiteCommand {
       paramLabel = "SECONDS",
       converter = DurationConverter.Seconds.class,
       description = "With --then-rate-percent, add rounds of this length in the steady state")
-  private Optional<Double> steadySeconds = Optional.empty();
+  private Optional<Duration> steadySeconds = Optional.empty();
 
   @Option(
       names = "--warehouses",
@@ -469,7 +469,7 @@ public final class BenchCommand extends SuiteCommand {
                 : 1),
         consecutive,
         thenRatePercent,
-        steadySeconds.map(length -> Duration.ofMillis(Math.round(length * 1e3))),
+        steadySeconds,
         record,
         dataOption.directory(),
         !noWideArea && where.connect.isEmpty());
