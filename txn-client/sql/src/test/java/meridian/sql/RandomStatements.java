@@ -178,6 +178,8 @@ final class RandomStatements {
     for (Column c : columns) {
       parts.add(c.name() + " " + c.type() + (c.isNullable() ? "" : " not null"));
     }
+    // H2 alone refuses a foreign key that precedes the key to which it refers.
+    var foreignKeys = new ArrayList<String>();
     int kind = pick(4);
     if (kind == 1 && pick(2) == 0) {
       Table parent = pick(tables); // possibly the same table
@@ -187,7 +189,7 @@ final class RandomStatements {
         parts.add("parent " + child.type());
         String action =
             pick(List.of("", "on delete cascade", "on delete set null", "on update cascade"));
-        parts.add("foreign key(parent) references " + parent.name() + "(c0) " + action);
+        foreignKeys.add("foreign key(parent) references " + parent.name() + "(c0) " + action);
       }
     }
     if (kind == 1 || kind == 2) {
@@ -196,6 +198,7 @@ final class RandomStatements {
     } else if (kind == 3) {
       parts.add("primary key(c0" + (columns.get(1).isNullable() ? "" : ", c1") + ")");
     }
+    parts.addAll(foreignKeys);
     return "create table " + name + "(" + String.join(", ", parts) + ")";
   }
 
