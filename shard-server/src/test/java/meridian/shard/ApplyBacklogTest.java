@@ -15,10 +15,12 @@ import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.paxos.PaxosMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that unapplied entries take bounded memory while a replica waits for a repair or a
 /// majority (rule M7).
+@Tag("slow")
 class ApplyBacklogTest {
   private static final long MIB = 1 << 20;
   private static final Value LARGE = Value.wrap(new byte[(int) MIB]);

@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.runtime.Meters;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests that a port enforces each of its limits, while it keeps serving a well-behaved client.
+@Tag("slow")
 class PortGuardTest {
   private static final int MIB = 1 << 20;
   private static final int FILES_MAX = 64;

@@ -33,10 +33,12 @@ import meridian.tls.Own;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests which peers may connect over TLS, and the errors that both sides report for a refusal.
+@Tag("slow")
 class TlsTest {
   private static final NodeId A = new NodeId(1);
   private static final NodeId B = new NodeId(2);

@@ -11,10 +11,12 @@ import meridian.model.ShardId;
 import meridian.runtime.Meter;
 import meridian.runtime.RegionMatrix;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests the simulated wide-area network between two nodes on loopback: one-way delays and
 /// partitions.
+@Tag("slow")
 class WanTest {
   private static final NodeId A = new NodeId(1);
   private static final NodeId B = new NodeId(2);

@@ -39,8 +39,10 @@ import meridian.node.ClockStamp;
 import meridian.node.Envelope;
 import meridian.node.Input;
 import meridian.node.Now;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReconfigurationTest {
   private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
 

@@ -41,10 +41,12 @@ import meridian.program.ProgramCall;
 import meridian.simulate.kernel.Observer;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class RequestProxyTest {
   private static final Configuration FIRST = TestFederation.configuration(4, Key.utf8("m"));
   private static final ShardId SHARD = new ShardId(1);

@@ -45,11 +45,13 @@ import meridian.model.Value;
 import meridian.runtime.grpc.NodeServer;
 import meridian.txn.ClientMessage;
 import meridian.txn.InvalidRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Framing, limits and lost answers, on an in-memory store.
 @Timeout(120)
+@Tag("slow")
 class HttpPortTest {
   private final InMemoryTransport transport = InMemoryTransport.ofTwoRegions();
   private final CallerConnectionPool callers =

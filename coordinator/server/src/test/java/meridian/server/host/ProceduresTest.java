@@ -41,11 +41,13 @@ import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests how a server stores procedures, and runs them for users with rights to their keys.
+@Tag("slow")
 class ProceduresTest {
   private static final Login ROOT = new Login("root", "correct-horse");
   private static final Login ADA = new Login("ada", "battery-staple");

@@ -52,10 +52,12 @@ import meridian.server.host.HostedNode;
 import meridian.server.telemetry.Metric;
 import meridian.server.telemetry.MetricCatalog;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The route table and the metric catalog, against a running server.
+@Tag("slow")
 class HttpApiTest {
   @TempDir private Path folder;
 

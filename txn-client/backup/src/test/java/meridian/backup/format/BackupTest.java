@@ -43,10 +43,12 @@ import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class BackupTest {
   private static final String MANIFEST = "manifest.jsonl";
   private static final NavigableMap<Key, Value> ROWS = Stores.random(1, 500);

@@ -49,9 +49,11 @@ import meridian.tls.Certificates;
 import meridian.tls.Pem;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class PeerPortTest {
   private static final RegionId REGION = new RegionId("local");
   private static final NodeId LISTENER = new NodeId(1);
