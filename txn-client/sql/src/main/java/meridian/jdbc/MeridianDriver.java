@@ -95,11 +95,12 @@ public final class MeridianDriver implements Driver {
     try {
       Database store = lease.database();
       return open(store, Databases.open(store, name, false), shown, lease::close);
-    } catch (MeridianException unreachable) {
-      lease.close();
-      throw SqlErrorTranslator.translated(unreachable);
     } catch (SQLException | RuntimeException e) {
       lease.close();
+      // A catch clause would make the verifier load this class, which Java 17 cannot read.
+      if (e instanceof MeridianException unreachable) {
+        throw SqlErrorTranslator.translated(unreachable);
+      }
       throw e;
     }
   }
