@@ -97,9 +97,9 @@ public final class Meridian {
     while (Long.compareUnsigned(incarnation, NodeId.SERVER_MAX) <= 0) {
       incarnation = chance.nextLong();
     }
-    var host =
-        new StreamHost(
-            new Session(config, incarnation, new Random(chance.nextLong())), transport, nanoClock);
+    var session =
+        new Session(config, new SecretIncarnations(chance), new Random(chance.nextLong()));
+    var host = new StreamHost(session, transport, nanoClock);
     host.start(incarnation);
     awaitConnection(host, options.connectTimeout());
     return host;

@@ -5,8 +5,9 @@ package meridian.model;
 ///
 /// @param begin the start time of the first attempt, which determines the transaction's age and is
 ///   the same in all attempts
-/// @param incarnation a random number that the issuing client chose at startup to avoid collisions
-/// @param sequence the number of the transaction within that incarnation
+/// @param incarnation a random number, which avoids collisions and keeps others from guessing the
+///   identifier (rule L19)
+/// @param sequence the number of the transaction within its client
 /// @param attempt the attempt number, starting at 0; incremented when the transaction body runs
 ///   again, but not when a request is resent
 public record TxnId(Timestamp begin, long incarnation, long sequence, int attempt)

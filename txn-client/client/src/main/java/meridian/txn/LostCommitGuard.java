@@ -1,18 +1,19 @@
 package meridian.txn;
 
+import java.util.function.LongUnaryOperator;
 import meridian.model.Outcome;
 
 /// Keeps a session from taking a commit that a rebuild has lost for an abort (rule N42). It
 /// compares sequence numbers, since the lost servers' clocks may have been ahead of the survivors'.
 final class LostCommitGuard {
-  private final long incarnation;
+  private final LongUnaryOperator incarnations;
   private long epochId;
 
   /// The last transaction that began before the session heard of that epoch.
   private long doubtedThrough;
 
-  LostCommitGuard(long incarnation) {
-    this.incarnation = incarnation;
+  LostCommitGuard(LongUnaryOperator incarnations) {
+    this.incarnations = incarnations;
   }
 
   /// @param sequence the number of the session's latest transaction
@@ -35,7 +36,7 @@ final class LostCommitGuard {
     return reply instanceof ClientMessage.Ended ended
             && ended.outcome() instanceof Outcome.Aborted
             && ended.epochId() != 0
-            && ended.txn().incarnation() == incarnation
+            && ended.txn().incarnation() == incarnations.applyAsLong(ended.txn().sequence())
             && ended.txn().sequence() <= doubtedThrough
         ? ended.asUnknown()
         : reply;

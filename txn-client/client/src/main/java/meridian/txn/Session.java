@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import java.util.random.RandomGenerator;
 import meridian.model.AbortReason;
 import meridian.model.Access;
@@ -51,7 +52,7 @@ public final class Session {
   private static final long EPOCH_REFRESH_MICROS = 1_000_000;
 
   private final SessionConfig config;
-  private final long incarnation;
+  private final LongUnaryOperator incarnations;
   private final Timers timers = new Timers();
   private final ClockEstimate clock = new ClockEstimate();
   private final RequestRegistry requests;
@@ -82,17 +83,23 @@ public final class Session {
   private final LostCommitGuard lostCommits;
   private long epochRefreshMicros = Long.MIN_VALUE;
 
-  /// @param incarnation the client's ID, chosen at random at startup; it must be above all server
-  ///   numbers
-  /// @param chance the source of randomness, used for purposes such as retry jitter
+  /// Creates a session whose transaction IDs are predictable, as simulations need.
+  ///
+  /// @param incarnation the client's ID; it must be above all server numbers
   public Session(SessionConfig config, long incarnation, RandomGenerator chance) {
+    this(config, sequence -> incarnation, chance);
     if (new NodeId(incarnation).isServer() || incarnation == 0) {
       throw new IllegalArgumentException(
           "the incarnation " + incarnation + " is reserved for servers");
     }
+  }
+
+  /// @param incarnations gives the incarnation of a transaction ID from its sequence number
+  /// @param chance the source of randomness, used for purposes such as retry jitter
+  public Session(SessionConfig config, LongUnaryOperator incarnations, RandomGenerator chance) {
     this.config = config;
-    this.incarnation = incarnation;
-    this.lostCommits = new LostCommitGuard(incarnation);
+    this.incarnations = incarnations;
+    this.lostCommits = new LostCommitGuard(incarnations);
     this.requests = new RequestRegistry(config, chance, timers, output -> outputs.add(output));
     this.keeping = new SnapshotRetention(requests);
     this.procedures = new StoredProcedures(this, requests);
@@ -546,17 +553,14 @@ public final class Session {
   /// Returns the ID of a new transaction that begins now, by the coordinators' clock.
   TxnId mint() {
     sequence++;
-    return new TxnId(
-        clock.at(timers.nowMicros()),
-        incarnation,
-        OrganizationIds.sequence(organization, sequence),
-        0);
+    long number = OrganizationIds.sequence(organization, sequence);
+    return new TxnId(clock.at(timers.nowMicros()), incarnations.applyAsLong(number), number, 0);
   }
 
   /// Returns a new ID with the same attempt number, based on the latest clock estimate.
   TxnId mintAgain(TxnId refused) {
     TxnId fresh = mint();
-    return new TxnId(fresh.begin(), incarnation, fresh.sequence(), refused.attempt());
+    return new TxnId(fresh.begin(), fresh.incarnation(), fresh.sequence(), refused.attempt());
   }
 
   SessionConfig config() {

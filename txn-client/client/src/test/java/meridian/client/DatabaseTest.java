@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +70,15 @@ class DatabaseTest {
     assertEquals(List.of(new RegionId("oregon")), result.regions());
     assertEquals(db.seen(), result.commitTimestamp().orElseThrow());
     assertEquals(Map.of(A, ONE, Z, TWO), db.getAll(List.of(A, Z, Key.utf8("none"))));
+  }
+
+  /// Rule L19: the ledger publishes the ids of ended transactions.
+  @Test
+  void anIdRevealsNeitherTheNextIdNorTheNumberOfTheStream() {
+    var incarnations = new HashSet<>(List.of(transport.clientNumber()));
+    for (int i = 0; i < 3; i++) {
+      assertTrue(incarnations.add(db.execute(tx -> tx.get(A)).txn().incarnation()));
+    }
   }
 
   /// An application shares one connection among unrelated users, whose reads should not wait for

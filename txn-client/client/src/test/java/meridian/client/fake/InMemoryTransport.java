@@ -20,6 +20,7 @@ public final class InMemoryTransport implements Transport {
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
   private Events events = new Nobody();
+  private volatile long clientNumber;
   private boolean rejectsLogins;
   private LongSupplier millisClock = System::currentTimeMillis;
 
@@ -134,7 +135,13 @@ public final class InMemoryTransport implements Transport {
 
   @Override
   public void start(long incarnation, Events to) {
+    clientNumber = incarnation;
     events = to;
+  }
+
+  /// The number under which the client opens its streams.
+  public long clientNumber() {
+    return clientNumber;
   }
 
   @Override
