@@ -85,6 +85,14 @@ public final class ClusterRecovery {
     return new Preview(isDue(plan), absent, plan, survey.losses(plan));
   }
 
+  /// Returns the servers that an unfinished recovery has fenced. Beyond a partition they do not
+  /// know that, and may still serve.
+  public List<ClusterMap.Node> fenced() {
+    return local.map().nodes().values().stream()
+        .filter(node -> isRecovering() && !host.epoch().survivors().contains(node.id()))
+        .toList();
+  }
+
   /// Returns the recorded findings of the last recovery.
   public List<RecoveryFinding> report() {
     return host.epoch().isFirst()

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterStatus;
 import meridian.admin.HealthReport;
@@ -34,24 +35,35 @@ final class LostServerCheck {
 
   /// Asks each server at its client address, and at the addresses of `--at`.
   ///
+  /// @param fenced servers that are already given up, and that the status may no longer list
   /// @throws AdminException if one of them runs with its data, or may do so
-  void require(List<String> lost, AdminCommand admin, String at)
+  void require(
+      List<String> absent, List<RecoveryReport.Fenced> fenced, AdminCommand admin, String at)
       throws AdminException, InterruptedException {
+    List<String> lost =
+        Stream.concat(absent.stream(), fenced.stream().map(RecoveryReport.Fenced::node))
+            .distinct()
+            .toList();
     if (lost.isEmpty()) {
       return;
     }
     AdminClient survivor = admin.client(at);
     ClusterStatus view = survivor.send(Routes.STATUS, HistoryRequest.NONE);
     List<NodeReport> reports = new ArrayList<>();
-    Map<String, ServerProbe> probes = new TreeMap<>();
+    Map<String, String> addresses = new TreeMap<>();
+    fenced.forEach(server -> addresses.put(server.node(), server.address()));
     for (ClusterStatus.Server server : view.servers()) {
       if (server.report().isPresent()) {
         reports.add(server.report().get());
       } else if (lost.contains(server.node())) {
-        probes.put(
-            server.node(),
-            admin.probe(survivor.peerAddress(server.address()), Optional.of(server.node())));
+        addresses.put(server.node(), server.address());
       }
+    }
+    Map<String, ServerProbe> probes = new TreeMap<>();
+    for (Map.Entry<String, String> server : addresses.entrySet()) {
+      probes.put(
+          server.getKey(),
+          admin.probe(survivor.peerAddress(server.getValue()), Optional.of(server.getKey())));
     }
     for (String address : AdminClient.addresses(at)) {
       probes.put(address, admin.probe(address, Optional.empty()));

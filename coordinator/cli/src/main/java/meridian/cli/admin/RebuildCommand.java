@@ -51,7 +51,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
           ErrorReason.INVALID_ARGUMENT,
           plan.obstacle().orElse(name + " may lose keys of any age: use `meridian admin recover`"));
     }
-    lostServers.require(names(plan.lost()), admin, at);
+    lostServers.require(names(plan.lost()), List.of(), admin, at);
     String loss = loss(name, plan);
     if (!isForced && !isDry) {
       throw new AdminException(

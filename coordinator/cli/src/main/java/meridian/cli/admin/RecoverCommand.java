@@ -73,7 +73,7 @@ final class RecoverCommand extends ClusterCommand {
   @Option(
       names = "--resume",
       description =
-          "Continue a recovery after its survivors have restarted. This gives up what the fenced servers have committed since.")
+          "Continue a recovery after its survivors have restarted. The fenced servers must be stopped, and lose what they have committed since.")
   private boolean resumes;
 
   @Option(
@@ -109,7 +109,8 @@ final class RecoverCommand extends ClusterCommand {
     Optional<Instant> restorable = backup.map(this::restorableTime);
     RecoveryReport plan = ask(new ClusterRequest.Recover(List.of(), false, false, false, true));
     if (plan.due()) {
-      lostServers.require(plan.absent(), admin, at);
+      lostServers.require(
+          plan.absent(), plan.fenced().filter(_ -> resumes).orElse(List.of()), admin, at);
     }
     var advice = new RecoveryAdvice(plan, restorable);
     if (!applies) {

@@ -108,6 +108,19 @@ class PartitionedViewsTest {
   }
 
   @Test
+  void aRecoveryIsNotResumedWhileAFencedServerAnswers() {
+    answers.put(
+        "n1/map/recover",
+        "{'due': true, 'fenced': [{'node': 'n2', 'address': '%s'}]}".formatted(address(n2)));
+    answers.put(
+        "n1/status", "{'cluster': 'shop', 'servers': [%s]}".formatted(server("n1", n1, "n1")));
+    assertTrue(run(ExitCode.USAGE, "recover --resume").contains("clients: n2"));
+
+    n2.stop(0);
+    run(ExitCode.OK, "recover --resume");
+  }
+
+  @Test
   void anEmptyDiskOrAnotherServerAtTheAddressIsNoObstacle() {
     for (String other :
         List.of(

@@ -488,6 +488,38 @@ class ServersComeAndGoTest {
     assertTrue(plan.contains("nothing to recover"), plan);
   }
 
+  @Test
+  void aRecoveryIsNotResumedWhileItsFencedServersServe() throws Exception {
+    found(3);
+    stop("n2", "n3");
+    try (var api = AdminClient.of(address(1), "")) {
+      var begin = new ClusterRequest.Recover(List.of("n2", "n3"), false, false, false, false);
+      await(
+          () ->
+              node("n1").ledReplicas().isEmpty()
+                  && run(new AdminCommand(), "recover").contains("--fence n2,n3"));
+      assertTrue(api.send(Routes.RECOVER, begin).due());
+    }
+    stop("n1");
+    founder(2);
+    founder(3);
+    Files.createFile(folder.resolve("n1/ALLOW_REBUILD"));
+    founder(1);
+    await(() -> HealthRoutes.report(node("n2")).healthy());
+
+    String refusal = run(new AdminCommand(), "recover --apply --resume");
+    assertTrue(refusal.contains("may be serving clients: n2, n3"), refusal);
+    try (var api = AdminClient.of(address(1), "")) {
+      var resume = new ClusterRequest.Recover(List.of(), false, true, false, false);
+      refusal =
+          assertThrows(AdminException.class, () -> api.send(Routes.RECOVER, resume)).toString();
+    }
+    assertTrue(refusal.contains("may be serving clients: n2, n3"), refusal);
+
+    stop("n2", "n3");
+    assertTrue(run(new AdminCommand(), "recover --apply --resume").contains("serves again"));
+  }
+
   /// A read of the directory would take 20 s to fail.
   @Test
   void aRestartedSurvivorReportsItsStatusWithoutTheDirectory() throws Exception {

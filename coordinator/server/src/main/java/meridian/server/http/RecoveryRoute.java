@@ -49,10 +49,13 @@ record RecoveryRoute(HostedNode node) {
   /// server whose stream is down, and which keeps committing.
   private record FencingGuard(
       HostedNode node, PeerAdminClients peers, Map<String, String> headers) {
-    void requireStopped(List<NodeId> lost) throws ChangeRefusedException {
+    /// @param fenced further servers, which the map may already list as retired
+    void requireStopped(List<NodeId> lost, List<ClusterMap.Node> fenced)
+        throws ChangeRefusedException {
       SortedMap<NodeId, Future<Boolean>> answers = new TreeMap<>();
       for (ClusterMap.Node server : node.map().map().nodes().values()) {
-        if (lost.contains(server.id()) && server.state() != ClusterMap.State.RETIRED) {
+        if (fenced.contains(server)
+            || (lost.contains(server.id()) && server.state() != ClusterMap.State.RETIRED)) {
           answers.put(
               server.id(),
               peers
@@ -78,7 +81,7 @@ record RecoveryRoute(HostedNode node) {
     ClusterRecovery recovery = node.map().recovery();
     ClusterRecovery.Rebuild rebuild = recovery.planRebuild(id);
     if (!request.dry()) {
-      guard.requireStopped(rebuild.lost());
+      guard.requireStopped(rebuild.lost(), List.of());
       rebuild = recovery.rebuild(id, rebuild.lost(), node.map()::fenceSql);
     }
     return RebuildPlan.of(
@@ -111,7 +114,14 @@ record RecoveryRoute(HostedNode node) {
         address(),
         shown(
             preview.isDue() || completeThrough.isPresent() ? preview.losses() : report(recovery),
-            hidesKeys));
+            hidesKeys),
+        Optional.of(
+            recovery.fenced().stream()
+                .map(
+                    one ->
+                        new RecoveryReport.Fenced(
+                            one.id().toString(), node.addressOf(one).toString()))
+                .toList()));
   }
 
   private RecoveryReport step(ClusterRequest.Recover request, FencingGuard guard, boolean hidesKeys)
@@ -125,7 +135,7 @@ record RecoveryRoute(HostedNode node) {
             request.absent().stream().map(MapFile::node).sorted().toList(),
             request.acceptLostKeys(),
             request.resume());
-    guard.requireStopped(consent.absent());
+    guard.requireStopped(consent.absent(), consent.resumes() ? recovery.fenced() : List.of());
     Optional<String> progress = recovery.step(consent, node.map()::fenceSql);
     return new RecoveryReport(
         progress.isPresent(),
