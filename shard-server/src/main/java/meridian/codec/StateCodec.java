@@ -3,6 +3,7 @@ package meridian.codec;
 import static meridian.wire.ModelCodec.shard;
 import static meridian.wire.ModelCodec.unknownCase;
 
+import meridian.entry.SurvivorVotes;
 import meridian.ledger.format.ChainExtent;
 import meridian.model.ShardId;
 import meridian.state.StateMessage;
@@ -248,6 +249,8 @@ final class StateCodec {
     out.fixed(2, m.id());
     out.optional(3, m.after(), ModelCodec::txnId);
     out.list(4, m.wanted(), ModelCodec::txnId);
+    out.optional(5, m.others(), StateCodec::survivorVotes);
+    out.flag(6, m.asksForVotes());
   }
 
   private static Inspect inspect(WireReader in) throws BadMessage {
@@ -255,7 +258,18 @@ final class StateCodec {
         shard(in, 1),
         in.fixed(2),
         in.optional(3, ModelCodec::txnId),
-        in.list(4, ModelCodec::txnId));
+        in.list(4, ModelCodec::txnId),
+        in.optional(5, StateCodec::survivorVotes),
+        in.flag(6));
+  }
+
+  private static void survivorVotes(WireWriter out, SurvivorVotes m) {
+    ModelCodec.nodes(out, 1, m.survivors());
+    out.list(2, m.votes(), LeaderlessRecordCodec::vote);
+  }
+
+  private static SurvivorVotes survivorVotes(WireReader in) throws BadMessage {
+    return new SurvivorVotes(ModelCodec.nodes(in, 1), in.list(2, LeaderlessRecordCodec::vote));
   }
 
   private static void inspection(WireWriter out, Inspection m) {
@@ -269,6 +283,7 @@ final class StateCodec {
     out.list(8, m.missing(), ModelCodec::txnId);
     out.flag(9, m.isPartial());
     ModelCodec.ts(out, 10, m.watermark());
+    out.optional(11, m.votes(), StateCodec::survivorVotes);
   }
 
   private static Inspection inspection(WireReader in) throws BadMessage {
@@ -282,7 +297,8 @@ final class StateCodec {
         in.optional(7, ModelCodec::txnId),
         in.list(8, ModelCodec::txnId),
         in.flag(9),
-        ModelCodec.ts(in, 10));
+        ModelCodec.ts(in, 10),
+        in.optional(11, StateCodec::survivorVotes));
   }
 
   private static void committed(WireWriter out, Committed commit) {

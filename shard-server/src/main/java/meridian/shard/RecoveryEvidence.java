@@ -34,6 +34,7 @@ final class RecoveryEvidence {
   private static final int KEY_BYTES_SHOWN = 512;
 
   private final ShardReplica replica;
+  private final Inspect request;
   private final ShardState state;
   private final SortedMap<TxnId, TxnPart> voted = new TreeMap<>();
   private final NavigableMap<TxnId, TxnRecord> decided = new TreeMap<>();
@@ -41,8 +42,9 @@ final class RecoveryEvidence {
   private Optional<ShardMap> map;
   private boolean isPartial;
 
-  RecoveryEvidence(ShardReplica replica) {
+  RecoveryEvidence(ShardReplica replica, Inspect request) {
     this.replica = replica;
+    this.request = request;
     this.state = replica.shardState();
     this.closed = state.closedTimestamp();
     this.map = state.map();
@@ -60,10 +62,13 @@ final class RecoveryEvidence {
 
   private void addLeaderlessVotes(List<LogEntry> unapplied) {
     LeaderlessParticipant leaderless = replica.participant().leaderless();
-    if (leaderless.voteCount() > 0 && state.isComplete()) {
+    boolean mayHaveVotes =
+        leaderless.voteCount() > 0
+            || request.others().filter(others -> !others.votes().isEmpty()).isPresent();
+    if (mayHaveVotes && state.isComplete()) {
       try {
         leaderless
-            .survivingParts(new FastPathRecovery(state, unapplied).validator())
+            .survivingParts(request.others(), new FastPathRecovery(state, unapplied).validator())
             .forEach(this::addVote);
       } catch (CorruptRecord damaged) {
         isPartial = true;
@@ -102,7 +107,7 @@ final class RecoveryEvidence {
     part.programs().forEach(program -> voted.put(program.txn(), part));
   }
 
-  Inspection answer(Inspect request) {
+  Inspection answer() {
     List<TxnRecord> page = request.after().map(this::outcomesAfter).orElse(List.of());
     List<TxnId> missing = request.wanted().stream().filter(this::lacksVote).toList();
     return new Inspection(
@@ -115,7 +120,10 @@ final class RecoveryEvidence {
         page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().txn()),
         missing,
         isPartial,
-        state.watermark());
+        state.watermark(),
+        request.asksForVotes()
+            ? Optional.of(replica.participant().leaderless().survivorVotes())
+            : Optional.empty());
   }
 
   private List<TxnRecord> outcomesAfter(TxnId after) {

@@ -521,7 +521,7 @@ public final class ShardNode implements Node {
           out.send(deliver.from(), censusReply(m.shard(), m.life()));
       case StateMessage.Inspect m ->
           replica(m.shard())
-              .ifPresent(held -> out.send(deliver.from(), new RecoveryEvidence(held).answer(m)));
+              .ifPresent(held -> out.send(deliver.from(), new RecoveryEvidence(held, m).answer()));
       case PaxosMessage.PreVote m when left.containsKey(m.shard()) ->
           sendSuccessors(m.shard(), m.ballot().configuration(), deliver.from(), out);
       case PaxosMessage.AskStanding m when left.containsKey(m.shard()) ->

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
+import meridian.entry.SurvivorVotes;
 import meridian.ledger.format.ChainExtent;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -403,7 +404,15 @@ public sealed interface StateMessage extends Message {
   ///
   /// @param after if present, requests a page of the multi-shard commits that follow this id
   /// @param wanted transactions that other shards have committed
-  record Inspect(ShardId shard, long id, Optional<TxnId> after, List<TxnId> wanted)
+  /// @param others the votes of all other survivors, if they are known
+  /// @param asksForVotes whether the answer should have this replica's leaderless votes
+  record Inspect(
+      ShardId shard,
+      long id,
+      Optional<TxnId> after,
+      List<TxnId> wanted,
+      Optional<SurvivorVotes> others,
+      boolean asksForVotes)
       implements StateMessage {}
 
   /// Answers [Inspect] from the state and the whole log, which a rebuild keeps.
@@ -415,6 +424,7 @@ public sealed interface StateMessage extends Message {
   /// @param missing the wanted transactions for which it has no YES
   /// @param isPartial whether a damaged record has hidden some outcomes
   /// @param watermark it may have forgotten the outcomes of transactions that began before this
+  /// @param votes its leaderless votes, if they were requested; release 0.4.0 sends none
   record Inspection(
       ShardId shard,
       long id,
@@ -425,7 +435,8 @@ public sealed interface StateMessage extends Message {
       Optional<TxnId> next,
       List<TxnId> missing,
       boolean isPartial,
-      Timestamp watermark)
+      Timestamp watermark,
+      Optional<SurvivorVotes> votes)
       implements StateMessage {}
 
   /// A committed transaction of several shards.

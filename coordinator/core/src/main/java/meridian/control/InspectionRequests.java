@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.directory.ChangeRefusedException;
+import meridian.entry.SurvivorVotes;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
@@ -21,7 +22,35 @@ final class InspectionRequests {
   private static final int POLLS_PER_SEND = 100;
   private static final int POLLS_MAX = 500;
 
-  record Question(NodeId server, ShardId shard, Optional<TxnId> after, List<TxnId> wanted) {}
+  /// The fields of an [Inspect], and its receiver.
+  record Question(
+      NodeId server,
+      ShardId shard,
+      Optional<TxnId> after,
+      List<TxnId> wanted,
+      Optional<SurvivorVotes> others,
+      boolean asksForVotes) {
+    static Question summary(NodeId server, ShardId shard) {
+      return commits(server, shard, Optional.empty());
+    }
+
+    static Question commits(NodeId server, ShardId shard, Optional<TxnId> after) {
+      return new Question(server, shard, after, List.of(), Optional.empty(), false);
+    }
+
+    static Question votes(NodeId server, ShardId shard) {
+      return new Question(server, shard, Optional.empty(), List.of(), Optional.empty(), true);
+    }
+
+    static Question missing(
+        NodeId server, ShardId shard, List<TxnId> wanted, Optional<SurvivorVotes> others) {
+      return new Question(server, shard, Optional.empty(), wanted, others, false);
+    }
+
+    private Inspect message(long id) {
+      return new Inspect(shard, id, after, wanted, others, asksForVotes);
+    }
+  }
 
   private final Map<Long, SortedMap<ShardId, Inspection>> open = new HashMap<>();
   private long lastId;
@@ -46,9 +75,7 @@ final class InspectionRequests {
                   .formatted(left.getFirst().server(), left.getFirst().shard()));
         }
         if (polls % POLLS_PER_SEND == 0) {
-          left.forEach(
-              one ->
-                  host.send(one.server(), new Inspect(one.shard(), id, one.after(), one.wanted())));
+          left.forEach(one -> host.send(one.server(), one.message(id)));
         }
         host.sleep(POLL);
       }

@@ -84,9 +84,7 @@ record RecoverySurvey(ControlPlaneHost host, LocalClusterMap local) {
       }
       SurvivingReplicas left = planner.survivors(id, answers.getValue());
       replicas.put(id, left);
-      left.best()
-          .ifPresent(
-              server -> questions.add(new Question(server, id, Optional.empty(), List.of())));
+      left.best().ifPresent(server -> questions.add(Question.summary(server, id)));
     }
     RecoveryPlan plan =
         RecoveryPlan.of(map, replicas, host.census().inspections().ask(host, questions));

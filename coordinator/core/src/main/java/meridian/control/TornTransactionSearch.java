@@ -16,6 +16,7 @@ import meridian.control.InspectionRequests.Question;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryPlan;
+import meridian.entry.SurvivorVotes;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -78,11 +79,8 @@ final class TornTransactionSearch {
                         .best()
                         .map(
                             server ->
-                                new Question(
-                                    server,
-                                    shard.id(),
-                                    Optional.of(new TxnId(from, 0, 0, 0)),
-                                    List.of()))
+                                Question.commits(
+                                    server, shard.id(), Optional.of(new TxnId(from, 0, 0, 0))))
                         .stream())
             .toList();
     while (!open.isEmpty()
@@ -94,11 +92,10 @@ final class TornTransactionSearch {
           open.stream()
               .map(
                   last ->
-                      new Question(
+                      Question.commits(
                           last.server(),
                           last.shard(),
-                          Optional.ofNullable(pages.get(last.shard())).flatMap(Inspection::next),
-                          List.of()))
+                          Optional.ofNullable(pages.get(last.shard())).flatMap(Inspection::next)))
               .filter(next -> next.after().filter(txn -> !txn.begin().isAfter(to)).isPresent())
               .toList();
     }
@@ -128,7 +125,7 @@ final class TornTransactionSearch {
               .toList();
       if (!suspects.isEmpty()) {
         questions.add(
-            new Question(shard.best().orElseThrow(), shard.id(), Optional.empty(), suspects));
+            Question.missing(shard.best().orElseThrow(), shard.id(), suspects, otherVotes(shard)));
       }
     }
     for (Inspection answer : ask(questions).values()) {
@@ -139,6 +136,17 @@ final class TornTransactionSearch {
             .forEach(commit -> add(commit, page.shard(), answer.shard()));
       }
     }
+  }
+
+  /// Returns the leaderless votes of the second survivor, which the rebuild records too (rule O17).
+  private Optional<SurvivorVotes> otherVotes(RecoveryPlan.Shard shard)
+      throws ChangeRefusedException {
+    if (shard.second().isEmpty()) {
+      return Optional.of(SurvivorVotes.NONE);
+    }
+    return ask(List.of(Question.votes(shard.second().get(), shard.id()))).values().stream()
+        .findFirst()
+        .flatMap(Inspection::votes);
   }
 
   private void add(Committed commit, ShardId kept, ShardId lost) {

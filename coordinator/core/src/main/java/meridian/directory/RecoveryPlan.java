@@ -49,12 +49,14 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
   ///
   /// @param size how many members it has
   /// @param best the replica with the best log
-  /// @param completeThrough that replica has all commits up to this timestamp
+  /// @param second the other replica that a rebuild would keep
+  /// @param completeThrough the best replica has all commits up to this timestamp
   public record Shard(
       ShardId id,
       Fate fate,
       int size,
       Optional<NodeId> best,
+      Optional<NodeId> second,
       Optional<NodeId> leader,
       Timestamp completeThrough) {}
 
@@ -72,6 +74,7 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
                     left.canElect() ? Fate.INTACT : fate(map, id, inspections),
                     left.newest().members().size(),
                     left.best(),
+                    left.second(),
                     left.leader(),
                     Optional.ofNullable(inspections.get(id))
                         .map(Inspection::completeThrough)
@@ -128,6 +131,7 @@ public record RecoveryPlan(ClusterMap map, List<Shard> shards) {
                     Fate.DEFERRED,
                     one.size(),
                     one.best(),
+                    one.second(),
                     one.leader(),
                     one.completeThrough());
     return new RecoveryPlan(map, shards.stream().map(restricted).toList());

@@ -84,10 +84,8 @@ public final class SurvivingReplicas {
               .formatted(id));
     }
     List<NodeId> candidates = candidates();
-    List<NodeId> left = candidates.isEmpty() ? copies() : candidates;
-    // Keep at most two survivors: of three, two could elect a leader that lacks entries that the
-    // third has applied. The others erase their replicas (rule N13).
-    List<NodeId> best = onePerServer(left).sorted(byLog().reversed()).limit(2).toList();
+    List<NodeId> left = eligible();
+    List<NodeId> best = survivors();
     checkAnswered(servers, best);
     if (left.isEmpty()) {
       throw new ChangeRefusedException(noReplica());
@@ -97,6 +95,17 @@ public final class SurvivingReplicas {
         newest.number() + (limit - candidates.size()) * Configuration.REBUILD_STEP,
         left.stream().filter(best::contains).toList(),
         List.of());
+  }
+
+  private List<NodeId> eligible() {
+    List<NodeId> candidates = candidates();
+    return candidates.isEmpty() ? copies() : candidates;
+  }
+
+  /// Keeps at most two survivors: of three, two could elect a leader that lacks entries that the
+  /// third has applied. The others erase their replicas (rule N13).
+  private List<NodeId> survivors() {
+    return onePerServer(eligible()).sorted(byLog().reversed()).limit(2).toList();
   }
 
   /// Keeps the best replica of each server, since two members must not fail together (rule N24). A
@@ -129,8 +138,12 @@ public final class SurvivingReplicas {
 
   /// The usable replica with the best log, from which an election or a rebuild would continue.
   public Optional<NodeId> best() {
-    List<NodeId> eligible = candidates();
-    return (eligible.isEmpty() ? copies() : eligible).stream().max(byLog());
+    return eligible().stream().max(byLog());
+  }
+
+  /// The replica that a rebuild would keep beside the best.
+  Optional<NodeId> second() {
+    return survivors().stream().filter(node -> !best().equals(Optional.of(node))).findFirst();
   }
 
   /// The replica that leads the newest configuration, if one does.

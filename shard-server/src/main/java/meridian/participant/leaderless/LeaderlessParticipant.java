@@ -10,6 +10,7 @@ import meridian.entry.Command;
 import meridian.entry.LeaderlessVote;
 import meridian.entry.LogEntry;
 import meridian.entry.Period;
+import meridian.entry.SurvivorVotes;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
@@ -143,9 +144,15 @@ public final class LeaderlessParticipant implements LeaderTask {
 
   /// Returns the parts that a rebuild would record from this replica's votes (rule O17).
   ///
+  /// @param others the votes of all other survivors, if they are known
   /// @param validator validates against this replica's whole log, and cannot be used again
-  public List<TxnPart> survivingParts(UnloggedVoteValidator validator) {
-    return SurvivingVotes.predict(votes.stream().toList(), group, validator);
+  public List<TxnPart> survivingParts(
+      Optional<SurvivorVotes> others, UnloggedVoteValidator validator) {
+    return SurvivingVotes.predict(survivorVotes(), others, group, validator);
+  }
+
+  public SurvivorVotes survivorVotes() {
+    return new SurvivorVotes(List.of(group.self()), votes.stream().toList());
   }
 
   /// How many leaderless votes this replica holds.

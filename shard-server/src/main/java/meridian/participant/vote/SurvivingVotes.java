@@ -13,6 +13,7 @@ import meridian.entry.LeaderlessState;
 import meridian.entry.LeaderlessVote;
 import meridian.entry.LogEntry;
 import meridian.entry.Period;
+import meridian.entry.SurvivorVotes;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.Observed;
@@ -80,24 +81,34 @@ public final class SurvivingVotes {
         .toList();
   }
 
-  /// Returns the parts that a rebuild from one replica is certain to record. Of more than three
-  /// members another may survive, whose vote can prevail over one that is not proven.
+  /// Returns the parts that a rebuild is certain to record. Of more than three members another may
+  /// survive, whose vote can prevail over one that is not proven.
   ///
+  /// @param own the votes of the replica with the best log
+  /// @param others the votes of all other survivors, if they are known
   /// @param validator validates against the replica's whole log; this method appends to it
   /// @throws meridian.storage.CorruptRecord if a version that validation reads is damaged
   public static List<TxnPart> predict(
-      List<LeaderlessVote> held, ReplicatedLog group, UnloggedVoteValidator validator) {
+      SurvivorVotes own,
+      Optional<SurvivorVotes> others,
+      ReplicatedLog group,
+      UnloggedVoteValidator validator) {
+    List<SurvivorVotes> known = List.of(own, others.orElse(SurvivorVotes.NONE));
+    List<NodeId> survivors = known.stream().flatMap(one -> one.survivors().stream()).toList();
     Optional<Period> period = validator.tail().leaderless().map(LeaderlessState::period);
     List<LeaderlessVote> current =
-        held.stream().filter(vote -> period.equals(Optional.of(vote.proposal().period()))).toList();
-    boolean isSoleSurvivor = group.configuration().majority() <= 2;
+        known.stream()
+            .flatMap(one -> one.votes().stream())
+            .filter(vote -> period.equals(Optional.of(vote.proposal().period())))
+            .toList();
+    boolean knowsAllVotes = others.isPresent() || group.configuration().majority() <= 2;
     List<TxnPart> recorded = new ArrayList<>();
     long slot = group.log().slotLast();
-    for (LeaderlessVote vote : select(current, List.of(group.self()), slot)) {
+    for (LeaderlessVote vote : select(current, survivors, slot)) {
       TxnPart part = vote.part();
       if (validator.allows(part)) {
         validator.tail().appended(new LogEntry(++slot, group.logBallot(), command(part)));
-        if (isSoleSurvivor || vote.proposal().isProven()) {
+        if (knowsAllVotes || vote.proposal().isProven()) {
           recorded.add(part);
         }
       }

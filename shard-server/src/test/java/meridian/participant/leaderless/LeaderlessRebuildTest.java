@@ -18,6 +18,7 @@ import java.util.Optional;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.LeaderlessMessage;
 import meridian.entry.Configuration;
+import meridian.entry.SurvivorVotes;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -180,8 +181,47 @@ class LeaderlessRebuildTest {
   /// Returns the transactions that a recovery would list as torn, if another shard had committed
   /// them.
   private static List<TxnId> missingAt(LeaderlessFixture fixture, NodeId node, TxnPart part) {
-    fixture.send(new StateMessage.Inspect(SHARD, 1, Optional.empty(), List.of(part.txn())), node);
-    return fixture.delivered(StateMessage.Inspection.class).getLast().missing();
+    return inspect(fixture, node, part, Optional.empty()).missing();
+  }
+
+  private static StateMessage.Inspection inspect(
+      LeaderlessFixture fixture, NodeId node, TxnPart part, Optional<SurvivorVotes> others) {
+    fixture.send(
+        new StateMessage.Inspect(SHARD, 1, Optional.empty(), List.of(part.txn()), others, true),
+        node);
+    return fixture.delivered(StateMessage.Inspection.class).getLast();
+  }
+
+  /// Checks that the prediction of B, given the votes of C, is what their rebuild then does.
+  private static void assertPredicted(boolean isKept, LeaderlessFixture fixture, TxnPart part) {
+    Optional<SurvivorVotes> ofC = inspect(fixture, C, part, Optional.empty()).votes();
+    assertEquals(isKept, inspect(fixture, B, part, ofC).missing().isEmpty());
+    rebuild(fixture, B, C);
+    assertEquals(isKept, fixture.replica(B).shardState().prepared().containsKey(part.txn()));
+  }
+
+  @Test
+  void aVoteOfEitherSurvivorIsNotReportedAsMissing() {
+    for (NodeId holder : List.of(B, C)) {
+      var fixture = LeaderlessFixture.inPeriod(5);
+      assertPredicted(true, fixture, fixture.prove(fixture.ofTwoShards(put("1")), D, E, holder));
+    }
+  }
+
+  @Test
+  void aVoteThatLosesToTheOtherSurvivorsIsReportedAsMissing() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    fixture.propose(fixture.ofTwoShards(put("rival")), A, C);
+    assertPredicted(false, fixture, fixture.prove(fixture.ofTwoShards(put("1")), D, E, B));
+  }
+
+  @Test
+  void aSoleSurvivorOfFiveKeepsItsVote() {
+    var fixture = LeaderlessFixture.inPeriod(5);
+    TxnPart part = fixture.prove(fixture.ofTwoShards(put("1")), D, E, B);
+    assertEquals(List.of(), inspect(fixture, B, part, Optional.of(SurvivorVotes.NONE)).missing());
+    rebuild(fixture, B);
+    assertTrue(fixture.replica(B).shardState().prepared().containsKey(part.txn()));
   }
 
   @Test
