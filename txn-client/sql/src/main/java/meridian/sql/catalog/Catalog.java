@@ -232,7 +232,9 @@ public record Catalog(
         counts = counts(row.getValue());
       } else {
         long number = SqlKeyLayout.number(database, row.getKey());
-        definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
+        if (number > 0) { // the others are the FormatGuard
+          definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
+        }
       }
     }
     return new Catalog(counts[0], counts[1], definitions);
@@ -447,6 +449,7 @@ public record Catalog(
         tx.delete(SqlKeyLayout.definition(number));
       }
     }
+    FormatGuard.write(tx, before, this);
     CatalogIndex.write(tx, before, this);
   }
 

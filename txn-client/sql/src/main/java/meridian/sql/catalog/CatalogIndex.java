@@ -131,6 +131,9 @@ public final class CatalogIndex {
   /// catalog: the users of each name that it has chosen, and the relations that a new name may hide
   /// in a search path.
   public static Extent requiredBy(Catalog before, Catalog after) {
+    if (FormatGuard.isNeededBy(before) && !FormatGuard.isNeededBy(after)) {
+      return Extent.WHOLE; // another definition may still need the guard
+    }
     var terms = new HashSet<String>();
     for (Definition one : after.definitions().values()) {
       Definition old = before.definitions().get(one.number());

@@ -57,7 +57,7 @@ final class DefinitionCodec {
       case Definition.Schema schema ->
           out.text("schema " + schema.name()).integer(SCHEMA).text(schema.name());
       case Definition.Extension extension ->
-          out.text("extension " + extension.name())
+          out.text(extension.number() < 0 ? FormatGuard.NAME : "extension " + extension.name())
               .integer(EXTENSION)
               .text(extension.name())
               .text(extension.schema());

@@ -47,6 +47,15 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
         };
   }
 
+  /// Whether any definition has format 3. A trigger, or a table with a call, needs a function.
+  static boolean hasThird(Collection<Definition> definitions) {
+    return definitions.stream()
+        .anyMatch(
+            one ->
+                one instanceof Definition.Routine
+                    || (one instanceof TableDefinition table && table.hasDeferrableConstraint()));
+  }
+
   /// Returns the numbers of the tables of format 2 or later.
   public static Set<Long> second(Collection<Definition> definitions) {
     return connected(definitions, TableFormats::needsSecond);
