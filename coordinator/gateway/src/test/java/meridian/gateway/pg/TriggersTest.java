@@ -1,6 +1,7 @@
 package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.model.Key;
@@ -64,6 +67,33 @@ class TriggersTest {
 
   private String firings() throws SQLException {
     return Local.rows(driver, "select firings from total");
+  }
+
+  @Test
+  void wrongGuessesUnderABeforeTriggerCostOneRerun() throws Exception {
+    Local.each(
+        client,
+        "insert into item select g, g from generate_series(1, 5000) g",
+        "alter table item add unique (n) deferrable",
+        function("pass", "return new;"),
+        trigger("before update", "pass"));
+    String plan = Local.rows(client, "explain analyze update item set n = n + 1");
+    assertTrue(plan.contains("-- 2 run(s)"), plan);
+  }
+
+  @Test
+  void anUpdateLooksUpTheRowsOfFromIfItCannotLookUpItsOwn() throws Exception {
+    Local.each(
+        client,
+        "insert into item select g, -g from generate_series(1, 300) g",
+        "create table source as select id from item",
+        trigger("before update", "tally"));
+    String plan =
+        Local.rows(
+            client, "explain analyze update item set n = s.id from source s where s.id = -item.n");
+    assertFalse(plan.matches("(?s).*scanCount: \\d{4}.*"), plan);
+    assertEquals("300", Local.rows(client, "select count(*) from item where n = id"));
+    assertEquals("300", firings());
   }
 
   @Test
@@ -265,6 +295,31 @@ class TriggersTest {
     assertEquals(List.of(3L, 1L, 3L), formats());
     Local.each(driver, "drop trigger note on item");
     assertEquals(List.of(1L, 1L, 1L), formats());
+  }
+
+  /// Releases 0.3.0 and 0.4.0 refuse a schema change if a relation has the name of a definition
+  /// that they cannot read.
+  @Test
+  void earlierDriversChangeNoSchemaWhileFormatThreeIsInUse() throws Exception {
+    assertTrue(hasNameInTwoFormats());
+    Local.each(driver, "alter table item add constraint u unique (n) deferrable");
+    Local.each(driver, "drop function note", "drop function tally");
+    assertTrue(hasNameInTwoFormats());
+    assertEquals("", Local.rows(client, "select relname from pg_class where relname like '% %'"));
+    Local.each(driver, "alter table item drop constraint u");
+    assertFalse(hasNameInTwoFormats());
+  }
+
+  private boolean hasNameInTwoFormats() {
+    var readable = new HashSet<String>();
+    var unreadable = new HashSet<String>();
+    for (var row : store.database().transact(tx -> tx.scan(SqlKeyLayout.definitions()).list())) {
+      if (row.key().unsafeBytes()[4] != 0) { // not the version
+        var in = new TupleReader(row.value().unsafeBytes());
+        (in.integer() < 3 ? readable : unreadable).add(in.text());
+      }
+    }
+    return !Collections.disjoint(readable, unreadable);
   }
 
   private List<Long> formats() throws SQLException {

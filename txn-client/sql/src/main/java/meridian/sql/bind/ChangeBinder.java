@@ -1,12 +1,15 @@
 package meridian.sql.bind;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.sql.lower.BoundKeys;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
@@ -208,7 +211,11 @@ final class ChangeBinder {
                 .freeColumns()
                 .stream()
                 .anyMatch(column -> sources.contains(column.source()));
-    if (!isReturned && !(needsOneTable && tables.isJoin())) {
+    boolean joinsFirst =
+        tables.isJoin()
+            || (!key().isEmpty()
+                && where.filter(one -> findsOnly(sources, one, scope)).isPresent());
+    if (!isReturned && !(needsOneTable && joinsFirst)) {
       return new Joined(tables, Sql.join(" AND ", rows.conditions()));
     }
     var inner = new InnerQuery(binder.lowering);
@@ -250,6 +257,35 @@ final class ChangeBinder {
             sameKey);
     returned = Optional.of(joined).filter(any -> isReturned);
     return joined;
+  }
+
+  /// Whether the equalities of a join can look up the rows of `sources`, but not those of the
+  /// target. H2 would then scan the target for each row of FROM.
+  private boolean findsOnly(Set<Source> sources, Expr condition, Scope scope) {
+    var sides = new HashSet<Boolean>();
+    Function<Expr, List<Boolean>> areOfSources =
+        value ->
+            binder.expressions.bind(value, scope).sql().freeColumns().stream()
+                .map(column -> sources.contains(column.source()))
+                .distinct()
+                .toList();
+    for (Expr part :
+        condition instanceof Expr.Logical all && all.operator().equals("AND")
+            ? all.operands()
+            : List.of(condition)) {
+      if (part instanceof Expr.Infix(var at, String operator, Expr left, Expr right)
+          && operator.equals("=")) {
+        List<Expr> names = Stream.of(left, right).filter(Expr.Name.class::isInstance).toList();
+        for (Expr name : names) {
+          List<Boolean> own = areOfSources.apply(name);
+          List<Boolean> other = areOfSources.apply(name.equals(left) ? right : left);
+          if (!other.isEmpty() && Collections.disjoint(own, other)) {
+            sides.addAll(own);
+          }
+        }
+      }
+    }
+    return sides.equals(Set.of(true));
   }
 
   private Sql merge(Statement.Merge merge) {

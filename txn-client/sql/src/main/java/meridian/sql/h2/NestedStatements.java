@@ -77,6 +77,8 @@ final class NestedStatements implements Host {
   <T> T within(FunctionSource function, Call<T> call) throws SQLException {
     boolean was = isVolatile;
     isVolatile = function.isVolatile();
+    // A call for each of many rows is no endless loop, and must not use up the speculative runs.
+    rounds = isRunning() ? rounds : 0;
     try {
       return call.run();
     } finally {
