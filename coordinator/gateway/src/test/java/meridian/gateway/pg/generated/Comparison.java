@@ -18,7 +18,9 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
   enum Mode {
     QUERY,
     PREPARED,
-    VIEW
+    VIEW,
+    /// Several statements, which are rolled back.
+    SCRIPT
   }
 
   enum Verdict {
@@ -97,7 +99,8 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
 
   private Outcome run(Term.Form statement, String template) throws SQLException {
     String script = script(statement);
-    boolean changes = mode == Mode.VIEW || statement.template().contains(" returning ");
+    boolean changes =
+        mode == Mode.VIEW || mode == Mode.SCRIPT || statement.template().contains(" returning ");
     Answer theirs = answer(postgres, script, changes);
     Answer ours = answer(gateway, script, changes);
     if (ours instanceof Answer.Rows our && theirs instanceof Answer.Rows their) {
@@ -166,7 +169,7 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
     if (ours.isEmpty()) {
       return theirs.startsWith("2") ? Verdict.MISSING_ERROR : Verdict.EXTENSION;
     }
-    if (!ours.matches("(0A|2[123]|42|54)...")) {
+    if (!ours.matches("(0A|2[123B]|42|54)...")) {
       return Verdict.INTERNAL_ERROR;
     }
     if (!theirs.isEmpty()) {
@@ -177,7 +180,7 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
 
   private String script(Term.Form statement) {
     return switch (mode) {
-      case QUERY -> statement.sql(UnaryOperator.identity());
+      case QUERY, SCRIPT -> statement.sql(UnaryOperator.identity());
       case VIEW -> "create view v as " + statement.sql(UnaryOperator.identity()) + "; table v";
       case PREPARED -> {
         // Equal literals are one parameter, so that it has uses of several types.

@@ -65,6 +65,24 @@ class GeneratedStatementsTest {
         "errors test little: " + counts);
   }
 
+  /// Functions, triggers, DO, deferred constraints and indexes on JSONB.
+  @Test
+  void everyDifferenceOfAScriptIsListed() throws IOException, SQLException {
+    int scripts = SEEDS / 5;
+    run(
+        targets -> {
+          for (int seed = FIRST; seed < FIRST + scripts; seed++) {
+            Target target = targets.get(seed % 2);
+            var comparison = new Comparison(target.gateway(), target.postgres(), Mode.SCRIPT);
+            Term.Form script = grammar.form("script", 1, new SplittableRandom(seed));
+            judge(seed, target, Mode.SCRIPT, comparison.of(script));
+          }
+        });
+    assertTrue(
+        counts.getOrDefault(Verdict.SAME_ROWS, 0) >= scripts * 2 / 3,
+        "errors test little: " + counts);
+  }
+
   /// Starts from PostgreSQL's catalog, and so finds the calls for which the binder has no rule.
   @Test
   void everyOverloadOfPostgresIsRightOrRefused() throws IOException, SQLException {

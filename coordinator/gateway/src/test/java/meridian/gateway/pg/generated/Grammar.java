@@ -46,6 +46,9 @@ final class Grammar {
       }
     }
     lines(Signatures.class, "signatures.txt").forEach(this::addSignature);
+    choices.put("arguments", List.of(columns("%1$s", ", ")));
+    choices.put("parameters", List.of(columns("%1$s %2$s", ", ")));
+    choices.put("variables", List.of(columns("%1$s %2$s := new.%1$s;", " ")));
   }
 
   static List<String> lines(Class<?> owner, String resource) throws IOException {
@@ -105,14 +108,7 @@ final class Grammar {
   List<String> schema() {
     List<String> types = values.keySet().stream().filter(Grammar::hasColumns).toList();
     var statements = new ArrayList<>(List.of("create type mood as enum ('sad', 'ok', 'glad')"));
-    statements.add(
-        "create table t(id int primary key, %s)"
-            .formatted(
-                String.join(
-                    ", ",
-                    types.stream()
-                        .map(type -> "\"a %1$s\" %1$s, \"b %1$s\" %1$s".formatted(type))
-                        .toList())));
+    statements.add("create table t(" + columns("%1$s %2$s", ", ") + ", primary key (id))");
     choices.get("@I").forEach(type -> statements.add("create index on t(\"a " + type + "\")"));
     for (int id = 0; id < ROWS; id++) {
       var row = new ArrayList<String>();
@@ -123,6 +119,16 @@ final class Grammar {
       statements.add("insert into t values (" + id + ", " + String.join(", ", row) + ")");
     }
     return statements;
+  }
+
+  /// Formats the name and the type of each column of `t`.
+  private String columns(String format, String separator) {
+    var all = new ArrayList<>(List.of(format.formatted("id", "int")));
+    for (String type : values.keySet().stream().filter(Grammar::hasColumns).toList()) {
+      all.add(format.formatted("\"a " + type + '"', type));
+      all.add(format.formatted("\"b " + type + '"', type));
+    }
+    return String.join(separator, all);
   }
 
   private static boolean hasColumns(String type) {
