@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ObjLongConsumer;
 import meridian.entry.Parcel;
 import meridian.ledger.format.ArchivedBlock;
 import meridian.ledger.format.Decoder;
@@ -392,31 +391,17 @@ public class TableReader implements StateReader {
     return Loops.sum(shards(), this::versionBytes);
   }
 
-  /// Passes the live rows at the start of a range to a counter, bypassing the cache.
-  ///
-  /// @return the rest of the range, after the rows or after damage
-  KeyRange countLive(ShardId shard, KeyRange range, int keysMax, ObjLongConsumer<Key> counter) {
-    List<Run> all = catalog.view(shard).rows(Space.VERSIONS).runs();
-    var cursor = new NewestCursor(runs.uncached().newestRows(all, RowSpan.of(range), false));
-    Key next = range.start();
-    try {
-      for (int keys = 0; keys < keysMax && cursor.hasNext(); keys++) {
-        Row row = cursor.next();
-        if (!row.isDeletion()) {
-          counter.accept(row.key(), row.sizeBytes());
-        }
-        next = row.key().next();
-      }
-      return cursor.hasNext() ? new KeyRange(next, range.end()) : KeyRange.NONE;
-    } catch (DamagedBlock damage) {
-      return all.equals(catalog.view(shard).rows(Space.VERSIONS).runs())
-          ? damage
-              .span()
-              .keys()
-              .end()
-              .map(end -> new KeyRange(end, range.end()))
-              .orElse(KeyRange.NONE)
-          : new KeyRange(next, range.end());
-    }
+  /// Returns the slot of a shard's stored state, or 0 if it has none.
+  public long storedSlot(ShardId shard) {
+    return tables(shard).map(ShardMetadata::slot).orElse(0L);
+  }
+
+  /// Returns the readable runs of a shard's versions.
+  List<Run> versionRuns(ShardId shard) {
+    return catalog.view(shard).rows(Space.VERSIONS).runs();
+  }
+
+  RunReader uncachedRuns() {
+    return runs.uncached();
   }
 }

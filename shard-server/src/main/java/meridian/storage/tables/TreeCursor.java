@@ -52,6 +52,13 @@ final class TreeCursor implements RowCursor {
         : OptionalLong.empty();
   }
 
+  /// Returns the next entry of an index level, counted from the root.
+  Optional<Row> nextAt(int level) {
+    return advance(level, _ -> true)
+        ? Optional.of(blocks[depth].row(rows[depth]))
+        : Optional.empty();
+  }
+
   private Optional<Row> next(Predicate<ByteBuffer> admits) {
     return advance(tree.height(), admits)
         ? Optional.of(slice.table().shown(blocks[depth].row(rows[depth])))
