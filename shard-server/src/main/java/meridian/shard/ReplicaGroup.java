@@ -114,11 +114,6 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
-  public boolean hasUnflushedTrim() {
-    return here.flusher().hasUnflushedTrim();
-  }
-
-  @Override
   public boolean hasMemoryForWrites() {
     return buffer.hasMemoryToLead();
   }

@@ -77,8 +77,6 @@ final class StateFlusher {
   /// The keys that the next flush of the state discards.
   private final List<KeyRange> trimmed = new ArrayList<>(0);
 
-  private long trimSlot;
-
   /// Whether an entry that changes the keys' versions by reference awaits a flush.
   private boolean hasMovedKeys;
 
@@ -124,7 +122,6 @@ final class StateFlusher {
     freshEntryBytes += entry.sizeBytes();
     if (entry.command() instanceof Command.Trim trim) {
       trimmed.add(trim.keys());
-      trimSlot = entry.slot();
     }
     hasMovedKeys |=
         entry.command() instanceof Command.Trim || entry.command() instanceof Command.Attach;
@@ -171,10 +168,6 @@ final class StateFlusher {
   boolean isLarge() {
     return versions().unflushedBytes() >= tuning.flushBytes()
         || shardState().slot() - flushedMetadata.slot() >= tuning.flushEntries();
-  }
-
-  boolean hasUnflushedTrim() {
-    return trimSlot > flushedMetadata.slot();
   }
 
   boolean mayFlush() {

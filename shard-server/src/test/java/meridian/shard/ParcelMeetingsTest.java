@@ -401,8 +401,6 @@ class ParcelMeetingsTest {
     for (long slot = log.slotFirst(); slot <= log.slotLast(); slot++) {
       if (log.get(slot).command() instanceof Command.BaseRows page) {
         page.rows().forEach(row -> recorded.add(row.key()));
-      } else if (log.get(slot).command() instanceof Command.Import deletions) {
-        deletions.rows().forEach(row -> recorded.remove(row.key()));
       }
     }
     assertFalse(source(A).shardState().hasAnyKeyIn(MOVED));

@@ -123,22 +123,21 @@ public final class LearnerState {
       case ChainRecord.Written r -> store.put(shard, r.key(), r.ts(), Rank.WRITE, r.value());
       case ChainRecord.Added r -> copy.write(shard, new Write.Add(r.key(), r.delta()), r.ts());
       case ChainRecord.RangeDeleted r -> store.deleteRange(shard, r.range(), r.ts());
-      case ChainRecord.Row r -> {
-        // After a migration, the source deletes its copies with old timestamps. Give those
-        // deletions a timestamp later than every read view, since readers may still need the keys.
-        boolean isHandedOff = !progress.owned().isEmpty() && !progress.owned().isBelowEnd(r.key());
-        Timestamp ts = isHandedOff ? Timestamp.max(r.ts(), afterAllViews) : r.ts();
-        store.put(shard, r.key(), ts, Rank.ROW, r.value());
-      }
+      // `Owns` has removed the keys that the shard has handed off.
+      case ChainRecord.Row r
+          when !progress.owned().isEmpty() && !progress.owned().isBelowEnd(r.key()) -> {}
+      case ChainRecord.Row r -> store.put(shard, r.key(), r.ts(), Rank.ROW, r.value());
       case ChainRecord.BaseComplete r -> {
         return progress.withBase(r.ts());
       }
       case ChainRecord.Owns r -> {
-        if (r.range().isEmpty() && !progress.owned().isEmpty()) {
-          // The shard was merged into another. Its chain will not record the removal of its keys,
-          // so delete them here.
+        if (!progress.owned().isEmpty() && !r.range().covers(progress.owned())) {
+          // Readers need the keys until the target's chain has them, so the removal follows every
+          // read view (rule T21).
           store.deleteRange(
-              shard, KeyRange.ALL, Timestamp.max(afterAllViews, store.newestVersion().next()));
+              shard,
+              r.range().isEmpty() ? KeyRange.ALL : KeyRange.from(r.range().end().orElseThrow()),
+              Timestamp.max(afterAllViews, store.newestVersion().next()));
         }
         return progress.owning(r.range(), r.ts());
       }

@@ -16,9 +16,6 @@ public interface ResourcePressure {
   /// reads (rule M7).
   boolean hasMemoryForEntries();
 
-  /// Whether the store still has rows that an applied `Trim` discards.
-  boolean hasUnflushedTrim();
-
   /// Returns whether a [LeaderTask] may take a step of a long scan now. If not, the node ticks the
   /// task again when it is this replica's turn (rule M24).
   boolean tryScan(Now now);

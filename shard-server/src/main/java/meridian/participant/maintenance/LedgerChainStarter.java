@@ -81,7 +81,6 @@ public final class LedgerChainStarter implements LeaderTask {
         && group.hasMemoryForWrites()
         && group.blockingFullDisks().isEmpty()
         && shardState.isComplete()
-        && !group.hasUnflushedTrim()
         && shardState.slot() >= slotLogged;
   }
 
@@ -93,8 +92,10 @@ public final class LedgerChainStarter implements LeaderTask {
         new ScanBudget(Math.min(KEYS_PER_STEP, group.currentSettings().budgets().scanKeysMax()));
     List<Key> visited = new ArrayList<>();
     List<ChainRecord.Row> rows = new ArrayList<>();
+    // The store may still have keys that the shard has handed off.
+    Optional<Key> end = shardState.ownership().migratedRange().map(KeyRange::start);
     shardState.scan(
-        KeyRange.from(from),
+        KeyRange.from(from).intersect(new KeyRange(Key.EMPTY, end)),
         false,
         budget.metering(
             (key, applied) -> {

@@ -16,6 +16,7 @@ import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
+import meridian.storage.Feature;
 import meridian.storage.Version;
 
 /// Deletes a shard's copies of keys that it has handed off, or that it received for a withdrawn
@@ -66,8 +67,8 @@ final class MigrationCleanup {
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
 
-    if (ParcelAttacher.mayUseReferences(group, shardState)) {
-      trim(group, voter, out);
+    if (group.isInUse(Feature.VERSION_5)) {
+      trim(voter, out);
       return;
     }
     Step step = new Step();
@@ -78,18 +79,15 @@ final class MigrationCleanup {
     }
   }
 
-  /// Discards all the keys with one entry. It waits for the barrier, since an earlier leader's
-  /// entries may start a ledger.
-  private void trim(Group group, Voter voter, Effects out) {
-    if (group.barrierChosen()) {
-      if (mayHaveKeys()
-          || shardState.versions().tombstones().stream()
-              .anyMatch(
-                  one -> shardState.ownership().isIncoming(one) && rest.covers(one.range()))) {
-        voter.append(new Command.Trim(rest), out);
-      }
-      rest = KeyRange.NONE;
+  /// Discards all the keys with one entry. A ledger needs no record of that, since its last `Owns`
+  /// excludes them.
+  private void trim(Voter voter, Effects out) {
+    if (mayHaveKeys()
+        || shardState.versions().tombstones().stream()
+            .anyMatch(one -> shardState.ownership().isIncoming(one) && rest.covers(one.range()))) {
+      voter.append(new Command.Trim(rest), out);
     }
+    rest = KeyRange.NONE;
   }
 
   /// Damage is discarded too. No peer may be able to repair it, and it would stop transfers.

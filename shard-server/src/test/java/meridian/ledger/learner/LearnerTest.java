@@ -99,10 +99,10 @@ class LearnerTest {
     TestChain source = fixture.chain(1, KeyRange.ALL);
     source.append(ts(10), put("a", 5, "1"), put("z", 5, "1"));
     shows("a=1 z=1");
-    source.append(
-        ts(20),
-        new ChainRecord.Owns(LOW, ts(0)),
-        new ChainRecord.Row(Key.utf8("z"), ts(5).next(), Optional.empty()));
+    source.append(ts(20), new ChainRecord.Owns(LOW, ts(0)));
+    shows("a=1 z=1");
+    // The previous release also records the removal of each key.
+    source.append(ts(20), new ChainRecord.Row(Key.utf8("z"), ts(5).next(), Optional.empty()));
     shows("a=1 z=1");
     TestChain target = fixture.chain(2, KeyRange.NONE);
     target.append(ts(30), row("z", 5, "1"), new ChainRecord.Owns(HIGH, ts(8)), put("z", 18, "2"));
@@ -114,6 +114,18 @@ class LearnerTest {
         ts(50), row("a", 5, "1"), new ChainRecord.Owns(KeyRange.ALL, ts(8)), put("a", 45, "3"));
     fixture.restart();
     shows("a=3 z=2");
+  }
+
+  @Test
+  void keysThatWereHandedOffAreDeleted() {
+    TestChain source = fixture.chain(1, KeyRange.ALL);
+    source.append(ts(10), put("a", 5, "1"), put("z", 5, "old"));
+    source.append(ts(20), new ChainRecord.Owns(LOW, ts(0)), row("y", 5, "old"));
+    fixture.chain(2, KeyRange.NONE).append(ts(20), new ChainRecord.Owns(HIGH, ts(8)));
+    shows("a=1");
+    var store = new LearnerStore(fixture.disk, () -> {});
+    assertEquals(List.of(), store.firstRows(new ShardId(1), HIGH, false, ts(30), 9).rows());
+    assertEquals(1, store.firstRows(new ShardId(1), HIGH, false, ts(20), 9).rows().size());
   }
 
   @Test
