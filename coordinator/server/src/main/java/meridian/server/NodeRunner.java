@@ -164,7 +164,12 @@ public final class NodeRunner {
       out.println("meridian: its disk is new: it takes part once all other servers have answered");
     }
     for (String finding : node.logDamages()) {
-      out.println("meridian: in its log " + finding + "; it is fetched from the other replicas");
+      String remedy =
+          config.holdsSoleReplica()
+              ? "a shard without another replica stays unavailable: put a complete copy of the"
+                  + " data directory in its place, or restore a backup"
+              : "it is fetched from the other replicas";
+      out.println("meridian: in its log " + finding + "; " + remedy);
     }
     if (config.data().isPresent()) {
       EnvironmentCheck.ofProcess()

@@ -6,16 +6,17 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import meridian.client.Version;
+import meridian.model.ShardId;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
-import meridian.storage.ShardMetadata;
-import meridian.storage.StateReader;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
 import meridian.storage.upgrade.LogUpgrade;
@@ -75,12 +76,24 @@ public final class LmdbStores {
 
   private static Opened open(DataDirectory directory, MapLimits limits) {
     var stateBytes = new AtomicReference<LongSupplier>(() -> 0);
-    LogStore log =
-        openLog(directory, limits, () -> Objects.requireNonNull(stateBytes.get()).getAsLong());
+    LongSupplier currentBytes = () -> Objects.requireNonNull(stateBytes.get()).getAsLong();
+    LogStore log = openLog(directory, limits, currentBytes, _ -> 0);
     Optional<DiskTableStore> state = Optional.empty();
     try {
       state = Optional.of(StateFolder.open(directory, limits, BLOCK_CACHE_BYTES));
       requireCurrent(directory, state.get(), log);
+      if (!log.damage().isEmpty()) {
+        // Only the state shows which entries are still needed. Recovery has stored no mark yet.
+        List<String> found = log.damage();
+        log.close();
+        log = openLog(directory, limits, currentBytes, state.get()::storedSlot);
+        if (log.damage().isEmpty()) {
+          LOG.log(
+              Level.WARNING,
+              "In the log, {0}; the state has their effects. Check the disk.",
+              found);
+        }
+      }
       stateBytes.set(state.get()::uncompressedBytes);
       return new Opened(log, state.get().start());
     } catch (RuntimeException unusable) {
@@ -92,11 +105,11 @@ public final class LmdbStores {
 
   /// Refuses a state that is older than the start of the log. The disk has then lost a commit of
   /// the catalog (rule M1).
-  private static void requireCurrent(DataDirectory directory, StateReader state, LogStore log) {
+  private static void requireCurrent(DataDirectory directory, DiskTableStore state, LogStore log) {
     log.recovered()
         .forEach(
             (shard, recovered) -> {
-              long slot = state.tables(shard).map(ShardMetadata::slot).orElse(0L);
+              long slot = state.storedSlot(shard);
               if (slot < recovered.cutThrough()) {
                 throw StoreUnusable.damaged(
                     "The state in %s is outdated: it has %s as of slot %d, but the log starts after slot %d"
@@ -137,11 +150,14 @@ public final class LmdbStores {
   ///
   /// @throws StoreUnusable if the log is missing, or has damage that peers cannot repair
   public static LogStore openLog(DataDirectory directory, MapLimits limits) {
-    return openLog(directory, limits, () -> 0);
+    return openLog(directory, limits, () -> 0, _ -> 0);
   }
 
   private static LogStore openLog(
-      DataDirectory directory, MapLimits limits, LongSupplier stateBytes) {
+      DataDirectory directory,
+      MapLimits limits,
+      LongSupplier stateBytes,
+      ToLongFunction<ShardId> storedSlot) {
     LogOptions options =
         logOptions(() -> archiveBytesMax(directory, stateBytes), directory.cipher());
     var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
@@ -155,7 +171,8 @@ public final class LmdbStores {
                 + StoreUnusable.START_EMPTY);
       }
       refuseUnrecordedSegments(directory);
-      SegmentLog log = LogUpgrade.open(files, options, () -> readLegacyLog(directory, limits));
+      SegmentLog log =
+          LogUpgrade.open(files, options, () -> readLegacyLog(directory, limits), storedSlot);
       recordVersion(directory);
       return log;
     } catch (StorageCipher.Undecryptable failure) {

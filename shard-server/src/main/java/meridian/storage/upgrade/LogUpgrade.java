@@ -3,6 +3,7 @@ package meridian.storage.upgrade;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import meridian.model.ShardId;
 import meridian.storage.RecoveredLog;
 import meridian.storage.cells.Cells;
@@ -52,12 +53,16 @@ public final class LogUpgrade {
   /// @param reader reads the legacy log, and marks the directory so that its release refuses it
   /// @throws meridian.storage.LogStore.NoSpace if the segments do not fit; the legacy log remains
   ///   valid
-  public static SegmentLog open(LogFiles files, LogOptions options, Supplier<LogUpgrade> reader) {
+  public static SegmentLog open(
+      LogFiles files,
+      LogOptions options,
+      Supplier<LogUpgrade> reader,
+      ToLongFunction<ShardId> storedSlot) {
     if (hasLegacyLog(files) && !files.list().contains(SegmentLog.HEAD_FILE)) {
       LogUpgrade found = reader.get();
       LogImport.write(found.legacy.clockBound, found.logs, files, options);
     }
-    SegmentLog log = SegmentLog.open(files, options);
+    SegmentLog log = SegmentLog.open(files, options, storedSlot);
     deleteLegacy(files);
     return log;
   }

@@ -6,6 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import meridian.entry.LogEntry;
 import meridian.entry.Tentative;
@@ -26,7 +29,11 @@ final class LiveRecordLoader {
   /// decoded.
   private final List<Optional<byte[]>> bodies = new ArrayList<>();
 
-  LiveRecordLoader(LogFiles files, SegmentIndex index, LogRecordCodec codec) {
+  LiveRecordLoader(
+      LogFiles files,
+      SegmentIndex index,
+      LogRecordCodec codec,
+      ToLongFunction<ShardId> storedSlot) {
     this.codec = codec;
     LongStream.Builder all = LongStream.builder();
     index.forEachAddress(all);
@@ -37,7 +44,31 @@ final class LiveRecordLoader {
     for (long address : addresses) {
       bodies.add(reader.record(address));
     }
-    index.shards.forEach((shard, log) -> logs.put(shard, recover(shard, log)));
+    index.shards.forEach(
+        (shard, log) -> {
+          cutObsoleteDamage(log, () -> storedSlot.applyAsLong(shard));
+          logs.put(shard, recover(shard, log));
+        });
+  }
+
+  /// Cuts the log through the last damaged entry that precedes the stored state's slot (rule M1).
+  /// The entry at that slot must remain, since it shows whether the later ones continue the state.
+  private void cutObsoleteDamage(SegmentIndex.ShardLog log, LongSupplier storedSlot) {
+    long first = log.group.cutThrough() + 1;
+    long[] damaged =
+        IntStream.range(0, log.entries.size())
+            .filter(i -> bodies.get(Arrays.binarySearch(addresses, log.entries.get(i))).isEmpty())
+            .mapToLong(i -> first + i)
+            .toArray();
+    long stored = damaged.length == 0 ? 0 : storedSlot.getAsLong();
+    LongStream.of(damaged)
+        .filter(slot -> slot < stored)
+        .max()
+        .ifPresent(
+            slot -> {
+              var _ = log.entries.removeFirst((int) (slot - first + 1));
+              log.group = log.group.withCutThrough(slot);
+            });
   }
 
   private RecoveredLog recover(ShardId shard, SegmentIndex.ShardLog log) {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import meridian.model.Invariant;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -65,9 +66,17 @@ public final class SegmentLog implements LogStore {
   ///
   /// @throws StoreUnusable if the log has damage that peers cannot repair
   public static SegmentLog open(LogFiles files, LogOptions options) {
+    return open(files, options, _ -> 0);
+  }
+
+  /// Recovers a log, and drops the damaged entries that the state no longer needs.
+  ///
+  /// @param storedSlot returns the slot of a shard's stored state; called only if there is damage
+  public static SegmentLog open(
+      LogFiles files, LogOptions options, ToLongFunction<ShardId> storedSlot) {
     SegmentIndex index = new SegmentIndex(options.budgetBytes());
     HeadFile head = SegmentRecovery.recover(files, index);
-    LiveRecordLoader records = new LiveRecordLoader(files, index, options.codec());
+    LiveRecordLoader records = new LiveRecordLoader(files, index, options.codec(), storedSlot);
     Appender appender = new Appender(files, options, index, Optional.of(head));
     SegmentLog log = new SegmentLog(files, options.codec(), index, appender);
     log.recovered = Optional.of(records.logs);

@@ -151,7 +151,7 @@ class LogUpgradeTest {
   }
 
   private LogStore start(LogFiles files) {
-    return LogUpgrade.open(files, options, () -> new LogUpgrade(read()));
+    return LogUpgrade.open(files, options, () -> new LogUpgrade(read()), _ -> 0);
   }
 
   private LegacyLog read() {

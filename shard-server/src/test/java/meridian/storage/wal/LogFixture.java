@@ -34,9 +34,12 @@ final class LogFixture {
   }
 
   LogStore reopen() {
-    var options = new LogOptions(FORMAT, SEGMENT_BYTES, 8 * SEGMENT_BYTES, () -> 1L << 30, random);
-    log = files.openLog(options);
+    log = files.openLog(options());
     return log;
+  }
+
+  LogOptions options() {
+    return new LogOptions(FORMAT, SEGMENT_BYTES, 8 * SEGMENT_BYTES, () -> 1L << 30, random);
   }
 
   void commit(LogWrite... writes) {

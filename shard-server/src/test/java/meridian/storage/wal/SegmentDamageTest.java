@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import meridian.entry.Ballot;
+import meridian.entry.LogEntry;
 import meridian.model.NodeId;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
@@ -58,6 +59,24 @@ class SegmentDamageTest {
       file[at] ^= (byte) (1 << (at % 8));
     }
     assertTrue(reported > 500);
+  }
+
+  @Test
+  void aDamagedEntryBeforeTheStoredSlotIsCut() {
+    List<LogEntry> entries =
+        IntStream.rangeClosed(1, 4).mapToObj(slot -> Samples.entryOf(slot, 1, 100)).toList();
+    entries.forEach(entry -> fixture.commit(new LogWrite.Append(SHARD, entry)));
+    fixture.log.close();
+    fixture.files.corrupt(LogFixture.FORMAT.encode(entries.get(1)));
+
+    RecoveredLog needed =
+        SegmentLog.open(fixture.files, fixture.options(), _ -> 2).recovered().get(SHARD);
+    assertTrue(needed.damaged(), "the entry at the stored slot shows what the later ones continue");
+    SegmentLog log = SegmentLog.open(fixture.files, fixture.options(), _ -> 3);
+    RecoveredLog cut = new RecoveredLog(Ballot.ZERO, Ballot.ZERO, 2, entries.subList(2, 4));
+    assertEquals(cut, log.recovered().get(SHARD));
+    log.commit(List.of(new LogWrite.Repaired(OTHER)));
+    assertEquals(cut, Samples.recovered(fixture.reopen(), SHARD));
   }
 
   @Test

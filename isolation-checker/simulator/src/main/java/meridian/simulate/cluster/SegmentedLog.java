@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.simulate.kernel.SeededRandom;
@@ -35,6 +36,7 @@ final class SegmentedLog implements LogStore {
   private final MemoryLogFiles files;
   private final RecordFormat format;
   private final LogOptions options;
+  private final ToLongFunction<ShardId> storedSlot;
 
   /// The newest log entries and votes. Corruption targets them, because they are probably still in
   /// use.
@@ -46,6 +48,7 @@ final class SegmentedLog implements LogStore {
 
     this.files = new MemoryLogFiles(chance);
     this.format = format;
+    this.storedSlot = shard -> disk.copy().openState().storedSlot(shard);
     this.options =
         new LogOptions(format, SEGMENT_BYTES_MIN, SEGMENT_BYTES_MAX, disk::archiveBytesMax, chance);
     SegmentLog.create(files, options);
@@ -53,7 +56,7 @@ final class SegmentedLog implements LogStore {
 
   LogStore reopen() {
     files.losePower();
-    opened = Optional.of(SegmentLog.open(files, options));
+    opened = Optional.of(SegmentLog.open(files, options, storedSlot));
     return this;
   }
 
