@@ -644,7 +644,10 @@ public final class DataDirectory implements AutoCloseable {
   private static SortedMap<String, String> features(Path path) throws IOException {
     // The version comes first, since another format may have another checksum.
     String format =
-        Files.readString(path.resolve(FORMAT_FILE)).strip().lines().findFirst().orElse("");
+        TextFiles.readUnchecked(path, FORMAT_FILE).strip().lines().findFirst().orElse("");
+    if (!format.matches("meridian-data \\d+")) {
+      throw TextFiles.damaged(path, FORMAT_FILE, "it names no format");
+    }
     List<String> lines =
         format.equals(FORMAT) || format.equals(FORMAT_WITH_FEATURES)
             ? TextFiles.read(path, FORMAT_FILE).strip().lines().toList()
@@ -689,6 +692,9 @@ public final class DataDirectory implements AutoCloseable {
     }
     String found = TextFiles.read(path, IDENTITY_FILE);
     if (!found.equals(identityText(identity))) {
+      if (identityText(identity).startsWith(found) || found.startsWith(identityText(identity))) {
+        throw TextFiles.damaged(path, IDENTITY_FILE, "it is truncated");
+      }
       throw new StoreUnusable(
           path
               + " belongs to another node: it says '"

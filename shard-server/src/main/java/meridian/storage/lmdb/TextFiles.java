@@ -3,6 +3,7 @@ package meridian.storage.lmdb;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
@@ -54,18 +56,34 @@ public final class TextFiles {
   public static String read(Path folder, String name) throws IOException {
     boolean isRequired =
         name.equals(DataKey.FILE) || (CHECKED.contains(name) && isConverted(folder));
-    String stored = Files.readString(folder.resolve(name));
+    String stored = readUnchecked(folder, name);
     if (name.equals("LEDGER_KEY") && stored.matches("[0-9a-f]{64}\\s*")) {
       return stored; // A copy from before the upgrade. Its length shows that it is complete.
     }
     String text = withoutChecksum(stored);
     if ((isRequired || hasChecksum(stored)) && !stored.equals(withChecksum(text))) {
-      throw new StoreUnusable(
-          folder.resolve(name)
-              + " is damaged: its checksum is wrong or missing. Check its disk, and "
-              + remedy(name));
+      throw damaged(folder, name, "its checksum is wrong or missing");
     }
     return text;
+  }
+
+  /// Returns a file's text with any checksum.
+  ///
+  /// @throws StoreUnusable if it is not text, as after a zeroed sector
+  static String readUnchecked(Path folder, String name) throws IOException {
+    try {
+      return Optional.of(Files.readString(folder.resolve(name)))
+          .filter(stored -> stored.isEmpty() || stored.charAt(0) != 0)
+          .orElseThrow(() -> damaged(folder, name, "it has been zeroed"));
+    } catch (CharacterCodingException malformed) {
+      throw damaged(folder, name, "it is not UTF-8");
+    }
+  }
+
+  static StoreUnusable damaged(Path folder, String name, String fault) {
+    return new StoreUnusable(
+        "%s is damaged: %s. Check its disk, and %s"
+            .formatted(folder.resolve(name), fault, remedy(name)));
   }
 
   private static String remedy(String name) {

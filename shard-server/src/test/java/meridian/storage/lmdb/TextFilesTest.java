@@ -64,6 +64,21 @@ class TextFilesTest {
   }
 
   @Test
+  void aZeroedOrTruncatedFileIsCalledDamaged() throws IOException {
+    use(Feature.OLDEST_VERSION);
+    for (String name : List.of("FORMAT", "IDENTITY")) {
+      byte[] intact = Files.readAllBytes(folder.resolve(name));
+      byte[] malformed = {(byte) 0xff};
+      for (byte[] damaged : List.of(new byte[intact.length], Arrays.copyOf(intact, 5), malformed)) {
+        Files.write(folder.resolve(name), damaged);
+        String message = assertThrows(StoreUnusable.class, this::start).getMessage();
+        assertTrue(message.contains(name + " is damaged"), message);
+      }
+      Files.write(folder.resolve(name), intact);
+    }
+  }
+
+  @Test
   void anInterruptedConversionIsCompletedAndKeepsSecretsPrivate() throws IOException {
     Files.writeString(folder.resolve("FORMAT"), "meridian-data 3\nsorted-runs 0.4.0\n");
     DataDirectory.writeFile(folder, "MAP", TEXT);
