@@ -66,7 +66,7 @@ public final class ControlCluster extends SimulatedCluster {
 
   @Override
   public List<NodeId> everyone() {
-    return Stream.concat(nodes().stream(), clients.machines().stream()).toList();
+    return Stream.concat(nodes().stream(), clients.running().machines().stream()).toList();
   }
 
   @Override

@@ -187,7 +187,7 @@ public final class ControlSimulation {
   /// Fails unless the cluster converges, serves requests on every node, and passes all oracles.
   static void verifyRun(ControlCluster cluster, SimOperator operator) {
     Oracles oracles = cluster.oracles();
-    WorkloadPhases phases = cluster.clients().phases();
+    WorkloadPhases phases = cluster.clients().running().phases();
     List<Workload> workloads = List.of(cluster.plan().workload());
     operator.awaitService();
     operator.stopClients();

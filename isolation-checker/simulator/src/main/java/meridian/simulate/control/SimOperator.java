@@ -328,7 +328,7 @@ public final class SimOperator {
   /// all its members are reachable: a replica with an empty disk might have forgotten its promises,
   /// so it first asks every other member for theirs (rule M4).
   public void awaitSetup() {
-    WorkloadPhases phases = cluster.clients().phases();
+    WorkloadPhases phases = cluster.clients().running().phases();
     await("the setup", () -> phases.phase() == WorkloadPhases.Phase.WORK);
     phases.workingSince(world.nowMicros());
     awaitIntactReplicas();
@@ -390,14 +390,16 @@ public final class SimOperator {
 
   /// Stops all clients, and waits for their transactions.
   public void stopClients() {
-    cluster.clients().phases().stop();
+    cluster.clients().running().phases().stop();
     await(
         "idle clients",
-        () -> cluster.clients().areIdle() && !cluster.messageFaults().hasLateMessages());
+        () ->
+            cluster.clients().running().waiting().isEmpty()
+                && !cluster.messageFaults().hasLateMessages());
     awaitResolved(cluster.oracles()::undecided);
   }
 
   void startClients() {
-    cluster.clients().phases().resume();
+    cluster.clients().running().phases().resume();
   }
 }

@@ -2,10 +2,8 @@ package meridian.simulate.federation;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import meridian.federation.membership.Member;
 import meridian.federation.membership.Server;
@@ -15,15 +13,11 @@ import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
-import meridian.model.Timestamp;
 import meridian.model.Value;
-import meridian.node.Input;
 import meridian.node.Node;
 import meridian.simulate.cluster.SimStores;
-import meridian.simulate.fault.StreamLost;
 import meridian.simulate.federation.byzantine.SharedKeys;
 import meridian.simulate.kernel.Machine;
-import meridian.simulate.kernel.Observer;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.kernel.SimClock;
 import meridian.simulate.kernel.SimDisk;
@@ -31,24 +25,21 @@ import meridian.simulate.kernel.World;
 import meridian.simulate.oracle.WatchOracle;
 import meridian.simulate.workload.RecordingTransaction;
 import meridian.simulate.workload.SimClient;
+import meridian.simulate.workload.SimClients;
 import meridian.simulate.workload.SimWatcher;
 import meridian.simulate.workload.Workload;
-import meridian.txn.Session;
-import meridian.txn.SessionConfig;
 
 /// The clients of the honest members. Each connects only to its own member's servers.
-final class FederatedClients implements Observer {
+final class FederatedClients {
   private static final long FIRST_ID = 80_000;
-  private static final long LIVES_MAX = 1_000_000;
 
   private final World world;
   private final FederatedPlan plan;
   private final WatchOracle watches;
   private final Workload workload;
   private final Workload register = new HotRegisterWorkload();
-  private final SimClient.SharedContext context;
+  private final SimClients running;
   private final List<NodeId> ids = new ArrayList<>();
-  private final Map<NodeId, SimClient> running = new TreeMap<>();
 
   /// The writes that must still commit to show liveness.
   private final List<Probe> probes = new ArrayList<>();
@@ -64,7 +55,7 @@ final class FederatedClients implements Observer {
     this.watches = watches;
     this.world = cluster.world();
     this.workload = workload;
-    this.context = context;
+    this.running = new SimClients(world, context, _ -> true);
     List<Member> members =
         cluster.plan().first().members().stream()
             .filter(member -> cluster.plan().isHonest(member.number()))
@@ -78,35 +69,24 @@ final class FederatedClients implements Observer {
           new SimDisk(new SimStores(false)),
           boot -> start(member, boot));
     }
-    world.observe(this);
   }
 
   private Node start(Member member, Machine.Boot boot) {
-    long name = boot.id().number() * LIVES_MAX + boot.life();
     List<NodeId> servers = member.servers().stream().map(Server::id).toList();
-    var session =
-        new Session(SessionConfig.of(servers.size()), name, boot.chance().split("session"));
-    var client =
-        new SimClient(
-            session,
-            name,
-            servers,
-            new Mix(
-                boot.id(),
-                new PaymentWorkload(
-                    member.name(),
-                    plan.first().storesRequestResults()
-                        ? OptionalInt.of(member.organization())
-                        : OptionalInt.empty())),
-            context,
-            boot.chance().split("client"),
-            boot.id().equals(ids.getFirst()));
+    var payments =
+        new PaymentWorkload(
+            member.name(),
+            plan.first().storesRequestResults()
+                ? OptionalInt.of(member.organization())
+                : OptionalInt.empty());
+    SimClient client =
+        running.start(
+            boot, servers, new Mix(boot.id(), payments), boot.id().equals(ids.getFirst()));
     SeededRandom watching = boot.chance().split("watcher");
     if (watching.flip()) {
       ShardMap map = RequestProxy.layout(plan.first(), member).map();
-      client.add(new SimWatcher(session, watches, () -> map, world.tally(), watching));
+      client.add(new SimWatcher(client.session(), watches, () -> map, world.tally(), watching));
     }
-    running.put(boot.id(), client);
     return client;
   }
 
@@ -141,18 +121,7 @@ final class FederatedClients implements Observer {
   }
 
   Optional<String> waiting() {
-    return running.entrySet().stream()
-        .filter(client -> !client.getValue().isIdle())
-        .findFirst()
-        .map(client -> client.getKey() + " still waits for an answer");
-  }
-
-  @Override
-  public void crashed(NodeId machine) {
-    Optional.ofNullable(running.get(machine)).ifPresent(SimClient::abandon);
-    ids.forEach(
-        id ->
-            world.machine(id).arrive(new Input.Deliver(machine, Timestamp.ZERO, new StreamLost())));
+    return running.waiting();
   }
 
   private final class Probe implements Workload.Script {

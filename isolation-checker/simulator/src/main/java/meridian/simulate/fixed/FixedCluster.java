@@ -8,7 +8,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SequencedSet;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import meridian.control.PeriodicTask;
 import meridian.model.Key;
@@ -16,8 +15,6 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
-import meridian.model.Timestamp;
-import meridian.node.Input;
 import meridian.node.Node;
 import meridian.simulate.cluster.ClusterProfile;
 import meridian.simulate.cluster.InitialClusterConfig;
@@ -25,39 +22,27 @@ import meridian.simulate.cluster.NodeMachine;
 import meridian.simulate.cluster.SimDataDirectory;
 import meridian.simulate.cluster.SimStores;
 import meridian.simulate.cluster.SimulatedCluster;
-import meridian.simulate.fault.DisruptionKind;
-import meridian.simulate.fault.StreamLost;
 import meridian.simulate.kernel.Fault;
 import meridian.simulate.kernel.FaultPlan;
 import meridian.simulate.kernel.Machine;
-import meridian.simulate.kernel.Observer;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.kernel.SimClock;
 import meridian.simulate.kernel.SimDisk;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.workload.SimClient;
+import meridian.simulate.workload.SimClients;
 import meridian.simulate.workload.SimWatcher;
 import meridian.simulate.workload.Workload;
-import meridian.simulate.workload.WorkloadPhases;
-import meridian.txn.Session;
-import meridian.txn.SessionConfig;
 
 /// The machines of a run with a fixed set of nodes, and their clients.
 final class FixedCluster extends SimulatedCluster {
 
   private static final long DRIFT_PPM_MAX = 200;
   private static final long OFFSET_MICROS_MAX = 5_000;
-  private static final long LIVES_PER_CLIENT = 1_000_000;
 
   private final SimulationPlan plan;
   private final List<Workload> workloads;
-  private final WorkloadPhases phases;
-
-  /// The timestamps that clients pass to each other for causal consistency.
-  private final SimClient.Tokens tokens = new SimClient.Tokens();
-
-  /// The client process that runs on a machine, or ran there last.
-  private final SortedMap<NodeId, SimClient> clients = new TreeMap<>();
+  private final SimClients clients;
 
   /// The records corrupted so far. None is corrupted on two disks, which might hold its only
   /// copies.
@@ -70,13 +55,13 @@ final class FixedCluster extends SimulatedCluster {
       SimulationPlan plan,
       ClusterProfile profile,
       List<Workload> workloads,
-      WorkloadPhases phases,
       Trace trace) {
     super(seed, plan, profile, plan.mix(), trace);
     this.plan = plan;
     this.workloads = workloads;
-    this.phases = phases;
-    world().observe(new Streams());
+    var context =
+        SimClient.SharedContext.of(this, workloads, plan.thinkMicrosMax(), plan.mixesLevels());
+    this.clients = new SimClients(world(), context, plan.coordinators()::contains);
     SeededRandom clocks = world().chance("clocks");
     for (NodeId id : plan.nodes()) {
       NodeMachine site = newSite(id);
@@ -213,63 +198,24 @@ final class FixedCluster extends SimulatedCluster {
                             + " in a table"));
   }
 
-  boolean clientsIdle() {
-    return clients.values().stream().allMatch(SimClient::isIdle);
+  SimClients clients() {
+    return clients;
   }
 
-  /// Also releases the threads and connections of SQL clients.
   @Override
   public void close() {
     super.close();
-    clients.values().forEach(SimClient::abandon);
+    clients.close();
   }
 
   private Node client(Machine.Boot boot) {
     int number = plan.clients().indexOf(boot.id());
-    long name = boot.id().number() * LIVES_PER_CLIENT + boot.life();
-    List<NodeId> coordinators = plan.nearestTo(boot.id());
-    Session session =
-        new Session(SessionConfig.of(coordinators.size()), name, boot.chance().split("session"));
     Workload workload = workloads.get(number % workloads.size());
-    SimClient client =
-        new SimClient(
-            session,
-            name,
-            coordinators,
-            workload,
-            new SimClient.SharedContext(
-                phases,
-                oracles().history(),
-                oracles().outcomes(),
-                oracles().promises(),
-                tokens,
-                world()::nowMicros,
-                plan.thinkMicrosMax(),
-                plan.mixesLevels(),
-                plan.clocks().isKnown(),
-                plan.has(DisruptionKind.IMPATIENT_CLIENTS)),
-            boot.chance().split("client"),
-            number == 0);
+    SimClient client = clients.start(boot, plan.nearestTo(boot.id()), workload, number == 0);
     for (int i = 0; i < watchersPerClient; i++) {
-      client.add(new SimWatcher(session, this, boot.chance().split("watcher " + i)));
+      client.add(new SimWatcher(client.session(), this, boot.chance().split("watcher " + i)));
     }
-    workload.tasks(session, this, boot.chance().split("tasks")).forEach(client::add);
-    clients.put(boot.id(), client);
+    workload.tasks(client.session(), this, boot.chance().split("tasks")).forEach(client::add);
     return client;
-  }
-
-  /// Notifies clients when a coordinator crashes, and the history when a client crashes.
-  private final class Streams implements Observer {
-    @Override
-    public void crashed(NodeId machine) {
-      SimClient client = clients.get(machine);
-      if (client != null) {
-        client.abandon();
-      }
-      if (plan.coordinators().contains(machine)) {
-        Input lost = new Input.Deliver(machine, Timestamp.ZERO, new StreamLost());
-        plan.clients().forEach(id -> world().machine(id).arrive(lost));
-      }
-    }
   }
 }

@@ -264,15 +264,10 @@ public final class Simulation {
                         ? load.workloads()
                         : load.workloadsWithRegisters())
             .orElseGet(() -> drawWorkloads(chance));
-    this.phases = new WorkloadPhases(workloads);
     this.cluster =
         new FixedCluster(
-            options.seed(),
-            plan,
-            ClusterProfile.draw(chance.split("profile")),
-            workloads,
-            phases,
-            trace);
+            options.seed(), plan, ClusterProfile.draw(chance.split("profile")), workloads, trace);
+    this.phases = cluster.clients().phases();
     if (options.includes(SimWatcher.WORKLOAD)) {
       cluster.addWatchers(mixed.isPresent() ? 1 : 2);
     }
@@ -735,9 +730,7 @@ public final class Simulation {
 
   /// A client that waits, or a transaction that is not resolved, if there is one.
   private Optional<String> pendingWork() {
-    return cluster.clientsIdle()
-        ? oracles.undecided()
-        : Optional.of("a client still waits for an answer");
+    return cluster.clients().waiting().or(oracles::undecided);
   }
 
   private Summary verifyRun() {

@@ -24,6 +24,8 @@ import meridian.node.Now;
 import meridian.program.ProgramCall;
 import meridian.program.ProgramEnd;
 import meridian.program.ProgramEnd.Returning;
+import meridian.simulate.cluster.SimulatedCluster;
+import meridian.simulate.fault.DisruptionKind;
 import meridian.simulate.fault.StreamLost;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.ClientHistory;
@@ -31,6 +33,7 @@ import meridian.simulate.oracle.ClientHistory.End;
 import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.simulate.oracle.ClientOutcomeChecks;
 import meridian.simulate.oracle.IsolationOracle;
+import meridian.simulate.oracle.Oracles;
 import meridian.simulate.workload.Workload.ProgramScript;
 import meridian.simulate.workload.Workload.Script;
 import meridian.txn.Attempt;
@@ -40,6 +43,7 @@ import meridian.txn.Moment;
 import meridian.txn.OperationHandle;
 import meridian.txn.ProgramResult;
 import meridian.txn.Session;
+import meridian.txn.SessionConfig;
 import meridian.txn.SessionOutput;
 import meridian.txn.TxnBody;
 import meridian.txn.TxnBuffer;
@@ -61,7 +65,27 @@ public final class SimClient implements Node {
       long thinkMicrosMax,
       boolean mixesLevels,
       boolean readsByClock,
-      boolean isImpatient) {}
+      boolean isImpatient) {
+    /// Creates the context of a cluster's clients.
+    public static SharedContext of(
+        SimulatedCluster cluster,
+        List<Workload> workloads,
+        long thinkMicrosMax,
+        boolean mixesLevels) {
+      Oracles oracles = cluster.oracles();
+      return new SharedContext(
+          new WorkloadPhases(workloads),
+          oracles.history(),
+          oracles.outcomes(),
+          oracles.promises(),
+          new Tokens(),
+          cluster.world()::nowMicros,
+          thinkMicrosMax,
+          mixesLevels,
+          cluster.plan().clocks().isKnown(),
+          cluster.has(DisruptionKind.IMPATIENT_CLIENTS));
+    }
+  }
 
   /// A timestamp that one client has seen and that another may adopt as its session token.
   public static final class Tokens {
@@ -145,25 +169,29 @@ public final class SimClient implements Node {
   /// reads must not be older.
   private Timestamp floor = Timestamp.ZERO;
 
-  public SimClient(
-      Session session,
+  SimClient(
       long name,
       List<NodeId> coordinators,
       Workload workload,
       SharedContext context,
-      SeededRandom chance,
+      SeededRandom ofProcess,
       boolean runsErrands) {
-    this.session = session;
+    this.session =
+        new Session(SessionConfig.of(coordinators.size()), name, ofProcess.split("session"));
     this.sql = new SqlClient(session);
     this.name = name;
     this.coordinators = List.copyOf(coordinators);
     this.workload = workload;
     this.context = context;
-    this.chance = chance;
+    this.chance = ofProcess.split("client");
     this.runsErrands = runsErrands;
     this.keeping = chance.split("keeping");
     this.locking = chance.split("locking");
     this.lockPercent = locking.pick(List.of(0, 20, 80));
+  }
+
+  public Session session() {
+    return session;
   }
 
   public void add(ClientTask task) {
