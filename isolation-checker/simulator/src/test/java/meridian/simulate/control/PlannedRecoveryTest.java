@@ -327,6 +327,33 @@ class PlannedRecoveryTest {
         });
   }
 
+  @Test
+  void aLeaderlessVoteOfTwoSurvivorsIsNotReportedAsTorn() {
+    play(
+        5,
+        (cluster, operator) -> {
+          List<NodeId> lost = List.of(new NodeId(1), new NodeId(2), new NodeId(4));
+          List<NodeId> survivors = List.of(SURVIVOR, new NodeId(5));
+          new CommitPolicyEpisode(cluster, operator).begin();
+          operator.pause(12 * SECONDS);
+          survivors.forEach(node -> cluster.machine(node).setWithheld(Optional.of(S2)));
+          operator.pause(4 * SECONDS);
+          new ScriptedClient(cluster, lost.getFirst())
+              .call(operator, db -> db.execute(both("kept")));
+          operator.pause(SECONDS);
+          lost.forEach(cluster::remove);
+          operator.pause(2 * SECONDS);
+          survivors.forEach(node -> cluster.machine(node).setWithheld(Optional.empty()));
+
+          List<RecoveryFinding> report =
+              new RecoveryEpisode(cluster, operator, lost).recover(() -> {});
+
+          assertEquals(List.of(), report.stream().filter(RecoveryFinding::isDamage).toList());
+          var reader = new ScriptedClient(cluster, SURVIVOR);
+          assertEquals(Optional.of(ONE), reader.call(operator, db -> db.get(Key.utf8("z-kept"))));
+        });
+  }
+
   private static Batch both(String name) {
     return new Batch().put(Key.utf8("a-" + name), ONE).put(Key.utf8("z-" + name), ONE);
   }
