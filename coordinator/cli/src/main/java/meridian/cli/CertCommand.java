@@ -23,6 +23,7 @@ import meridian.server.ProcessFailure;
 import meridian.terminal.DurationConverter;
 import meridian.tls.Identity;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -55,7 +56,21 @@ import picocli.CommandLine.Spec;
     })
 public final class CertCommand implements Runnable {
   private static final String AUTHORITY_DAYS = "3650";
-  private static final String DAYS = "1825";
+
+  /// The validity of a holder's new certificate.
+  static final class Lifetime {
+    @Option(
+        names = "--days",
+        paramLabel = "DAYS",
+        converter = DurationConverter.Days.class,
+        description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
+        defaultValue = "1825")
+    private Duration length = Duration.ZERO;
+
+    Validity fromNow() {
+      return Validity.lasting(length);
+    }
+  }
 
   @Option(
       names = "--in",
@@ -131,13 +146,7 @@ public final class CertCommand implements Runnable {
                   "Host names or addresses, comma-separated. This machine's own are always"
                       + " included.")
           List<String> hosts,
-      @Option(
-              names = "--days",
-              paramLabel = "DAYS",
-              converter = DurationConverter.Days.class,
-              description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
-              defaultValue = DAYS)
-          Duration lifetime,
+      @Mixin Lifetime lifetime,
       @Parameters(
               arity = "0..1",
               paramLabel = "NAME",
@@ -159,7 +168,7 @@ public final class CertCommand implements Runnable {
         () -> {
           Authority authority = Authority.open(folder);
           if (isOne) {
-            authority.signNode(name.get(), region.get(), number, named, Validity.lasting(lifetime));
+            authority.signNode(name.get(), region.get(), number, named, lifetime.fromNow());
             printFiles(name.get(), "a node in " + region.get());
             return;
           }
@@ -187,14 +196,14 @@ public final class CertCommand implements Runnable {
   /// Signs a certificate for each node that has none, so an operator can replace some by removing
   /// only their files. Fails if all exist.
   private void signAll(
-      Authority authority, List<Cluster.Member> nodes, List<String> hosts, Duration lifetime)
+      Authority authority, List<Cluster.Member> nodes, List<String> hosts, Lifetime lifetime)
       throws IOException {
     Optional<FileAlreadyExistsException> there = Optional.empty();
     int made = 0;
     for (Cluster.Member node : nodes) {
       try {
         printFiles(
-            authority.signNode(node, hosts, Validity.lasting(lifetime)),
+            authority.signNode(node, hosts, lifetime.fromNow()),
             node.id() + " in " + node.region());
         made++;
       } catch (FileAlreadyExistsException kept) {
@@ -225,20 +234,14 @@ public final class CertCommand implements Runnable {
               description =
                   "Let the gateway log users in by their certificates. Its key can then act as any user.")
           boolean vouches,
-      @Option(
-              names = "--days",
-              paramLabel = "DAYS",
-              converter = DurationConverter.Days.class,
-              description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
-              defaultValue = DAYS)
-          Duration lifetime,
+      @Mixin Lifetime lifetime,
       @Parameters(paramLabel = "NAME", description = "The gateway's name, also used for the files.")
           String name) {
     List<String> named = hosts == null ? List.of() : hosts;
     checkHosts(named);
     return execute(
         () -> {
-          Authority.open(folder).signGateway(name, named, vouches, Validity.lasting(lifetime));
+          Authority.open(folder).signGateway(name, named, vouches, lifetime.fromNow());
           printFiles(name, "the gateway " + name + (vouches ? ", which can act as any user" : ""));
         });
   }
@@ -250,18 +253,12 @@ public final class CertCommand implements Runnable {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int client(
-      @Option(
-              names = "--days",
-              paramLabel = "DAYS",
-              converter = DurationConverter.Days.class,
-              description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
-              defaultValue = DAYS)
-          Duration lifetime,
+      @Mixin Lifetime lifetime,
       @Parameters(paramLabel = "NAME", description = "The client's name, also used for the files.")
           String name) {
     return execute(
         () -> {
-          Authority.open(folder).signClient(name, Validity.lasting(lifetime));
+          Authority.open(folder).signClient(name, lifetime.fromNow());
           printFiles(name, "the client " + name);
         });
   }
@@ -273,18 +270,12 @@ public final class CertCommand implements Runnable {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   int user(
-      @Option(
-              names = "--days",
-              paramLabel = "DAYS",
-              converter = DurationConverter.Days.class,
-              description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
-              defaultValue = DAYS)
-          Duration lifetime,
+      @Mixin Lifetime lifetime,
       @Parameters(paramLabel = "NAME", description = "The user's name, also used for the files.")
           String name) {
     return execute(
         () -> {
-          Authority.open(folder).signUser(name, Validity.lasting(lifetime));
+          Authority.open(folder).signUser(name, lifetime.fromNow());
           printFiles(name, "the user " + name);
         });
   }

@@ -85,6 +85,8 @@ class ShutdownHandoverTest {
             Optional.empty(),
             Configuration.first(members),
             serves,
-            changes));
+            changes,
+            false,
+            Optional.empty()));
   }
 }

@@ -122,14 +122,7 @@ final class HostedNodeFactory {
     GatekeeperView gatekeeper = NodeIdentitySetup.ofServer(config, self, data, hasTakenPart);
     group.inheritLogins(self, gatekeeper);
     Supplier<Signer> ledgerKey = LedgerKey.in(where);
-    DirectoryServices directory =
-        new DirectoryServices(
-            vertx,
-            gatekeeper,
-            config.rights(),
-            config.tls().certificates(),
-            group.backoff(vertx),
-            config.data().flatMap(PasswordReset::pendingIn));
+    DirectoryServices directory = directoryServices(gatekeeper);
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);
 
     UnaryOperator<NodeId> serverOf = group.serverResolver(self, controlPlane, gatekeeper);
@@ -221,19 +214,22 @@ final class HostedNodeFactory {
     }
   }
 
+  private DirectoryServices directoryServices(GatekeeperView gatekeeper) {
+    return new DirectoryServices(
+        vertx,
+        gatekeeper,
+        config.rights(),
+        config.tls().certificates(),
+        group.backoff(vertx),
+        config.data().flatMap(PasswordReset::pendingIn));
+  }
+
   private HostedNode coordinator() throws IOException {
     NodeId self = randomCoordinatorId();
 
     int servers = config.cluster().nodes().size();
     GatekeeperView gatekeeper = NodeIdentitySetup.ofCoordinator(config, self);
-    DirectoryServices directory =
-        new DirectoryServices(
-            vertx,
-            gatekeeper,
-            config.rights(),
-            config.tls().certificates(),
-            group.backoff(vertx),
-            config.data().flatMap(PasswordReset::pendingIn));
+    DirectoryServices directory = directoryServices(gatekeeper);
     ControlPlaneService controlPlane = new ControlPlaneService(config, gatekeeper);
     CoordinatorNode node =
         assembly(

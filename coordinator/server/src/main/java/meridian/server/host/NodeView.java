@@ -106,45 +106,6 @@ public record NodeView(
       Changes changes,
       boolean isLeaderless,
       Optional<LeaderlessObstacle> leaderlessObstacle) {
-    /// Creates the status of a replica of a leader-based shard.
-    public Replica(
-        ShardId shard,
-        KeyRange range,
-        Ballot ballot,
-        boolean serves,
-        boolean isNewcomer,
-        long slotLast,
-        long chosen,
-        long applied,
-        long lag,
-        long unflushedBytes,
-        long damagesMet,
-        long repairsStored,
-        Optional<NodeId> pinned,
-        Configuration configuration,
-        boolean isSettled,
-        Changes changes) {
-      this(
-          shard,
-          range,
-          ballot,
-          serves,
-          isNewcomer,
-          slotLast,
-          chosen,
-          applied,
-          lag,
-          unflushedBytes,
-          damagesMet,
-          repairsStored,
-          pinned,
-          configuration,
-          isSettled,
-          changes,
-          false,
-          Optional.empty());
-    }
-
     public List<NodeId> members() {
       return configuration.members();
     }

@@ -74,7 +74,9 @@ class ShardEventLoggerTest {
         Optional.empty(),
         Configuration.first(List.of(SELF, OTHER)),
         false,
-        NodeView.Changes.NONE);
+        NodeView.Changes.NONE,
+        false,
+        Optional.empty());
   }
 
   @Test

@@ -3,7 +3,6 @@ package meridian.harness.torture;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.checker.Level;
 import meridian.harness.workload.Findings;
 
 /// A table that only a trigger writes. It counts the rows of other tables by the value of a column,
@@ -54,15 +53,11 @@ final class SqlCensus {
         "select k, sum(n) from (select k, n from census_$ union all "
             + COUNTED.stream().map(Counted::rows).collect(Collectors.joining(" union all "))
             + ") counts group by k having sum(n) <> 0";
-    SqlTables.withRetries(store, surplus)
-        .ifPresentOrElse(
-            rows ->
-                rows.forEach(
-                    row ->
-                        findings.add(
-                            Level.READ_COMMITTED,
-                            "a trigger's count of %s is off by %s"
-                                .formatted(row.getFirst(), row.getLast()))),
-            () -> findings.unknown("the census could not be read"));
+    SqlTables.reportRows(
+        store,
+        surplus,
+        findings,
+        "the census",
+        row -> "a trigger's count of %s is off by %s".formatted(row.getFirst(), row.getLast()));
   }
 }

@@ -2,6 +2,7 @@ package meridian.harness.torture;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.checker.Level;
 import meridian.harness.workload.ClientOutcome;
@@ -120,6 +121,21 @@ record SqlTables(String run) {
     rows.orElse(List.of()).stream()
         .filter(row -> !row.getLast().endsWith("all well"))
         .forEach(row -> findings.add(Level.READ_COMMITTED, name + ", " + String.join(": ", row)));
+  }
+
+  /// Reports each row of a query for wrong data as a violation.
+  ///
+  /// @param what names the data, in case it cannot be read
+  static void reportRows(
+      SqlStore store,
+      String query,
+      Findings findings,
+      String what,
+      Function<List<String>, String> violation) {
+    withRetries(store, query)
+        .ifPresentOrElse(
+            rows -> rows.forEach(row -> findings.add(Level.READ_COMMITTED, violation.apply(row))),
+            () -> findings.unknown(what + " could not be read"));
   }
 
   static Optional<List<List<String>>> withRetries(SqlStore store, String sql) {

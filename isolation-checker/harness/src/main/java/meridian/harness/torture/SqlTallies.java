@@ -3,7 +3,6 @@ package meridian.harness.torture;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import meridian.checker.Level;
 import meridian.harness.workload.Findings;
 
 /// Counters that show lost and repeated updates. Row 0 is protected only by an advisory lock, and
@@ -57,19 +56,15 @@ final class SqlTallies {
 
   void check(SqlStore store, Findings findings) {
     for (Bounds bounds : List.of(locked, inPieces)) {
-      SqlTables.withRetries(
-              store,
-              "select id, n from tally_$ where %s and n not between %s and %s"
-                  .formatted(bounds.rows, bounds.done, bounds.begun))
-          .ifPresentOrElse(
-              rows ->
-                  rows.forEach(
-                      row ->
-                          findings.add(
-                              Level.READ_COMMITTED,
-                              "%s to %s increments %s have left the row %s"
-                                  .formatted(bounds.done, bounds.begun, bounds.manner, row))),
-              () -> findings.unknown("the tallies could not be read"));
+      SqlTables.reportRows(
+          store,
+          "select id, n from tally_$ where %s and n not between %s and %s"
+              .formatted(bounds.rows, bounds.done, bounds.begun),
+          findings,
+          "the tallies",
+          row ->
+              "%s to %s increments %s have left the row %s"
+                  .formatted(bounds.done, bounds.begun, bounds.manner, row));
     }
   }
 }

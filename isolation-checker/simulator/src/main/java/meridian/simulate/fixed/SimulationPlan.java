@@ -373,11 +373,6 @@ public record SimulationPlan(
     return sites;
   }
 
-  /// Whether clients connect to the servers instead of standalone coordinators.
-  boolean serversCoordinate() {
-    return coordinators.equals(servers);
-  }
-
   /// The servers and the standalone coordinators.
   List<NodeId> nodes() {
     return Stream.concat(servers.stream(), coordinators.stream()).distinct().toList();

@@ -212,7 +212,9 @@ class UnheardRebuildTest {
                         false,
                         own.copies(),
                         0,
-                        0))
+                        0,
+                        Optional.empty(),
+                        ShardId.DIRECTORY))
             .toList();
     InvocationHandler handler =
         (proxy, method, arguments) ->
