@@ -24,6 +24,14 @@ public final class LongDeque {
     }
   }
 
+  public long[] toArray() {
+    long[] numbers = new long[size];
+    int untilWrap = Math.min(size, ring.length - head);
+    System.arraycopy(ring, head, numbers, 0, untilWrap);
+    System.arraycopy(ring, 0, numbers, untilWrap, size - untilWrap);
+    return numbers;
+  }
+
   public void replaceAll(LongUnaryOperator change) {
     for (int i = 0; i < size; i++) {
       ring[at(i)] = change.applyAsLong(get(i));

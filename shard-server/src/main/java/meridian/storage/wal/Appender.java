@@ -15,6 +15,10 @@ final class Appender implements AutoCloseable {
   /// size.
   private static final int IDLE_SEGMENTS_MAX = 8;
 
+  /// The next checkpoint starts when an eighth of the segment is left, or this much if that is
+  /// less. An earlier start would lengthen the batch that brings it up to date.
+  private static final long CHECKPOINT_LEAD_BYTES_MAX = 2 << 20;
+
   private final LogFiles files;
   private final LogOptions options;
   private final SegmentIndex index;
@@ -24,6 +28,10 @@ final class Appender implements AutoCloseable {
 
   private Optional<HeadFile> head;
   private Optional<SegmentWriter> writer = Optional.empty();
+  private Optional<NextSegment> next = Optional.empty();
+
+  /// Whether the current segment's successor was begun, or could not be.
+  private boolean hasTriedNext;
 
   /// Whether the file HEAD exists. It does not while the log is being created.
   private boolean isActive;
@@ -54,12 +62,68 @@ final class Appender implements AutoCloseable {
       isOnReserve = false;
     }
     if (writer.isPresent() && withSeal(batch) <= writer.get().bytesLeft()) {
-      apply(batch, write(batch));
+      long address = write(batch);
+      apply(batch, address);
+      next.ifPresent(successor -> successor.missed(batch, address));
+      beginNextIfDue();
     } else {
-      switchSegment(batch);
+      if (!switchToNext(batch)) {
+        switchSegment(batch);
+      }
       prepareForLoad();
     }
     isSealed = false;
+  }
+
+  private void beginNextIfDue() {
+    long lead = Math.min(head.orElseThrow().segment().bytes() / 8, CHECKPOINT_LEAD_BYTES_MAX);
+    boolean isDue = writer.orElseThrow().bytesLeft() <= lead + 2 * LogFiles.BLOCK_BYTES;
+    if (isDue && !hasTriedNext && isActive && !isOnReserve) {
+      recycleDeadSegments();
+      hasTriedNext = true;
+      next =
+          pool.takeUnreserved()
+              .map(
+                  spare ->
+                      new Segment(
+                          index.unusedSegmentNumber(), spare.file(), newSalt(), spare.bytes()))
+              .map(segment -> new NextSegment(files, segment, index, compaction.peek()));
+    }
+  }
+
+  /// Commits a batch in the next segment, and returns true, if that has a checkpoint and room.
+  private boolean switchToNext(Batch batch) {
+    Optional<Checkpoint> written = next.flatMap(NextSegment::awaitCheckpoint);
+    if (written.isEmpty()) {
+      return false;
+    }
+    NextSegment successor = next.orElseThrow();
+    Batch catchUp = successor.catchUp(written.get());
+    long start = written.get().batch().bytes();
+    if (!successor.hasRoomFor(start + catchUp.bytes() + batch.bytes())) {
+      return false;
+    }
+    closeWriter();
+    long address;
+    try {
+      writer = Optional.of(new SegmentWriter(files, successor.segment(), start));
+      address = write(catchUp, batch);
+    } catch (LogStore.NoSpace full) {
+      return false;
+    }
+    next = Optional.empty();
+    compaction.take();
+    commitSwitch(successor.segment(), written.get(), batch, address);
+    return true;
+  }
+
+  private void abandonNext() {
+    if (next.isPresent()) {
+      next.get().awaitCheckpoint();
+      pool.recycle(next.get().segment().file());
+      next = Optional.empty();
+    }
+    hasTriedNext = false;
   }
 
   /// Appends an empty batch. Recovery treats only the last batch as possibly torn, so it will then
@@ -113,9 +177,9 @@ final class Appender implements AutoCloseable {
     return batch.bytes() + LogFiles.BLOCK_BYTES;
   }
 
-  private long write(Batch batch) {
+  private long write(Batch... batches) {
     try {
-      return writer.orElseThrow().append(batch);
+      return writer.orElseThrow().append(batches);
     } catch (RuntimeException failure) {
       closeWriter();
       throw failure;
@@ -127,8 +191,8 @@ final class Appender implements AutoCloseable {
     archive.publish(index);
   }
 
-  /// Commits a batch in a new segment. The commit takes effect only when HEAD names that segment,
-  /// so that recovery can detect its loss (rule M17).
+  /// Commits a batch in a new segment, whose checkpoint this thread writes: after a start, for a
+  /// large batch, and on a full disk.
   private void switchSegment(Batch batch) {
     seal();
     closeWriter();
@@ -148,19 +212,26 @@ final class Appender implements AutoCloseable {
       segment = begin(pool.takeAny(bytes).orElseThrow(() -> full), number, checkpoint, batch);
       isOnReserve = true;
     }
-    HeadFile next =
+    commitSwitch(
+        segment, checkpoint, batch, RecordAddress.ofBatch(number, checkpoint.batch().bytes()));
+  }
+
+  /// Names a new segment in HEAD. Only then does its first batch take effect, so that recovery can
+  /// detect the segment's loss (rule M17).
+  private void commitSwitch(Segment segment, Checkpoint checkpoint, Batch batch, long address) {
+    HeadFile switched =
         new HeadFile(
             head.map(HeadFile::sequence).orElse(0L) + 1,
             segment,
             writer.orElseThrow().bytesWritten());
     if (isActive) {
-      next.overwrite(files);
+      switched.overwrite(files);
       RetiredSegmentMarker.mark(files, head.orElseThrow().segment());
     }
-    head = Optional.of(next);
+    head = Optional.of(switched);
     index.add(segment);
-    checkpoint.committed();
-    apply(batch, RecordAddress.ofBatch(number, checkpoint.batch().bytes()));
+    checkpoint.committed(index);
+    apply(batch, address);
     recycleDeadSegments();
   }
 
@@ -174,7 +245,7 @@ final class Appender implements AutoCloseable {
     long bytes = fits ? spare.bytes() : end + options.segmentBytesMin();
     Segment segment = new Segment(number, spare.file(), newSalt(), bytes);
     try {
-      writer = Optional.of(new SegmentWriter(files, segment));
+      writer = Optional.of(new SegmentWriter(files, segment, 0));
       write(checkpoint.batch());
       write(batch);
       if (!fits) {
@@ -194,6 +265,7 @@ final class Appender implements AutoCloseable {
   }
 
   private void recycleDeadSegments() {
+    abandonNext(); // Its checkpoint lists the segments.
     long[] live = index.liveBytes();
     for (Segment segment : List.copyOf(index.segments.values())) {
       if (live[segment.number()] == 0 && !segment.equals(head.orElseThrow().segment())) {
@@ -231,6 +303,7 @@ final class Appender implements AutoCloseable {
   @Override
   public void close() {
     closeWriter();
+    next.ifPresent(NextSegment::awaitCheckpoint);
     pool.awaitPending();
   }
 }

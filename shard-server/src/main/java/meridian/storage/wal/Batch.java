@@ -3,6 +3,7 @@ package meridian.storage.wal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.entry.Ballot;
 import meridian.entry.Configuration;
@@ -43,10 +44,17 @@ final class Batch {
   static final int VOTE = 10;
   static final int VOTE_DROPPED = 11;
 
+  /// An address, and the range of `operations` that encodes it.
+  private record EncodedAddress(long address, int start, int end) {}
+
   private final List<byte[]> records = new ArrayList<>();
   private final Varints.Writer operations = new Varints.Writer();
   private int recordsEnd = COPIES * HEADER_BYTES;
   private long previousAddress;
+
+  /// The only address that is encoded relative to the batch. Each later one is a difference.
+  private Optional<EncodedAddress> firstAddress = Optional.empty();
+
   private boolean removesReplica;
 
   static Batch of(List<LogWrite> writes, LogRecordCodec codec) {
@@ -110,8 +118,27 @@ final class Batch {
   ///
   /// @param address the address relative to this batch
   void address(long address) {
+    int start = operations.size();
     operations.put(address - previousAddress);
     previousAddress = address;
+    if (firstAddress.isEmpty()) {
+      firstAddress = Optional.of(new EncodedAddress(address, start, operations.size()));
+    }
+  }
+
+  /// Adds the operations of another batch. Its records stay where they are.
+  ///
+  /// @param distance that batch's address relative to this one
+  void repeat(Batch other, long distance) {
+    int rest = 0;
+    if (other.firstAddress.isPresent()) {
+      EncodedAddress first = other.firstAddress.get();
+      operations.copy(other.operations, 0, first.start());
+      address(distance + first.address());
+      previousAddress = distance + other.previousAddress;
+      rest = first.end();
+    }
+    operations.copy(other.operations, rest, other.operations.size());
   }
 
   void segment(Segment segment) {

@@ -71,10 +71,10 @@ final class Checkpoint {
     return batch;
   }
 
-  /// Points the index to the copies, once they are durable.
-  void committed() {
+  /// Points the log's current index to the copies, once they are durable.
+  void committed(SegmentIndex current) {
     if (!moved.isEmpty()) {
-      index.relocate(this::relocated);
+      current.relocate(this::relocated);
     }
   }
 

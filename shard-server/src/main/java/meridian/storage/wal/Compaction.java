@@ -46,9 +46,14 @@ final class Compaction {
   /// Returns the record bodies that were read, by address. They are valid for one checkpoint only,
   /// since segment numbers are reused.
   Map<Long, byte[]> take() {
-    Map<Long, byte[]> taken = copies.get();
+    Map<Long, byte[]> taken = peek();
     copies = LinkedHashMap::new;
     return taken;
+  }
+
+  /// Like [#take], for a checkpoint that may be abandoned.
+  Map<Long, byte[]> peek() {
+    return copies.get();
   }
 
   private Map<Integer, Segment> choose(SegmentIndex index, Segment current, long slackBytes) {

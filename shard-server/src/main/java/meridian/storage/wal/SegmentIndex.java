@@ -48,6 +48,22 @@ final class SegmentIndex {
     this.archiveBytesMax = archiveBytesMax;
   }
 
+  /// Returns a copy that another thread may read while this index changes.
+  SegmentIndex copy() {
+    SegmentIndex copy = new SegmentIndex(archiveBytesMax);
+    shards.forEach(
+        (shard, log) -> {
+          ShardLog same = copy.shard(shard);
+          same.group = log.group;
+          same.entries.addLast(log.entries.toArray());
+          same.votes.putAll(log.votes);
+        });
+    copy.segments.putAll(segments);
+    copy.archive = archive;
+    copy.clockBound = clockBound;
+    return copy;
+  }
+
   ShardLog shard(ShardId shard) {
     return shards.computeIfAbsent(shard, _ -> new ShardLog());
   }

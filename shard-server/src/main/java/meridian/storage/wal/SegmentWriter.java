@@ -15,7 +15,9 @@ final class SegmentWriter implements AutoCloseable {
   /// The offset of the next payload byte.
   private int offset;
 
-  SegmentWriter(LogFiles files, Segment segment) {
+  SegmentWriter(LogFiles files, Segment segment, long position) {
+    this.position = position;
+    this.offset = Segment.offsetOf(position);
     this.segment = segment;
     this.file = files.open(segment.name());
   }
@@ -28,17 +30,24 @@ final class SegmentWriter implements AutoCloseable {
     return segment.bytes() - position;
   }
 
-  /// Writes a batch durably, and returns its address. The writer is unusable after a failure.
-  long append(Batch batch) {
-    long address = RecordAddress.ofBatch(segment.number(), position);
-    int wanted = (int) Math.min(batch.bytes(), LogFiles.TRANSFER_BYTES_MAX);
+  /// Writes batches durably, and returns the address of the last. Recovery expects only one torn
+  /// batch, so pass several only before HEAD names the segment. The writer is unusable after a
+  /// failure.
+  long append(Batch... batches) {
+    long bytes = 0;
+    for (Batch batch : batches) {
+      bytes += batch.bytes();
+    }
+    int wanted = (int) Math.min(bytes, LogFiles.TRANSFER_BYTES_MAX);
     if (buffer.capacity() < wanted) {
       buffer = ByteBuffer.allocate(wanted);
     }
-    batch.forEachFrame(this::frame);
-    put(SpareSegmentPool.ZEROS, Math.floorMod(-offset, Segment.BLOCK_PAYLOAD));
+    for (Batch batch : batches) {
+      batch.forEachFrame(this::frame);
+      put(SpareSegmentPool.ZEROS, Math.floorMod(-offset, Segment.BLOCK_PAYLOAD));
+    }
     flush();
-    return address;
+    return RecordAddress.ofBatch(segment.number(), position - batches[batches.length - 1].bytes());
   }
 
   private void frame(byte[] body) {

@@ -69,6 +69,12 @@ final class SpareSegmentPool {
         : takeAny(bytes).orElseGet(spares::removeFirst);
   }
 
+  /// Takes the most suitable spare file, unless only the reserved ones remain.
+  Optional<Spare> takeUnreserved() {
+    awaitPending();
+    return spares.size() < SPARES_MIN ? Optional.empty() : Optional.of(spares.removeFirst());
+  }
+
   /// Takes a spare file of at least this size, even one reserved for a full disk.
   Optional<Spare> takeAny(long bytes) {
     Optional<Spare> found = spares.stream().filter(spare -> spare.bytes >= bytes).findFirst();
@@ -145,7 +151,7 @@ final class SpareSegmentPool {
 
   /// Runs background work and ignores I/O errors, since no data depends on it. If the fault
   /// persists, a commit reports it.
-  private static <T> Optional<T> attempt(Supplier<T> work) {
+  static <T> Optional<T> attempt(Supplier<T> work) {
     try {
       return Optional.of(work.get());
     } catch (LogStore.NoSpace | LogFiles.Failure failure) {

@@ -25,6 +25,16 @@ final class Varints {
       return this;
     }
 
+    /// Appends a range of another writer's bytes.
+    void copy(Writer other, int from, int to) {
+      int needed = size + to - from + BYTES_MAX;
+      if (needed > bytes.length) {
+        bytes = Arrays.copyOf(bytes, 2 * needed);
+      }
+      System.arraycopy(other.bytes, from, bytes, size, to - from);
+      size += to - from;
+    }
+
     int size() {
       return size;
     }

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
+import meridian.storage.Samples;
 import meridian.storage.memory.MemoryLogFiles;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +28,39 @@ class SegmentCrashTest {
         recover(fixture, commitUntilFailure(fixture), "seed " + seed + ", life " + life);
       }
     }
+  }
+
+  /// A checkpoint of these entries has ten blocks.
+  @Test
+  void aSwitchWritesItsCheckpointInTheBackgroundAndLosesNoLaterCommit() {
+    LogFixture fixture = new LogFixture(1);
+    var files = new LazyLogFiles(fixture.files);
+    int segmentBytes = 256 << 10;
+    fixture.log =
+        SegmentLog.open(
+            files,
+            new LogOptions(
+                LogFixture.FORMAT, segmentBytes, segmentBytes, () -> 1L << 30, fixture.random));
+    fixture.commit(
+        LongStream.rangeClosed(1, 10_000)
+            .<LogWrite>mapToObj(
+                slot -> new LogWrite.Append(LogFixture.OTHER, Samples.entryOf(slot, 1, 1)))
+            .toList());
+    long slot = 0;
+    for (int switches = 0; switches < 3; switches++) {
+      String segment = fixture.newestSegment();
+      while (segment.equals(fixture.newestSegment())) {
+        files.foregroundBytes = 0;
+        files.foregroundWrites = 0;
+        fixture.commit(
+            new LogWrite.Append(LogFixture.SHARD, Samples.entryOf(++slot, 1, 10)),
+            new LogWrite.Cut(LogFixture.SHARD, slot / 2));
+        // The batch and its catch-up, both copies of HEAD, and the retirement.
+        assertTrue(files.foregroundWrites <= 4, () -> files.foregroundWrites + " writes");
+        assertTrue(files.foregroundBytes <= 5 * LogFiles.BLOCK_BYTES);
+      }
+    }
+    fixture.assertSurvivesPowerLoss();
   }
 
   @Test
