@@ -172,6 +172,7 @@ public final class RecordCodec {
       case Command.Prepare prepare -> out.message(2, prepare, RecordCodec::prepare);
       case Command.Fence fence -> out.message(3, fence, RecordCodec::fence);
       case Command.Decide decide -> out.message(4, decide, RecordCodec::decide);
+      case Command.CommitBatch batch -> out.message(26, batch, RecordCodec::commitBatch);
       case Command.OnePhase onePhase -> out.message(5, onePhase, RecordCodec::onePhase);
       case Command.ClosedTimestamp limit -> out.fixedAlways(6, limit.limit().packed());
       case Command.Collect collect -> out.message(7, collect, RecordCodec::collect);
@@ -207,6 +208,7 @@ public final class RecordCodec {
       case 23 -> LedgerCodec.read(in, 23, Parcel::readSeal);
       case 24 -> new Command.Attach(LedgerCodec.read(in, 24, Parcel::read));
       case 25 -> new Command.Trim(in.message(25, ModelCodec::range));
+      case 26 -> in.message(26, RecordCodec::commitBatch);
       default -> throw unknownCase(in);
     };
   }
@@ -266,6 +268,19 @@ public final class RecordCodec {
   private static Command.Decide decide(WireReader in) throws BadMessage {
     return new Command.Decide(
         in.message(1, ModelCodec::txnId), in.message(2, RecordCodec::decision));
+  }
+
+  private static void commitBatch(WireWriter out, Command.CommitBatch batch) {
+    out.list(1, batch.commits(), RecordCodec::decide);
+  }
+
+  private static Command.CommitBatch commitBatch(WireReader in) throws BadMessage {
+    List<Command.Decide> commits = in.list(1, RecordCodec::decide);
+    try {
+      return new Command.CommitBatch(commits);
+    } catch (IllegalArgumentException invalid) {
+      throw new BadMessage(String.valueOf(invalid.getMessage()));
+    }
   }
 
   private static void onePhase(WireWriter out, Command.OnePhase onePhase) {

@@ -67,7 +67,7 @@ public sealed interface Command {
     return switch (this) {
       case OnePhase onePhase -> onePhase.inputs;
       case Decide(TxnId txn, Decision.Commit commit) -> commit.inputs();
-      case Decide decide -> Inputs.NONE;
+      case Decide _, CommitBatch _ -> Inputs.NONE;
       case Prepare prepare -> Inputs.NONE;
       case Fence fence -> Inputs.NONE;
       case OfGroup ofGroup -> Inputs.NONE;
@@ -286,6 +286,28 @@ public sealed interface Command {
   /// The outcome of a transaction that was prepared here. It releases the locks and, for a commit,
   /// makes the writes visible (rule G1).
   record Decide(TxnId txn, Decision decision) implements OfTxn {}
+
+  /// Several commits in one slot (rule G7). Apart from the slot, it means the same as its members
+  /// in this order, so most code sees only those: see [LogEntry#unbatched].
+  record CommitBatch(List<Decide> commits) implements Command {
+    public CommitBatch {
+      commits = List.copyOf(commits);
+      if (commits.size() < 2 || Loops.any(commits, one -> !mayContain(one.decision()))) {
+        throw new IllegalArgumentException("a batch needs two or more commits without programs");
+      }
+    }
+
+    public static boolean mayContain(Decision decision) {
+      return decision instanceof Decision.Commit commit
+          && commit.inputs().isEmpty()
+          && commit.end().isEmpty();
+    }
+
+    /// Returns the failure of code that must be given the members.
+    public IllegalStateException unexpected() {
+      return new IllegalStateException("expected the members of " + this);
+    }
+  }
 
   /// A single-shard transaction, which one entry prepares, decides and applies (rule L8).
   ///

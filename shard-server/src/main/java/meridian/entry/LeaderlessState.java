@@ -41,7 +41,7 @@ public record LeaderlessState(
       case Command.Vote vote -> without(vote.txn());
       case Command.ReleaseClaims release -> without(release.txn());
       case Command.Barrier _ -> with(List.of());
-      case Command.Decide _, Command.OfGroup _ -> this;
+      case Command.Decide _, Command.CommitBatch _, Command.OfGroup _ -> this;
     };
   }
 

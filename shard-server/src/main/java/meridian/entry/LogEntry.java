@@ -1,5 +1,6 @@
 package meridian.entry;
 
+import java.util.List;
 import meridian.model.Loops;
 
 /// The entry in one slot of a log.
@@ -11,8 +12,18 @@ import meridian.model.Loops;
 public record LogEntry(long slot, Ballot origin, Command command) {
   private static final int OVERHEAD_BYTES = 64;
 
+  /// Returns the members of a [Command.CommitBatch] as entries of this slot, or else this entry.
+  public List<LogEntry> unbatched() {
+    return command instanceof Command.CommitBatch batch
+        ? Loops.map(batch.commits(), commit -> new LogEntry(slot, origin, commit))
+        : List.of(this);
+  }
+
   /// About how many bytes the entry takes, for batching.
   public long sizeBytes() {
+    if (command instanceof Command.CommitBatch batch) {
+      return (long) OVERHEAD_BYTES * batch.commits().size();
+    }
     if (command instanceof Command.Yes yes) {
       return OVERHEAD_BYTES
           + yes.part().sizeBytes()
@@ -35,7 +46,7 @@ public record LogEntry(long slot, Ballot origin, Command command) {
               + Loops.sum(yes.part().programs(), one -> one.participants().size());
       case Command.Fence fence -> fence.participants().size();
       case Command.Collect collect -> collect.resolved().size();
-      case Command.Decide _, Command.OfGroup _ -> 0;
+      case Command.Decide _, Command.CommitBatch _, Command.OfGroup _ -> 0;
     };
   }
 }

@@ -37,6 +37,7 @@ import meridian.participant.read.ReadHandler;
 import meridian.participant.recovery.FastPathRecovery;
 import meridian.participant.recovery.TxnRecovery;
 import meridian.participant.turn.RecentRenewals;
+import meridian.participant.vote.DecisionBatcher;
 import meridian.participant.vote.DecisionHandler;
 import meridian.participant.vote.Elector;
 import meridian.participant.vote.StatusReplies;
@@ -84,6 +85,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   private final TxnLookup lookup;
   private final VoteRequestHandler requests;
   private final DecisionHandler decisions;
+  private final DecisionBatcher batcher;
   private final RandomGenerator random;
 
   private long housekeptMicros;
@@ -107,7 +109,8 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
     this.reads = new ReadHandler(shard, settings, group, shardState, leadership);
     this.lookup = new TxnLookup(group, shardState, leadership);
     var statuses = new StatusReplies(group, shardState, leadership);
-    this.decisions = new DecisionHandler(shard, shardState, leadership, statuses);
+    this.batcher = new DecisionBatcher(group, leadership);
+    this.decisions = new DecisionHandler(shard, shardState, leadership, statuses, batcher);
     this.elector = new Elector(shard, settings, group, shardState, lookup, tentatives, outbox);
     this.requests =
         new VoteRequestHandler(
@@ -174,6 +177,9 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
       ShardMap.Shard owned,
       Now now,
       Effects out) {
+    if (batcher.mustPrecede(message)) {
+      logHeldDecisions(now, out);
+    }
     requests.owned(owned);
     if (leaderless.defers(message, from, out)) {
       return;
@@ -267,6 +273,13 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
         group.shard(),
         now,
         out);
+    logHeldDecisions(now, out); // This turn's `finish` may have passed.
+  }
+
+  private void logHeldDecisions(Now now, Effects out) {
+    for (DecisionBatcher.Held left : batcher.log(out)) {
+      resume(left.message(), left.from(), now, out);
+    }
   }
 
   /// Returns whether this replica leads a rebuilt shard that must not serve yet, since it may have
@@ -308,7 +321,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   public void accepted(Ballot ballot, LogEntry entry, Effects out) {
     lookup.appended(entry);
     leaderless.accepted(entry);
-    watchCloser.appended(entry.command());
+    entry.unbatched().forEach(member -> watchCloser.appended(member.command()));
     Optional<CoordinatorMessage.Vote> vote = Votes.of(entry);
     if (vote.isPresent()) {
       elector.drop(vote.get().txn(), out);
@@ -396,9 +409,17 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   ///
   /// @throws CorruptRecord if a version that the entry reads is damaged; nothing has changed then
   public void apply(LogEntry entry, Now now, Effects out) {
-    Optional<TxnPart> settled = shardState.settledBy(entry.command());
+    List<LogEntry> members = entry.unbatched();
+    List<Optional<TxnPart>> settled =
+        Loops.map(members, member -> shardState.settledBy(member.command()));
     shardState.apply(
         entry, leadership.voter().flatMap(leading -> leading.tail().effects(entry.slot())));
+    for (int i = 0; i < members.size(); i++) {
+      applied(members.get(i), settled.get(i), now, out);
+    }
+  }
+
+  private void applied(LogEntry entry, Optional<TxnPart> settled, Now now, Effects out) {
     lookup.applied(entry);
     leaderless.apply(entry, settled, out);
     if (entry.command() instanceof Command.Collect || entry.command() instanceof Command.Remap) {
@@ -463,6 +484,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   /// Runs periodic work: closed timestamps, timeouts, orphan recovery and garbage collection.
   public void tick(Timestamp clock, Now now, Effects out) {
+    logHeldDecisions(now, out);
     closer.tick(clock, now, out);
     leadership.active().ifPresent(Voter::resumeValidation);
     if (now.monotonicMicros() - housekeptMicros < HOUSEKEEPING_MICROS) {
@@ -523,6 +545,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   /// Ends a batch of input messages: retries waiting transactions and reads, and sends the queued
   /// votes.
   public void finish(Timestamp clock, Now now, Effects out) {
+    logHeldDecisions(now, out);
     if (leadership.voter().isPresent()) {
       Voter leading = leadership.voter().get();
       wake(leading, clock, out);

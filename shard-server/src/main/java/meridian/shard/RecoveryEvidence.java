@@ -52,7 +52,9 @@ final class RecoveryEvidence {
     Log log = replica.group().log();
     List<LogEntry> unapplied = new ArrayList<>();
     for (long slot = log.slotFirst(); slot <= log.slotLast(); slot++) {
-      read(log.get(slot).command(), slot > state.slot());
+      for (LogEntry entry : log.get(slot).unbatched()) {
+        read(entry.command(), slot > state.slot());
+      }
       if (slot > state.slot()) {
         unapplied.add(log.get(slot));
       }

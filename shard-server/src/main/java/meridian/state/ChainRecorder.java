@@ -107,6 +107,7 @@ public final class ChainRecorder {
       case Command.ChangeSigners(SignerHandover handover) -> handOver(handover);
       case Command.Yes _,
           Command.Decide _,
+          Command.CommitBatch _,
           Command.Barrier _,
           Command.Configure _,
           Command.Collect _,

@@ -184,6 +184,8 @@ public final class ShardState {
           versions.remember(
               new TxnRecord(f.txn(), new Decision.Abort(f.reason()), f.participants()));
       case Command.Decide d -> decide(d, ran);
+      // No member adds to a counter, so none can fail after another has been applied (rule G7).
+      case Command.CommitBatch batch -> batch.commits().forEach(d -> decide(d, Optional.empty()));
       case Command.OnePhase o -> commit(o.part(), new Decision.Commit(o.ts(), o.inputs()), ran);
       case Command.ClosedTimestamp t -> {
         closedTimestamp = Timestamp.max(closedTimestamp, t.limit());
@@ -264,6 +266,7 @@ public final class ShardState {
       case Command.OnePhase o -> Optional.of(o.part());
       case Command.Decide d ->
           Optional.ofNullable(prepared.get(d.txn())).map(ShardMetadata.Prepared::part);
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.Prepare p -> Optional.empty();
       case Command.Fence f -> Optional.empty();
       case Command.OfGroup g -> Optional.empty();

@@ -137,7 +137,7 @@ public final class LogTail {
     prepared.forEach(p -> locks.add(p.part()));
   }
 
-  /// Adds the effects of an appended entry.
+  /// Adds the effects of an appended entry, or of one member of a batch.
   ///
   /// @return the part whose locks the entry has released, if any
   public Optional<TxnPart> appended(LogEntry entry) {
@@ -154,6 +154,7 @@ public final class LogTail {
         ending.ifPresent(table -> table.add(o.part()));
         write(o.part(), new Decision.Commit(o.ts(), o.inputs()), entry.slot());
       }
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.Fence f -> entries.put(f.txn(), entry);
       case Command.Decide d -> {
         TxnPart part = undecided(d.txn()).orElseThrow();
@@ -230,7 +231,7 @@ public final class LogTail {
     Timestamp ts = commit.ts();
     tsMax = Timestamp.max(tsMax, ts);
     long floorBytes = ReadTimestampFloors.sizeBytes(part.reads());
-    floorBytesBySlot.put(slot, floorBytes);
+    floorBytesBySlot.merge(slot, floorBytes, Long::sum);
     floorBytesUnapplied += floorBytes;
     part.programs().forEach(program -> ranPrograms.put(program.txn(), slot));
     ProgramEffects all = ProgramEffects.of(part, commit.inputs());
@@ -316,6 +317,7 @@ public final class LogTail {
                   case Command.Decide d -> Optional.of(d.decision());
                   case Command.Fence f -> Optional.of(new Decision.Abort(f.reason()));
                   case Command.OnePhase o -> Optional.of(new Decision.Commit(o.ts()));
+                  case Command.CommitBatch batch -> throw batch.unexpected();
                   case Command.Prepare p -> Optional.empty();
                   case Command.OfGroup g -> Optional.empty();
                 });

@@ -472,9 +472,10 @@ public final class LeaderFixture {
   public List<Command> about(TxnId txn) {
     List<Command> found = new ArrayList<>();
     for (long slot = log().slotFirst(); slot <= log().slotLast(); slot++) {
-      LogEntry entry = log().get(slot);
-      if (entry.command() instanceof Command.OfTxn step && step.txn().equals(txn)) {
-        found.add(entry.command());
+      for (LogEntry entry : log().get(slot).unbatched()) {
+        if (entry.command() instanceof Command.OfTxn step && step.txn().equals(txn)) {
+          found.add(entry.command());
+        }
       }
     }
     return found;

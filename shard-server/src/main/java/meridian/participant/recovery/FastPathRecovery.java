@@ -57,7 +57,7 @@ public final class FastPathRecovery {
     this.tail = new LogTail(shardState);
     this.barrier = shardState.barrier();
     this.electorate = shardState.electorate();
-    suffix.forEach(this::append);
+    suffix.forEach(entry -> entry.unbatched().forEach(this::append));
   }
 
   private void append(LogEntry entry) {
@@ -73,6 +73,7 @@ public final class FastPathRecovery {
           decided.ifPresent(part -> raise(part, commit.ts()));
         }
       }
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.Prepare p -> {}
       case Command.Fence f -> {}
       case Command.ClosedTimestamp t -> {}

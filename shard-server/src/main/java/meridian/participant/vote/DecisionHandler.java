@@ -24,13 +24,19 @@ public final class DecisionHandler {
   private final ShardState shardState;
   private final Leadership leadership;
   private final StatusReplies statuses;
+  private final DecisionBatcher batcher;
 
   public DecisionHandler(
-      ShardId shard, ShardState shardState, Leadership leadership, StatusReplies statuses) {
+      ShardId shard,
+      ShardState shardState,
+      Leadership leadership,
+      StatusReplies statuses,
+      DecisionBatcher batcher) {
     this.shard = shard;
     this.shardState = shardState;
     this.leadership = leadership;
     this.statuses = statuses;
+    this.batcher = batcher;
   }
 
   public void on(ParticipantMessage.Decided m, NodeId from, Timestamp clock, Effects out) {
@@ -65,7 +71,9 @@ public final class DecisionHandler {
     }
     boolean isPrepared = leading.tail().undecided(m.txn()).isPresent();
     if (isPrepared) {
-      leading.decide(m.txn(), m.decision(), out);
+      if (!batcher.hold(m, from)) {
+        leading.decide(m.txn(), m.decision(), out);
+      }
     } else if (m.decision() instanceof Decision.Abort abort) {
       // Log the abort of an unknown transaction as a NO, so that a late request cannot prepare it
       // (rule G4).

@@ -157,7 +157,7 @@ public final class LeaderlessClaims {
         Invariant.check(isSettled(Command.ClaimTxn.ofId(vote.txn())), "no claim precedes %s", vote);
         voter.log(vote, out);
       }
-      case Command.Decide _, Command.OfGroup _ -> voter.log(command, out);
+      case Command.Decide _, Command.CommitBatch _, Command.OfGroup _ -> voter.log(command, out);
     }
   }
 

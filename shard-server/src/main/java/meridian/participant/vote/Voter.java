@@ -103,7 +103,7 @@ public final class Voter {
     this.tail = new LogTail(shardState, !electorate.isEmpty());
     this.validations = new IncrementalValidations(tail);
     for (long slot = shardState.slot() + 1; slot <= group.log().slotLast(); slot++) {
-      tail.appended(group.log().get(slot));
+      group.log().get(slot).unbatched().forEach(tail::appended);
     }
     this.floorBase = tail.tsMax();
     this.shardState = shardState;
@@ -454,13 +454,24 @@ public final class Voter {
 
   /// Appends a command at once, even during a leaderless period, and returns its slot.
   long log(Command command, Effects out) {
+    sweepBefore(command, out);
+    long slot = group.propose(command, out);
+    group.log().get(slot).unbatched().forEach(this::logged);
+    return slot;
+  }
+
+  private void sweepBefore(Command command, Effects out) {
     if (command instanceof Command.OnePhase commit) {
       sweeper.beforeCommit(commit.part(), out);
     } else if (command instanceof Command.Decide(TxnId txn, Decision.Commit _)) {
       sweeper.beforeCommit(tail.undecided(txn).orElseThrow(), out);
+    } else if (command instanceof Command.CommitBatch batch) {
+      batch.commits().forEach(commit -> sweepBefore(commit, out));
     }
-    long slot = group.propose(command, out);
-    LogEntry entry = group.log().get(slot);
+  }
+
+  private void logged(LogEntry entry) {
+    Command command = entry.command();
     Optional<TxnPart> released = tail.appended(entry);
     if (command instanceof Command.OnePhase o) {
       committed(o.part(), o.ts());
@@ -478,7 +489,6 @@ public final class Voter {
     if (command instanceof Command.ClosedTimestamp) {
       floors.dropThrough(tail.closedTimestamp());
     }
-    return slot;
   }
 
   private void committed(TxnPart part, Timestamp ts) {

@@ -22,7 +22,7 @@ public final class Votes {
           Optional.of(
               new CoordinatorMessage.Vote(
                   entry.slot(), f.txn(), 0, new CoordinatorMessage.Choice.No(f.reason())));
-      case Command.Decide d -> Optional.empty();
+      case Command.Decide _, Command.CommitBatch _ -> Optional.empty();
       case Command.OfGroup g -> Optional.empty();
     };
   }

@@ -47,6 +47,7 @@ final class ReplayedCommits {
             add(part, commit, records);
           }
         }
+        case Command.CommitBatch batch -> throw batch.unexpected();
         case Command.Fence _, Command.OfGroup _ -> {}
       }
     }

@@ -105,6 +105,7 @@ public final class CoveragePointDetector implements Observer {
   private static Optional<CoveragePoint> of(LogEntry entry) {
     return switch (entry.command()) {
       case Command.BeginLeaderless _ -> Optional.of(CoveragePoint.PERIOD_BEGUN);
+      case Command.CommitBatch _ -> Optional.of(CoveragePoint.DECISIONS_BATCHED);
       case Command.ClaimTxn _ -> Optional.of(CoveragePoint.TRANSACTION_CLAIMED);
       case Command.ClaimAll _ -> Optional.of(CoveragePoint.PERIOD_ENDING);
       case Command.EndLeaderless _ -> Optional.of(CoveragePoint.PERIOD_ENDED);

@@ -65,6 +65,7 @@ final class FederatedOutcomeOracle implements ClientOutcomeChecks {
         }
       }
       case Command.Collect _ -> cluster.count(FederatedCoveragePoint.GARBAGE_COLLECTIONS);
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.Fence _, Command.OfGroup _ -> {}
     }
   }

@@ -65,6 +65,7 @@ final class LeaderlessVoteOracle implements Observer {
             Optional.ofNullable(prepared.remove(decide.txn()))
                 .filter(_ -> decide.decision() instanceof Decision.Commit)
                 .ifPresent(part -> write(part, entry.slot()));
+        case Command.CommitBatch batch -> throw batch.unexpected();
         case Command.Fence _, Command.OfGroup _ -> {}
       }
     }

@@ -68,6 +68,10 @@ public final class Oracles {
   }
 
   private void chosen(ShardId shard, LogEntry entry) {
+    entry.unbatched().forEach(member -> record(shard, member));
+  }
+
+  private void record(ShardId shard, LogEntry entry) {
     Chosen chosen = new Chosen(shard, entry);
     entries.add(chosen);
     outcomes.chosen(shard, entry);

@@ -240,6 +240,7 @@ public final class OutcomeOracle implements Observer, ClientOutcomeChecks {
       case Command.OnePhase onePhase -> Optional.of(onePhase.part().txn());
       case Command.Fence fence -> Optional.of(fence.txn());
       case Command.Decide decide -> Optional.of(decide.txn());
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.OfGroup upkeep -> Optional.empty();
     };
   }
@@ -311,6 +312,7 @@ public final class OutcomeOracle implements Observer, ClientOutcomeChecks {
         }
       }
       case Command.Collect collect -> watermarks.merge(shard, collect.watermark(), Timestamp::max);
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
       case Command.Import _, Command.ByReference _ -> {}

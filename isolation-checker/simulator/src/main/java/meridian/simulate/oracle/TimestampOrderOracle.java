@@ -86,6 +86,7 @@ final class TimestampOrderOracle {
       }
       case Command.Fence fence -> {}
       case Command.Collect collect -> {}
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.Barrier barrier -> {}
       case Command.Configure configure -> {}
       case Command.Import _, Command.ByReference _ -> {}

@@ -92,6 +92,7 @@ public final class VersionOracle {
         }
       }
       case Command.Fence fence -> {}
+      case Command.CommitBatch batch -> throw batch.unexpected();
       case Command.OfGroup upkeep -> {}
     }
   }
