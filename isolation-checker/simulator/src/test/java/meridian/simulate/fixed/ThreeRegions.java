@@ -114,7 +114,7 @@ public final class ThreeRegions {
     SERVERS.forEach(id -> add(id, this::server));
     COORDINATORS.subList(0, places).forEach(id -> add(id, this::coordinator));
     for (int place = 0; place < places; place++) {
-      Client client = new Client(place);
+      Client client = new Client(place, COORDINATORS.get(place));
       clients.add(client);
       add(CLIENTS.get(place), boot -> client);
     }
@@ -212,12 +212,12 @@ public final class ThreeRegions {
   }
 
   /// A minimal simulated node around the production client session.
-  private static final class Client implements Node {
-    private final int place;
-    private final Session session;
+  static final class Client implements Node {
+    private final NodeId coordinator;
+    final Session session;
 
-    Client(int place) {
-      this.place = place;
+    Client(int place, NodeId coordinator) {
+      this.coordinator = coordinator;
       this.session =
           new Session(SessionConfig.of(1), CLIENTS.get(place).number(), new Random(place));
     }
@@ -239,7 +239,7 @@ public final class ThreeRegions {
         for (SessionOutput output : outputs) {
           switch (output) {
             case SessionOutput.Open open -> session.onUp(open.endpoint());
-            case SessionOutput.Send send -> out.send(COORDINATORS.get(place), send.request());
+            case SessionOutput.Send send -> out.send(coordinator, send.request());
           }
         }
       }
