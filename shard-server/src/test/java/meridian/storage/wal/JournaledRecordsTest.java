@@ -36,7 +36,8 @@ class JournaledRecordsTest {
   private RecordStore store = open(files);
 
   private RecordStore open(LogFiles journal) {
-    var log = new LogOptions(LogFixture.FORMAT, 32 << 10, 32 << 10, () -> 0, random);
+    // Salts have their own generator, so that the batches do not depend on when segments begin.
+    var log = new LogOptions(LogFixture.FORMAT, 32 << 10, 32 << 10, () -> 0, random.split());
     return new JournaledRecords(
         indexed.open(),
         journal,
