@@ -190,6 +190,7 @@ public final class MixedLoad {
       } else {
         tasks.add(programs.task(session, chance));
         tasks.add(lock.task(session, cluster));
+        tasks.add(new CommitBurst(session, chance.split("commit bursts")));
       }
       return tasks;
     }
