@@ -30,6 +30,7 @@ import meridian.sql.h2.QueryCaches;
 import meridian.sql.routine.SessionCall;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
+import org.h2.value.ValueNull;
 import org.h2.value.ValueVarchar;
 
 /// Runs the commands of one connection.
@@ -415,7 +416,7 @@ final class PgSession implements AutoCloseable {
 
   private Result execute(Command.Execute execute, boolean isLast) throws SQLException {
     PgPreparedStatement statement = names.statement(execute.name());
-    if (!(statement.command() instanceof Command.Sql)) {
+    if (!(statement.command() instanceof Command.Sql(var prepared))) {
       throw SqlStates.unsupported("EXECUTE of a utility statement", "run it directly");
     }
     List<Node> arguments = ExecuteArguments.converted(execute, statement.types());
@@ -434,7 +435,11 @@ final class PgSession implements AutoCloseable {
       DomainParameter.refuseTruncation(value, converted);
       values.set(domain.index(), converted);
     }
-    return run(statement.command(), values, isLast);
+    Result result = run(statement.command(), values, isLast);
+    // A NULL has no type from which the engine could derive those of the columns.
+    return result.hasRows() && values.contains(ValueNull.INSTANCE)
+        ? result.described(planner.columns(prepared, statement.types()))
+        : result;
   }
 
   private Result deallocate(String name) throws SQLException {

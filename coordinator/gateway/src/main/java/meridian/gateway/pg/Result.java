@@ -15,7 +15,7 @@ import org.h2.value.Value;
 final class Result implements AutoCloseable {
   private final String tag;
   private final boolean countsRows;
-  private final List<Column> columns;
+  private List<Column> columns;
   private final Deque<List<Value>> buffered = new ArrayDeque<>();
   private Optional<ResultSet> unread = Optional.empty();
   private boolean hasAdvanced;
@@ -50,6 +50,11 @@ final class Result implements AutoCloseable {
   /// Returns the result's columns; none for a statement without a result set.
   List<Column> columns() {
     return columns;
+  }
+
+  Result described(List<Column> others) {
+    columns = others;
+    return this;
   }
 
   /// Adds the binder's types, which tell more than the OIDs of the columns.

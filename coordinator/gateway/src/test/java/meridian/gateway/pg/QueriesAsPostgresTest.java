@@ -63,6 +63,17 @@ class QueriesAsPostgresTest {
   }
 
   @Test
+  void executeGivesANullTheTypeOfItsParameter() throws IOException, SQLException {
+    try (var gateway = new TestGateway();
+        Connection ours = gateway.connect("&preferQueryMode=simple");
+        Statement statement = ours.createStatement()) {
+      statement.execute("prepare p(date) as select $1");
+      assertEquals(
+          "date", statement.executeQuery("execute p(null)").getMetaData().getColumnTypeName(1));
+    }
+  }
+
+  @Test
   void anErrorHasItsPositionInTheClientsMessage() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect("&preferQueryMode=simple")) {

@@ -142,7 +142,7 @@ create view found as select id, exists (select from sample u where u.n <> s.n) x
 select l.id, r.id from (select id, n > 5 x from sample) l left join (select id, exists (select from sample u where u.n <> s.n) x from sample s) r using (x)
 select s.id, f.id, g.id from sample s left join found f on f.x = (s.n > 5) left join found g on g.y = (s.n > 5)
 select * from (select exists (select from sample u where u.n < s.n) x, count(*) from sample s group by 1) g
-select * from (select distinct n in (select n from sample where id = 2) x from sample order by n in (select n from sample where id = 2) limit 2) d -- differs
+select * from (select distinct n in (select n from sample where id = 2) x from sample order by n in (select n from sample where id = 2) limit 2) d
 select lag(-null::numeric, 1, n * 2.5) over w, lead(1 + null::int, 1, n) over w, lag(abs(null::float8), 1, 1.5::float8) over w, lag(not null::bool, 1, true) over w from sample window w as (order by id desc)
 select lag(null::date + 1, 1, date '2020-01-01') over w, lag(null::time + interval '1 hour', 1, t) over w, lag(-null::interval, 1, interval '1 month') over w, lag(null::bytea || 'a', 1, y) over w from sample window w as (order by id)
 select lag(v, 1, 2.5) over w, lag(i, 1, 2) over w, lag(x, 1, 'a') over w, lag(l, 1, a) over w from (select id, a, -null::numeric v, -null::int i, upper(null::text) x, (null::int[])[1:2] l from sample) s window w as (order by id)

@@ -313,6 +313,12 @@ final class Calls {
     }
     Typed call =
         Typed.of(unified.type(), template(name, arguments.size()), unified.values().toArray());
+    if (call.stored() == Kind.BPCHAR
+        && !call.has(Sql.Trait.COLUMN)
+        && binder.isGateway()
+        && binder.isIn(Place.VIEW)) {
+      return call.cast(call.type()); // H2 would store the constant result as a VARCHAR
+    }
     // A dump has the COALESCE that a CASE gets anyway.
     return arguments.size() == 2
             && name.equals("coalesce")

@@ -35,6 +35,12 @@ final class QuantifiedComparison {
     if (!(written.set() instanceof Expr.Subquery subquery) || !subquery.keyword().isEmpty()) {
       return ofArray(value, binder.expressions.bind(written.set(), scope));
     }
+    // DISTINCT and GROUP BY recognize a repeated comparison only if it has the same tree.
+    var key = List.of(value, operator, written.isAll(), subquery.text(), isFilter);
+    Typed known = scope.comparisons.get(key);
+    if (known != null) {
+      return known;
+    }
     // H2 adds DISTINCT to the subquery, and then rejects an ORDER BY, which has no effect anyway.
     Query unsorted =
         subquery.query() instanceof Query.Ordered ordered
@@ -46,13 +52,19 @@ final class QuantifiedComparison {
             ? select
             : subquery.query();
     BoundQuery query = binder.queries.bind(unsorted, scope.repeated());
-    if (query.sql().has(Sql.Trait.VOLATILE)
+    boolean isVolatile = query.sql().has(Sql.Trait.VOLATILE);
+    if (isVolatile
         && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) {
       query = binder.lowering.derive(query).selectAll();
     }
-    return Comparisons.OPERATORS.contains(operator)
-        ? ofQuery(value, query, isFilter)
-        : rowByRow(value, binder.lowering.derive(query));
+    Typed result =
+        Comparisons.OPERATORS.contains(operator)
+            ? ofQuery(value, query, isFilter)
+            : rowByRow(value, binder.lowering.derive(query));
+    if (!isVolatile && !value.has(Sql.Trait.VOLATILE)) {
+      scope.comparisons.put(key, result);
+    }
+    return result;
   }
 
   private Typed ofArray(Typed value, Typed given) {

@@ -42,6 +42,9 @@ final class Scope {
   /// The subqueries by their text, so that GROUP BY recognizes a repeated one.
   final Map<String, Typed> subqueries = new HashMap<>();
 
+  /// Likewise the comparisons with a subquery, by their parts.
+  final Map<List<?>, Typed> comparisons = new HashMap<>();
+
   Map<String, Expr.Window> windows = Map.of();
 
   /// The locking clause of the query whose FROM clause is being bound.

@@ -60,9 +60,18 @@ final class SettingCommands {
     }
     var value = new StringJoiner(", ");
     do {
-      value.add(name.equalsIgnoreCase("search_path") ? schema(in) : in.value());
+      value.add(name.equalsIgnoreCase("search_path") ? schema(in) : item(in));
     } while (in.accept(","));
     return value.toString();
+  }
+
+  /// Reads one value. As in PostgreSQL, an unquoted integer loses its leading zeros.
+  private static String item(CommandTokenReader in) throws SQLException {
+    boolean isQuoted = in.peek().kind() == Node.Kind.STRING || in.peek().kind() == Node.Kind.QUOTED;
+    String text = in.value();
+    return !isQuoted && text.matches("[-+]?0*\\d{1,9}")
+        ? Integer.toString(Integer.parseInt(text))
+        : text;
   }
 
   /// Reads a schema of the search path, and keeps the quotes that it needs in the setting's text.
