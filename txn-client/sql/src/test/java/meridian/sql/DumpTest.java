@@ -10,6 +10,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import meridian.client.MeridianException;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.SqlDumpWriter;
@@ -54,6 +56,41 @@ class DumpTest {
       each(copy, "insert into a(id) values (2)", "update a set id = id + 10");
       assertEquals("3 2", rows(copy, "select sum(x), sum(z) from a"));
     }
+  }
+
+  @Test
+  void aDumpKeepsDeclarationsAndDoesNotGrow() throws SQLException {
+    each(
+        a,
+        "create type mood as enum ('sad', 'ok')",
+        "create table t(id pg_catalog.serial primary key, n pg_catalog.bigserial, v pg_catalog.varchar,"
+            + " w pg_catalog.varchar array, j pg_catalog.json, at pg_catalog.timestamp(6), m mood)",
+        "alter sequence t_n_seq increment by 5",
+        "create index by_v on t using hash (v)",
+        "create index by_prefix on t(v varchar_pattern_ops)",
+        "create view v as select m, 'ok'::mood k, '::1'::inet i, id from t",
+        "insert into t(v) values ('a')");
+    TableDefinition table = a.unwrap(SqlSession.class).catalog().table("t").orElseThrow();
+    assertEquals(
+        "[serial, bigserial, varchar, varchar array, json, timestamp(6), ]", declaredTypes(table));
+    var dumps = new ArrayList<>(List.of(dump(a, SqlDumpWriter::all)));
+    for (int i = 0; i < 2; i++) {
+      try (var store = new Local(1_000);
+          Connection copy = store.connect()) {
+        each(copy, dumps.getLast().strip().split(";\n", -1));
+        TableDefinition copied = copy.unwrap(SqlSession.class).catalog().table("t").orElseThrow();
+        assertEquals(declaredTypes(table), declaredTypes(copied));
+        assertEquals("hash", copied.indexNamed("by_v").orElseThrow().declared().method());
+        assertEquals("ok", rows(copy, "select k from v where k > 'sad'"));
+        dumps.add(dump(copy, SqlDumpWriter::all));
+      }
+    }
+    assertEquals(dumps.get(1), dumps.get(2));
+    assertTrue(dumps.get(2).matches("(?s).*INCREMENT BY 5.*varchar_pattern_ops.*"), dumps.get(2));
+  }
+
+  private static String declaredTypes(TableDefinition table) {
+    return table.columns().stream().map(column -> column.declared().type()).toList().toString();
   }
 
   @Test

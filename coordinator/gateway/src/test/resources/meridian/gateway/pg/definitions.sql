@@ -250,3 +250,37 @@ select ('12:00:01.5+0' || g)::time from generate_series(1, 2) g
 select distinct x from (values (interval '2 mon 1 day'), ('1 mon 1 day'), ('31 days')) v(x) order by 1 limit 2
 select to_char(date '2020-01-02', 'DL') -- differs: refused with 0A000
 select to_char(timestamp '2020-01-02', 'DDSS"X"')
+-- The method and the operator classes of an index outlive other changes.
+create table sorted(id int primary key, a text, b varchar(9), n int)
+create index sorted_a on sorted using hash (a)
+create index sorted_n on sorted using brin (n, id)
+create index sorted_b on sorted(b varchar_pattern_ops, n int4_ops)
+alter table sorted add m int
+alter table sorted alter n type bigint
+alter index sorted_a rename to sorted_h
+alter table sorted rename to ordered
+select indexdef from pg_indexes where tablename = 'ordered' and indexname like 'sorted\__' order by 1
+select c.relname, m.amname from pg_class c join pg_am m on m.oid = c.relam where relname like 'sorted\__' order by 1
+select o.opcname, o.opcdefault from pg_index i join pg_opclass o on o.oid = i.indclass[0] where i.indexrelid = 'sorted_b'::regclass
+-- A default from ADD COLUMN does not tie a column to its domain.
+create domain small_count as int check (value < 5)
+insert into ordered(id) values (1)
+alter table ordered add x small_count default 9 + floor(random())::int
+alter table ordered add x small_count default 1 + floor(random())::int
+alter table ordered add y small_count default 2 + floor(random())::int
+alter table ordered alter y type int
+alter domain small_count rename to little_count
+alter table ordered alter x type int
+drop domain little_count
+insert into ordered(id) values (2) returning x, y
+-- Constants
+create view compared as select id from u where j > '{"a": [-1.50, 0, "x\"y", null, true], "b": 1200}' or j between '[]' and '0.025'
+select pg_get_viewdef('compared') like '%-1.5%, 0, "x\\"y", null, true], "b": 1200}''::jsonb%''[]''::jsonb%''0.025''::jsonb%'
+set app.number = 007
+show app.number
+set app.number = '007'
+show app.number
+create table padded(c char(3), e char(3))
+insert into padded values ('a', 'b'), ('c', null)
+create view extremes as select least(c, e) a, greatest('a'::char(3), 'b'::char(3)) b, least(c, 'b'::char(3)) c, greatest(c, null) d, least(null::char(3), 'x'::char(3)) e from padded
+table extremes

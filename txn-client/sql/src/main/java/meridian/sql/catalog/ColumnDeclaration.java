@@ -12,6 +12,9 @@ import java.util.Optional;
 ///   belong
 /// @param ownedSequences the numbers of the sequences that are dropped with it (OWNED BY)
 public record ColumnDeclaration(String type, Optional<String> userType, List<Long> ownedSequences) {
+  /// The prefix with which a type is recorded through JDBC too, as that of a dump must be.
+  public static final String SCHEMA = "pg_catalog.";
+
   public static final ColumnDeclaration NONE =
       new ColumnDeclaration("", Optional.empty(), List.of());
 

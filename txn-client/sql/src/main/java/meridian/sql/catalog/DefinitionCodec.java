@@ -128,7 +128,9 @@ final class DefinitionCodec {
       out.text(table.contents().name());
     }
     out.integer(DIALECT);
-    boolean hasTimings = table.hasDeferrableConstraint();
+    boolean hasIndexDeclarations =
+        table.indexes().stream().anyMatch(one -> !one.declared().equals(IndexDeclaration.NONE));
+    boolean hasTimings = hasIndexDeclarations || table.hasDeferrableConstraint();
     if (hasTimings
         || table.columns().stream()
             .anyMatch(column -> !column.declared().equals(ColumnDeclaration.NONE))) {
@@ -136,6 +138,11 @@ final class DefinitionCodec {
     }
     if (hasTimings) {
       table.constraints().forEach(one -> out.text(one.timing().name()));
+    }
+    if (hasIndexDeclarations) {
+      for (IndexDefinition index : table.indexes()) {
+        writeAll(out.text(index.declared().method()), index.declared().classes(), out::text);
+      }
     }
   }
 
@@ -263,8 +270,15 @@ final class DefinitionCodec {
       return view.with(view.columns().stream().map(column -> next.get()).toList());
     }
     return definition instanceof TableDefinition table
-        ? withTimings(table.mapColumns(column -> column.with(next.get())), in)
+        ? withIndexDeclarations(
+            withTimings(table.mapColumns(column -> column.with(next.get())), in), in)
         : definition;
+  }
+
+  private static TableDefinition withIndexDeclarations(TableDefinition table, TupleReader in) {
+    return in.isAtEnd()
+        ? table
+        : table.mapIndexes(one -> one.with(new IndexDeclaration(in.text(), readAll(in, in::text))));
   }
 
   private static TableDefinition withTimings(TableDefinition table, TupleReader in) {
@@ -309,7 +323,8 @@ final class DefinitionCodec {
                     in.bool(),
                     !isSecondFormat || in.skipIfNull()
                         ? Optional.empty()
-                        : Optional.of(expressions(in)))),
+                        : Optional.of(expressions(in)),
+                    IndexDeclaration.NONE)),
         (int) in.integer(),
         readAll(in, () -> constraint(in)),
         in.text(),

@@ -21,7 +21,8 @@ public record IndexDefinition(
     List<Integer> places,
     boolean isOfConstraint,
     boolean isFilled,
-    Optional<IndexExpressions> computed) {
+    Optional<IndexExpressions> computed,
+    IndexDeclaration declared) {
   /// The number of the index that stores the rows themselves.
   public static final int ROWS = 1;
 
@@ -55,16 +56,40 @@ public record IndexDefinition(
 
   /// Returns a filled copy that uses the entries stored under the given index number.
   public IndexDefinition filledAs(int entries) {
-    return new IndexDefinition(entries, name, kind, places, isOfConstraint, true, computed);
+    return new IndexDefinition(
+        entries, name, kind, places, isOfConstraint, true, computed, declared);
   }
 
   public IndexDefinition named(String other) {
-    return new IndexDefinition(number, other, kind, places, isOfConstraint, isFilled, computed);
+    return new IndexDefinition(
+        number, other, kind, places, isOfConstraint, isFilled, computed, declared);
+  }
+
+  public IndexDefinition with(IndexDeclaration other) {
+    return new IndexDefinition(
+        number, name, kind, places, isOfConstraint, isFilled, computed, other);
+  }
+
+  /// Returns the method and the operator classes that catalogs and dumps show.
+  public IndexDeclaration shown() {
+    return computed
+        .map(
+            all ->
+                new IndexDeclaration(
+                    all.hasEntries() ? declared.method() : all.method(), all.classes()))
+        .orElse(declared);
   }
 
   public IndexDefinition mapTerms(UnaryOperator<IndexExpressions.Term> change) {
     return new IndexDefinition(
-        number, name, kind, places, isOfConstraint, isFilled, computed.map(all -> all.map(change)));
+        number,
+        name,
+        kind,
+        places,
+        isOfConstraint,
+        isFilled,
+        computed.map(all -> all.map(change)),
+        declared);
   }
 
   public IndexDefinition {

@@ -3,8 +3,6 @@ package meridian.sql.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The keys and the condition of a partial index, or of an index on expressions.
@@ -28,13 +26,6 @@ public record IndexExpressions(
     return method.isEmpty();
   }
 
-  /// Lists the texts of the keys, each with its operator class.
-  public String keyList(List<String> texts) {
-    return IntStream.range(0, texts.size())
-        .mapToObj(i -> (texts.get(i) + " " + classes.get(i)).strip())
-        .collect(Collectors.joining(", "));
-  }
-
   public Stream<Term> terms() {
     return Stream.concat(keys.stream(), predicate.stream());
   }
@@ -46,9 +37,12 @@ public record IndexExpressions(
 
   /// The part of CREATE INDEX that follows the table's name.
   public String source() {
-    return (hasEntries() ? "(" : " USING " + method + " (")
-        + keyList(keys.stream().map(Term::source).toList())
-        + ")"
-        + predicate.map(condition -> " WHERE " + condition.source()).orElse("");
+    return new IndexDeclaration(method, classes).source(keys.stream().map(Term::source).toList())
+        + condition();
+  }
+
+  /// The WHERE clause after a blank, or an empty text.
+  public String condition() {
+    return predicate.map(term -> " WHERE " + term.source()).orElse("");
   }
 }

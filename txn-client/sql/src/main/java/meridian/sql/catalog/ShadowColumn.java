@@ -115,7 +115,8 @@ final class ShadowColumn {
                     moved.apply(index.places()),
                     index.isOfConstraint(),
                     false,
-                    index.computed()));
+                    index.computed(),
+                    index.declared()));
       }
     }
     return table.constrained(

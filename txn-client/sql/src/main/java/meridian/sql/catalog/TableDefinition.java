@@ -119,10 +119,21 @@ public record TableDefinition(
     return constrained(Stream.concat(constraints.stream(), Stream.of(constraint)).toList());
   }
 
+  public TableDefinition mapIndexes(UnaryOperator<IndexDefinition> change) {
+    return with(indexes.stream().map(change).toList());
+  }
+
   TableDefinition plusUnfilled(String indexName, IndexDefinition.Kind kind, IndexDefinition like) {
     var index =
         new IndexDefinition(
-            indexesUsed + 1, indexName, kind, like.places(), false, false, like.computed());
+            indexesUsed + 1,
+            indexName,
+            kind,
+            like.places(),
+            false,
+            false,
+            like.computed(),
+            like.declared());
     return with(Stream.concat(indexes.stream(), Stream.of(index)).toList());
   }
 

@@ -244,15 +244,23 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
 
   private Catalog renameType(UserType type, List<String> written) {
     String name = freeTypeName(change.names().sibling(type.name(), written));
+    Catalog plain =
+        catalog.mapTables(
+            table ->
+                table.mapColumns(
+                    column ->
+                        type.isTypeOf(column.declared())
+                            ? RelationEdits.withoutDomainCast(column)
+                            : column));
     refuseUse(
-        catalog,
+        plain,
         "an expression that orders or casts to type " + type.name(),
         table -> table.expressions().anyMatch(type::isUsedIn),
         view -> type.isUsedIn(view.query()));
     UnaryOperator<ColumnDeclaration> renamed =
         column -> type.isTypeOf(column) ? column.typed(column.type(), Optional.of(name)) : column;
     Catalog next =
-        catalog
+        plain
             .with(type.identified(type.number(), name))
             .mapTables(
                 table ->

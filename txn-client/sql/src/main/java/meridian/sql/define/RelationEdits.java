@@ -12,14 +12,18 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
+import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.Token;
+import org.h2.util.StringUtils;
 
 /// Records the declared types of tables and views, and completes renames.
 record RelationEdits(DefinitionChange change) {
@@ -55,7 +59,8 @@ record RelationEdits(DefinitionChange change) {
       boolean existed =
           change.before().table(change.subject()).flatMap(old -> old.columnNamed(name)).isPresent();
       if (existed != one.written().isNew()) { // otherwise IF EXISTS or IF NOT EXISTS has skipped it
-        ColumnDefinition column = CatalogNames.column(table, name);
+        ColumnDefinition found = CatalogNames.column(table, name);
+        ColumnDefinition column = existed ? withoutDomainCast(found) : found;
         ColumnDeclaration next = column.declared().typed(typeText(column, one), one.userType());
         if (existed && !column.declared().userType().equals(next.userType())) {
           checkEnumChange(table, column, one);
@@ -70,7 +75,31 @@ record RelationEdits(DefinitionChange change) {
     for (ColumnDefinition column : table.columns()) {
       domain(column.declared()).ifPresent(domain -> checkFilling(column, domain));
     }
+    for (Statement.Part part : change.bound().statement().parts()) {
+      if (part instanceof Statement.Index written) {
+        table =
+            table.mapIndexes(
+                index ->
+                    change.before().tableWithIndex(index.name()).isPresent()
+                        ? index
+                        : index.with(declaration(written)));
+      }
+    }
     return table;
+  }
+
+  /// Omits the methods that PostgreSQL would refuse for this index, and the default classes.
+  private static IndexDeclaration declaration(Statement.Index index) {
+    List<Statement.Term> keys = index.keys().keys();
+    boolean hasMethod =
+        index.uniqueness().isEmpty()
+            && index.method().matches(keys.size() == 1 ? "hash|brin" : "brin");
+    return new IndexDeclaration(
+        hasMethod ? index.method() : "",
+        keys.stream()
+            .map(Statement.Term::operatorClass)
+            .map(name -> name.matches(".*_pattern_ops|varchar_ops") ? name : "")
+            .toList());
   }
 
   private Optional<Definition.Domain> domain(ColumnDeclaration column) {
@@ -79,6 +108,33 @@ record RelationEdits(DefinitionChange change) {
 
   private Optional<IndexExpressions.Term> domainDefault(ColumnDeclaration column) {
     return domain(column).flatMap(Definition.Domain::initial);
+  }
+
+  /// Removes the cast of a default to its column's own domain. ADD COLUMN needs that for the
+  /// existing rows, but later statements check the domain anyway.
+  static ColumnDefinition withoutDomainCast(ColumnDefinition column) {
+    Optional<String> head =
+        column
+            .declared()
+            .userType()
+            .map(name -> "CAST(MERIDIAN_DOMAIN(" + StringUtils.quoteStringSQL(name) + ", ");
+    if (!(column.filling() instanceof ColumnDefinition.Filling.Default(String sql))
+        || head.filter(sql::startsWith).isEmpty()) {
+      return column;
+    }
+    int depth = 0;
+    int outermost = 0;
+    int end = 0;
+    for (Token token : Lexer.tokens(sql, Profile.JDBC)) {
+      depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
+      outermost += depth == 0 && token.is(")") ? 1 : 0;
+      end = end == 0 && depth == 1 && token.is(")") ? token.start() : end;
+    }
+    return outermost == 1 && sql.startsWith(") AS ", end) && sql.endsWith(column.type() + ")")
+        ? withoutDomainCast(
+            column.with(
+                new ColumnDefinition.Filling.Default(sql.substring(head.get().length(), end))))
+        : column;
   }
 
   /// A copy of a domain's default looks like the column's own, so it would outlive the type.
@@ -149,8 +205,11 @@ record RelationEdits(DefinitionChange change) {
         default -> "";
       };
     }
-    return change.profile() == Profile.GATEWAY && declared.type().enumName().isEmpty()
-        ? declared.written().source()
+    String source = declared.written().source();
+    boolean isRecorded =
+        change.profile() == Profile.GATEWAY || source.startsWith(ColumnDeclaration.SCHEMA);
+    return isRecorded && declared.type().enumName().isEmpty()
+        ? source.replace(ColumnDeclaration.SCHEMA, "")
         : "";
   }
 

@@ -15,6 +15,7 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -277,7 +278,7 @@ final class CatalogExtractor {
         : new Filling.Default(FunctionAliases.inTable(expression));
   }
 
-  private static IndexDefinition describe(KvTable table, KvIndex index) {
+  private IndexDefinition describe(KvTable table, KvIndex index) {
     refuseComment(index);
     var type = index.getIndexType();
     IndexDefinition.Kind kind =
@@ -298,7 +299,14 @@ final class CatalogExtractor {
         places(table, index.getIndexColumns()),
         type.getBelongsToConstraint(),
         index.isFilled(),
-        index.terms().map(IndexTerms::definition));
+        index.terms().map(IndexTerms::definition),
+        // A statement may change the name or the number of a table or an index, but not both.
+        before
+            .table(table.layout().number())
+            .flatMap(old -> old.indexNamed(index.getName()).or(() -> old.index(index.number())))
+            .or(() -> before.table(table.getName()).flatMap(old -> old.indexNamed(index.getName())))
+            .map(IndexDefinition::declared)
+            .orElse(IndexDeclaration.NONE));
   }
 
   private static ConstraintDefinition describe(KvTable table, Constraint constraint) {

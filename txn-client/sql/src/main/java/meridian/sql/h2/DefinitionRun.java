@@ -13,6 +13,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.MaterializedViews;
@@ -192,6 +193,7 @@ final class DefinitionRun {
   private static List<Definition.Named> knownToH2(Catalog catalog) {
     return catalog
         .mapTables(table -> table.mapColumns(column -> column.with(ColumnDeclaration.NONE)))
+        .mapTables(table -> table.mapIndexes(index -> index.with(IndexDeclaration.NONE)))
         .mapTables(
             table ->
                 table.constrained(

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -30,6 +31,16 @@ public final class SchemaPrinter {
 
   private static final Pattern SCHEMA_OR_QUOTED =
       Pattern.compile("((?<![.\"])\"" + Engine.SCHEMA + "\"\\.)|'[^']*+'|\"[^\"]*+\"");
+
+  /// H2's layout of a query that only selects from a subquery.
+  private static final Pattern ENCLOSED =
+      Pattern.compile("(?s)SELECT\\n {4}(.*?)(\\nFROM \\(\\n.*\\n\\) (\"[^\"]+\"))");
+
+  private static final Pattern ENCLOSED_ITEM =
+      Pattern.compile("\"[^\"]+\"\\.\"[^\"]+\"|CAST\\(MERIDIAN_(ENUM|CALL)\\(.*");
+
+  private static final Pattern HIDDEN_BY_STORAGE =
+      Pattern.compile("(varchar|char\\w* varying|json)\\b[^(]*|time.*\\(6\\).*");
 
   private final Catalog catalog;
 
@@ -180,18 +191,30 @@ public final class SchemaPrinter {
     if (view.declared().isEmpty() || !query.contains("'")) {
       return query;
     }
+    // A query that a dump has already enclosed gets the casts in place, so that it does not grow.
+    Matcher enclosed = ENCLOSED.matcher(query);
+    List<String> items =
+        enclosed.matches() && enclosed.group(3).equals(Ddl.quoted(view.name()))
+            ? List.of(enclosed.group(1).split(",\n {4}", -1))
+            : List.of();
+    boolean isEnclosed =
+        items.size() == view.columns().size()
+            && items.stream().allMatch(item -> ENCLOSED_ITEM.matcher(item).matches());
     var columns = new StringJoiner(", ");
     for (int i = 0; i < view.columns().size(); i++) {
-      String column = name(view.columns().get(i));
+      String column = isEnclosed ? items.get(i) : name(view.columns().get(i));
       ColumnDeclaration declared = view.declared().get(i);
-      columns.add(
+      String cast =
           declared
               .userType()
-              .map(type -> column + "::" + name(type) + declared.type())
-              .orElse(declared.network().isPresent() ? column + "::" + declared.type() : column));
+              .map(type -> "::" + name(type) + declared.type())
+              .orElse(declared.network().isPresent() ? "::" + declared.type() : "");
+      columns.add(isEnclosed && column.startsWith("CAST(") ? column : column + cast);
     }
-    return "SELECT %s FROM (%s) %s(%s)"
-        .formatted(columns, query, name(view.name()), names(view.columns()));
+    return isEnclosed
+        ? "SELECT " + columns + enclosed.group(2)
+        : "SELECT %s FROM (%s) %s(%s)"
+            .formatted(columns, query, name(view.name()), names(view.columns()));
   }
 
   /// Returns the CREATE TABLE statement, without standalone indexes.
@@ -277,7 +300,13 @@ public final class SchemaPrinter {
   }
 
   private String createIndex(TableDefinition table, IndexDefinition index) {
-    return "CREATE %sINDEX %s ON %s%s"
+    List<String> keys =
+        index
+            .computed()
+            .map(all -> all.keys().stream().map(IndexExpressions.Term::source))
+            .orElseGet(() -> index.places().stream().map(at -> name(table.columnAt(at).name())))
+            .toList();
+    return "CREATE %sINDEX %s ON %s%s%s"
         .formatted(
             kind(index),
             name(
@@ -285,10 +314,8 @@ public final class SchemaPrinter {
                     ? index.name()
                     : catalog.qualified(index.name()).name()),
             name(table.name()),
-            index
-                .computed()
-                .map(IndexExpressions::source)
-                .orElseGet(() -> "(" + columns(table, index.places()) + ")"));
+            index.shown().source(keys),
+            index.computed().map(IndexExpressions::condition).orElse(""));
   }
 
   /// Lists the unfilled indexes and the temporary constraints and columns of unfinished schema
@@ -335,21 +362,17 @@ public final class SchemaPrinter {
           case Filling.Default(String expression) ->
               isWhole || !readsTables(expression) ? " DEFAULT " + expression : "";
           case Filling.Generated(String expression) -> " GENERATED ALWAYS AS (" + expression + ")";
-          case Filling.Identity(long sequence, boolean isAlways) ->
-              " GENERATED "
-                  + (isAlways ? "ALWAYS" : "BY DEFAULT")
-                  + " AS IDENTITY"
-                  + options((Definition.Sequence) catalog.get(sequence), column.type());
+          case Filling.Identity(long sequence, boolean isAlways) -> {
+            String options = options((Definition.Sequence) catalog.get(sequence), column.type());
+            yield column.declared().isSerial() && !isAlways && options.isEmpty()
+                ? ""
+                : " GENERATED " + (isAlways ? "ALWAYS" : "BY DEFAULT") + " AS IDENTITY" + options;
+          }
         };
     boolean isSaid = column.isNullable() || column.filling() instanceof Filling.Identity;
     return name(column.name())
         + " "
-        + column
-            .declared()
-            .userType()
-            .map(type -> name(type) + (column.isArray() ? "[]" : ""))
-            .orElse(
-                column.declared().network().isPresent() ? column.declared().type() : column.type())
+        + type(column)
         + filling
         + column
             .onUpdate()
@@ -357,6 +380,23 @@ public final class SchemaPrinter {
             .map(expression -> " ON UPDATE " + expression)
             .orElse("")
         + (isSaid ? "" : " NOT NULL");
+  }
+
+  /// Returns a column's type. If the stored type does not show the declared one, that is printed
+  /// with its schema, which makes the driver record it too.
+  private static String type(ColumnDefinition column) {
+    ColumnDeclaration declared = column.declared();
+    if (declared.userType().isPresent()) {
+      return name(declared.userType().get()) + (column.isArray() ? "[]" : "");
+    }
+    String written = declared.type().replace("\"", "").replace(ColumnDeclaration.SCHEMA, "");
+    boolean saysMore =
+        declared.isSerial()
+            ? column.filling() instanceof Filling.Identity
+            : HIDDEN_BY_STORAGE.matcher(written).matches();
+    return saysMore
+        ? ColumnDeclaration.SCHEMA + written.replaceAll("\\[[^]]*]", " ARRAY")
+        : declared.network().isPresent() ? written : column.type();
   }
 
   /// Returns an identity column's sequence options, or an empty string if they are the defaults.

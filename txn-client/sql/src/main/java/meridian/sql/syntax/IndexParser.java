@@ -32,7 +32,8 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
       in.next();
     }
     String method = in.take("USING") ? method(out) : "";
-    if (!method.isEmpty() && !unique.isEmpty()) {
+    boolean hasEntries = !method.startsWith("gi");
+    if (!hasEntries && !unique.isEmpty()) {
       throw SqlError.unsupported("a unique " + method + " index", "use btree");
     }
     List<Statement.Term> keys = keys();
@@ -49,13 +50,14 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
             name,
             unique.isEmpty() ? "" : (unique + " " + nulls).strip(),
             ifNotExists,
-            new Statement.IndexKeys(keys, predicate(), method)));
+            method,
+            new Statement.IndexKeys(keys, predicate(), hasEntries ? "" : method)));
     if (!in.isAtEnd()) {
       throw in.unexpected();
     }
   }
 
-  /// Reads an index method, and returns it unless an ordered index answers all its searches.
+  /// Reads an index method, whose searches an ordered index answers unless it is GIN or GiST.
   private String method(UtilityBuilder out) {
     String method =
         in.takeAny("BTREE", "HASH", "BRIN", "RTREE", "GIN", "GIST").toLowerCase(Locale.ROOT);
@@ -68,12 +70,10 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
           "a "
               + method
               + " index is recorded in the catalog, but has no entries: queries give the same results, and are no faster");
-      return method;
-    }
-    if (!method.equals("btree")) {
+    } else if (!method.equals("btree")) {
       out.warn("a btree index is created in place of a " + method + " index");
     }
-    return "";
+    return method;
   }
 
   private String nulls() {

@@ -124,7 +124,8 @@ public sealed interface Statement
   /// CREATE INDEX on the subject.
   ///
   /// @param uniqueness UNIQUE and its treatment of NULL, in H2's syntax; empty for a plain index
-  record Index(Optional<String> name, String uniqueness, boolean ifNotExists, IndexKeys keys)
+  record Index(
+      Optional<String> name, String uniqueness, boolean ifNotExists, String method, IndexKeys keys)
       implements Part {}
 
   /// An expression with its text.

@@ -38,7 +38,15 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
 
   private void type(String column, boolean isNew) {
     int start = in.index();
-    out.add(() -> new Statement.ColumnType(column, TypeName.parse(in), in.textSince(start), isNew));
+    out.add(
+        () -> {
+          TypeName type = TypeName.parse(in);
+          // A dump gives the options of a SERIAL's sequence as those of an identity.
+          if (in.textSince(start).matches("pg_catalog.*serial.?") && in.is("GENERATED")) {
+            type = TypeName.of(type.name().replace("serial", "int"));
+          }
+          return new Statement.ColumnType(column, type, in.textSince(start), isNew);
+        });
   }
 
   void alter() {

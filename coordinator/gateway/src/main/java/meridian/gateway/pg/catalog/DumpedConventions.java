@@ -11,14 +11,16 @@ import meridian.sql.types.Type;
 /// Keeps a restored dump from computing other values where a [Convention] affects only some inputs.
 /// An operation gets operands for which both rules agree, or else [Convention#MARKER].
 record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
+  private static final String SUPPLEMENTARY = "[^\\u0001-\\uFFFF]";
+
   /// Replaces each character beyond U+FFFF by two noncharacters, since H2 counts it twice.
   private static final String CODE_UNITS =
-      "regexp_replace(#, '[^\\u0001-\\uFFFF]', chr(65535) || chr(65535), 'g')";
+      "regexp_replace(#, '" + SUPPLEMENTARY + "', chr(65535) || chr(65535), 'g')";
 
   Expr rewritten(Expr expression) {
     return switch (expression) {
       case Expr.Infix like when like.operator().startsWith("~~") && hasWildcard(like.right()) ->
-          new Expr.Infix(like.at(), like.operator(), filled(CODE_UNITS, like.left()), like.right());
+          new Expr.Infix(like.at(), like.operator(), inCodeUnits(like.left()), like.right());
       case Expr.Call call when !call.arguments().isEmpty() -> call(call);
       default -> expression;
     };
@@ -29,7 +31,7 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
     Expr first = arguments.getFirst();
     return switch (call.name()) {
       case "~~", "~~*" ->
-          hasWildcard(arguments.get(1)) ? withFirst(call, filled(CODE_UNITS, first)) : call;
+          hasWildcard(arguments.get(1)) ? withFirst(call, inCodeUnits(first)) : call;
       case "power", "exp", "sqrt", "ln", "log", "log10" ->
           new Expr.Call(
               call.at(),
@@ -45,11 +47,36 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
           types.type(arguments.getLast()).kind().isInteger()
                   && !constant(arguments.getLast()).orElse("0").matches("[1-9]\\d*")
                   && !isCall(first, "json_enclose_scalar")
+                  && !isArrayOrNull(first)
               ? withFirst(
                   call, filled("CASE WHEN jsonb_typeof((#)::jsonb) = 'array' THEN # END", first))
               : call;
       default -> call;
     };
+  }
+
+  /// A restored dump already has the replacement, and must not get another with each dump.
+  private Expr inCodeUnits(Expr text) {
+    return uncast(text) instanceof Expr.Call call
+            && call.arguments().stream()
+                .flatMap(one -> constant(one).stream())
+                .toList()
+                .containsAll(List.of(SUPPLEMENTARY, "\uFFFF\uFFFF", "g"))
+        ? text
+        : filled(CODE_UNITS, text);
+  }
+
+  private static boolean isArrayOrNull(Expr json) {
+    if (uncast(json) instanceof Expr.Call call && call.name().equals("coalesce")) {
+      return call.arguments().stream().allMatch(one -> isNull(one) || isArrayOrNull(one));
+    }
+    return uncast(json) instanceof Expr.Case choice
+        && choice.otherwise().filter(one -> !isNull(one)).isEmpty()
+        && choice.tests().size() == 1
+        && choice.tests().getFirst() instanceof Expr.Infix(_, String sign, Expr test, Expr type)
+        && sign.equals("=")
+        && isCall(test, ".*json.*typeof")
+        && constant(type).orElse("").equals("array");
   }
 
   /// Marks the text of an expression if PostgreSQL has no equivalent for it.

@@ -37,6 +37,7 @@ final class ExpressionPrinter {
   private final QueryPrinter queries = new QueryPrinter(this);
   private final CallPrinter calls = new CallPrinter(this, queries);
   private final NetworkCasts networks = new NetworkCasts();
+  private final JsonConstants json = new JsonConstants();
 
   /// The relations and types that the printed texts name.
   private final Set<Definition> used = new LinkedHashSet<>();
@@ -219,8 +220,14 @@ final class ExpressionPrinter {
 
   /// Returns an operand that needs no further parentheses.
   String print(Expr expression) {
-    if (kept.isEmpty()) {
-      return text(expression);
+    json.addOperands(expression);
+    Optional<String> constant = json.text(expression);
+    if (kept.isEmpty() || constant.isPresent()) {
+      return constant.orElseGet(() -> text(expression));
+    }
+    Optional<Expr> guarded = new RepeatedGuards(this).guarded(expression);
+    if (guarded.isPresent()) {
+      return networks.applied(expression, print(guarded.get()));
     }
     networks.addOperands(expression, kept.get());
     Expr rewritten = kept.get().rewritten(expression);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.gateway.pg.wire.PgType;
 import meridian.sql.catalog.ColumnDeclaration;
@@ -17,6 +18,7 @@ import meridian.sql.catalog.ConstraintDefinition.Check;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SchemaChangeGuards;
@@ -128,17 +130,13 @@ record IndexAndConstraintRows(
         (isUnique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ")
             + Identifiers.quotedIfNeeded(name)
             + " ON ";
-    String method =
-        index
-            .computed()
-            .filter(one -> !one.hasEntries())
-            .map(IndexExpressions::method)
-            .orElse("btree");
+    IndexDeclaration shown = index.shown();
+    String method = shown.method().isEmpty() ? "btree" : shown.method();
     String tail =
         " USING "
             + method
             + " ("
-            + index.computed().map(one -> one.keyList(texts)).orElse(String.join(", ", texts))
+            + shown.keyList(texts)
             + ")"
             + nulls(index)
             + (predicate.isPresent() ? " WHERE " : "");
@@ -182,7 +180,11 @@ record IndexAndConstraintRows(
             .set(
                 "indcollation",
                 attributes.stream().map(one -> one.number("attcollation")).toArray())
-            .set("indclass", attributes.stream().map(this::operatorClass).toArray())
+            .set(
+                "indclass",
+                IntStream.range(0, keys.size())
+                    .mapToObj(i -> operatorClass(attributes.get(i), shown.operatorClass(i)))
+                    .toArray())
             .definedAs(
                 List.of(
                     head
@@ -197,7 +199,10 @@ record IndexAndConstraintRows(
         .ifPresent(text -> row.set("indexprs", text));
   }
 
-  private long operatorClass(Row attribute) {
+  private long operatorClass(Row attribute, String declared) {
+    if (declared.matches(".*_pattern_ops|varchar_ops|jsonb_path_ops")) {
+      return rows.find("pg_opclass", "opcname", declared).oid();
+    }
     String family =
         attribute.number("attndims") > 0
             ? "array"

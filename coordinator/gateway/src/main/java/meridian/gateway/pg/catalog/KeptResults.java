@@ -1,7 +1,5 @@
 package meridian.gateway.pg.catalog;
 
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -9,10 +7,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.Environment;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
-import meridian.sql.syntax.Token;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
@@ -99,28 +95,10 @@ final class KeptResults {
               replaced(cast.operand(), converted(cast.operand(), cast.type().element())),
               cast.type(),
               cast.isLiteral());
-      case Expr.Infix infix when isJsonKey(infix.left()) || isJsonKey(infix.right()) ->
-          new Expr.Infix(infix.at(), infix.operator(), asJson(infix.left()), asJson(infix.right()));
-      case Expr.In in when isJsonKey(in.operand()) ->
-          new Expr.In(
-              in.at(), in.operand(), in.values().stream().map(KeptResults::asJson).toList());
       case Expr.Infix infix -> infix(infix);
       case Expr.Call call -> call(call);
       default -> expression;
     };
-  }
-
-  private static boolean isJsonKey(Expr value) {
-    return value instanceof Expr.Call call && call.name().equals("meridian_json_key");
-  }
-
-  /// H2 has replaced a JSON constant by its key for comparisons, the bytes of its canonical text.
-  private static Expr asJson(Expr key) {
-    if (key instanceof Expr.Literal(_, Token token) && token.category() == Token.Category.BYTES) {
-      var text = new String(HexFormat.of().parseHex(token.value()), StandardCharsets.UTF_8);
-      return new Expr.Verbatim(key.at(), Ddl.literal(text) + "::jsonb");
-    }
-    return key;
   }
 
   /// Prints a value for a conversion to one of H2's types, unless PostgreSQL converts it alike.
@@ -187,6 +165,13 @@ final class KeptResults {
           arguments.size() == 1
               ? replaced(
                   call, ofFloat(arguments.getFirst(), "(round(" + DECIMAL + "))::double precision"))
+              : call;
+      // A restored dump has this for the text of a boolean, which must not be enclosed again.
+      case "upper" ->
+          arguments.getFirst() instanceof Expr.Cast(_, Expr truth, var type, _)
+                  && type.element().equals("CHARACTER VARYING")
+                  && stored(truth) == Kind.BOOL
+              ? replaced(call, text(truth))
               : call;
       case "concat", "concat_ws" ->
           new Expr.Call(

@@ -53,7 +53,7 @@ final class NetworkCasts {
         .forEach(one -> casts.put(one, "inet"));
   }
 
-  private static Stream<List<Expr>> results(Query query) {
+  static Stream<List<Expr>> results(Query query) {
     return switch (query) {
       case Query.Select select ->
           Stream.of(select.items().stream().map(Query.Item::value).toList());

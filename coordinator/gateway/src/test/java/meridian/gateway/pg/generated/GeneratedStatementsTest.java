@@ -13,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import meridian.gateway.pg.TestGateway;
 import meridian.gateway.pg.generated.Comparison.Mode;
@@ -81,6 +82,62 @@ class GeneratedStatementsTest {
     assertTrue(
         counts.getOrDefault(Verdict.SAME_ROWS, 0) >= scripts * 2 / 3,
         "errors test little: " + counts);
+  }
+
+  /// Restores the text that pg_dump gets for a view or a check. The first time may change it.
+  @Test
+  void aDumpedDefinitionDoesNotGrowAndKeepsJsonConstants() throws IOException, SQLException {
+    int restored = 0;
+    try (var gateway = new TestGateway();
+        Connection client = gateway.connect(OPTIONS)) {
+      Local.each(client, grammar.schema().toArray(String[]::new));
+      for (int seed = FIRST; seed < FIRST + SEEDS / 10; seed++) {
+        var random = new SplittableRandom(seed);
+        String type =
+            List.of("bool", "bool", "text", "int4", "numeric", "jsonb").get(random.nextInt(6));
+        String value = grammar.form(type, random.nextInt(2), random).sql(UnaryOperator.identity());
+        List<String> texts = dumps(client, value, seed % 2 == 0);
+        restored += texts.size() / 3;
+        if ((texts.size() == 3 && texts.get(2).length() > texts.get(1).length())
+            || (!value.matches(".*(bytea|convert_|decode|sha\\d).*")
+                && texts.toString().contains("'::bytea"))) {
+          unlisted++;
+          System.out.println("seed " + seed + ": " + value + "\n  " + String.join("\n  ", texts));
+        }
+      }
+    }
+    assertEquals(0, unlisted, "definitions, printed above with their seeds");
+    assertTrue(restored >= SEEDS / 20, "few definitions: " + restored);
+  }
+
+  /// Returns the texts of three successive dumps, or of fewer if a definition is refused.
+  private static List<String> dumps(Connection client, String value, boolean isView)
+      throws SQLException {
+    String create = isView ? "create view public.v as " : "alter table public.t add constraint k ";
+    String show =
+        isView
+            ? "select pg_get_viewdef('public.v'::regclass)"
+            : "select pg_get_constraintdef(oid) from pg_constraint where conname = 'k'";
+    String text =
+        isView ? "select " + value + " x from t" : "check (id >= 0 or " + value + " is null)";
+    var texts = new ArrayList<String>();
+    while (texts.size() < 3) {
+      Answer answer =
+          Answer.of(
+              client,
+              "begin; "
+                  + create
+                  + text.replaceFirst(";$", "")
+                  + "; set local search_path = ''; "
+                  + show);
+      Local.each(client, "rollback");
+      if (!(answer instanceof Answer.Rows rows)) {
+        break;
+      }
+      text = rows.cells().getFirst().getFirst().replaceAll("\\n *", " ");
+      texts.add(text);
+    }
+    return texts;
   }
 
   /// Starts from PostgreSQL's catalog, and so finds the calls for which the binder has no rule.

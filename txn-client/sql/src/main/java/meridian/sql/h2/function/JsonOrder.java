@@ -5,12 +5,15 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.StringJoiner;
+import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import org.h2.util.json.JSONArray;
 import org.h2.util.json.JSONBoolean;
 import org.h2.util.json.JSONNumber;
 import org.h2.util.json.JSONObject;
 import org.h2.util.json.JSONString;
+import org.h2.util.json.JSONStringTarget;
 import org.h2.util.json.JSONValue;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
@@ -38,6 +41,45 @@ public final class JsonOrder {
       write(value, key);
     }
     return key.toBytes();
+  }
+
+  /// Returns the text of the value that has a sort key.
+  public static String textOf(byte[] sortKey) {
+    return sortKey.length == 0 ? "[]" : read(new TupleReader(sortKey));
+  }
+
+  private static String read(TupleReader key) {
+    int rank = (int) key.integer();
+    return switch (rank) {
+      case 1 -> quoted(key.text());
+      case 2 -> readNumber(key).toPlainString();
+      case 3 -> String.valueOf(key.bool());
+      case 4, 5 -> {
+        var all = rank == 4 ? new StringJoiner(", ", "[", "]") : new StringJoiner(", ", "{", "}");
+        for (long left = key.integer(); left > 0; left--) {
+          all.add((rank == 4 ? "" : quoted(key.text()) + ": ") + read(key));
+        }
+        yield all.toString();
+      }
+      default -> "null";
+    };
+  }
+
+  private static String quoted(String text) {
+    return JSONStringTarget.encodeString(new StringBuilder(), text, false).toString();
+  }
+
+  private static BigDecimal readNumber(TupleReader key) {
+    long sign = key.integer();
+    long exponent = sign * key.integer();
+    var digits = new StringBuilder(sign < 0 ? "-0." : "0.");
+    for (long digit = key.integer(); digit != 0; digit = key.integer()) {
+      digits.append((char) (sign * digit));
+    }
+    if (sign == 0) {
+      key.integer(); // the digit of zero has looked like the end
+    }
+    return new BigDecimal(digits + "E" + exponent);
   }
 
   /// Writes the rank of the value's type, and then the value.
