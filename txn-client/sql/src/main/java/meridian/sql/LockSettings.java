@@ -2,7 +2,7 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import meridian.sql.h2.LockPolicy;
+import meridian.sql.h2.lock.LockPolicy;
 
 /// A session's settings for row locks, isolation and atomicity.
 

@@ -16,8 +16,8 @@ import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.EffectFunctions;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
-import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.h2.lock.LockPolicy;
 import meridian.sql.syntax.SchemaAction;
 
 /// Runs a statement in the user's open transaction or in one of its own, and repeats it after a

@@ -26,8 +26,8 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.LockPolicy;
 import meridian.sql.h2.RowLocks;
+import meridian.sql.h2.lock.LockPolicy;
 
 /// Manages a connection's explicit transaction and its savepoints.
 final class UserTransaction implements AutoCloseable {

@@ -26,7 +26,7 @@ import meridian.gateway.pg.wire.TextStyle;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.coordination.AdvisoryLocks;
-import meridian.sql.h2.QueryCaches;
+import meridian.sql.h2.internals.QueryCaches;
 import meridian.sql.routine.SessionCall;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;

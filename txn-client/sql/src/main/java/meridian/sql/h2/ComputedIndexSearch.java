@@ -13,6 +13,7 @@ import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.RowConditions.Bound;
 import meridian.sql.h2.RowConditions.Relation;
+import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.index.Cursor;

@@ -10,6 +10,7 @@ import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.Notification;
+import meridian.sql.h2.internals.PassThroughException;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;

@@ -11,6 +11,7 @@ import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.MappedExpression;
+import meridian.sql.h2.lock.RowSelection;
 import meridian.sql.lower.Source;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;

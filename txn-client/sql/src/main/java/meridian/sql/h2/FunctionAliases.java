@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableFormats;
+import meridian.sql.h2.correct.FrameOffset;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FormatFunctions;
 import meridian.sql.h2.function.Functions;

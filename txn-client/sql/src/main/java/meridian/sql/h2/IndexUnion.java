@@ -12,6 +12,7 @@ import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.command.dml.Delete;
 import org.h2.command.dml.Update;
 import org.h2.command.query.Select;

@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import meridian.sql.h2.internals.PassThroughException;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.ExpressionVisitor;
 import org.h2.expression.Operation0;

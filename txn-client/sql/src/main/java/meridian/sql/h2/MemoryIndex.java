@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.sql.h2.correct.CharComparisonBounds;
+import meridian.sql.h2.operator.JoinMemoryBudget;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.message.DbException;

@@ -17,6 +17,7 @@ import meridian.client.Transaction;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.routine.Host;
 import meridian.sql.routine.Report;
 import meridian.sql.syntax.Fragment;

@@ -6,6 +6,7 @@ import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.index.Cursor;
 import org.h2.result.Row;
 

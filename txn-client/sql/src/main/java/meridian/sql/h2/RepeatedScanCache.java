@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import meridian.sql.h2.correct.CharComparisonBounds;
+import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;

@@ -10,6 +10,7 @@ import java.util.Optional;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.routine.CallStack;
 import meridian.sql.routine.Firing;
 import meridian.sql.routine.Host;

@@ -11,6 +11,8 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Loops;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.h2.lock.RowSelection;
+import meridian.sql.h2.lock.ViewRows;
 
 /// What one run of a statement has written or selected for update, and which reads that depends on.
 final class RunFootprint {

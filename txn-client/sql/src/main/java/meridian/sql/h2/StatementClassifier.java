@@ -8,6 +8,7 @@ import meridian.sql.bind.Translation;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.dialect.ExpiryClause;
 import meridian.sql.h2.ClassifiedStatement.Kind;
+import meridian.sql.h2.lock.KeyedWrite;
 import meridian.sql.lower.Write;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SchemaAction;

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.h2.internals.PlanTree;
+import meridian.sql.h2.internals.SupplierCursor;
 import meridian.sql.syntax.Statement;
 import org.h2.command.Prepared;
 import org.h2.command.dml.DataChangeStatement;

@@ -16,6 +16,8 @@ import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.PassThroughException;
+import meridian.sql.h2.internals.SupplierCursor;
 import meridian.sql.routine.Firing;
 import meridian.sql.syntax.TriggerSource.Event;
 import meridian.sql.types.Type;

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Write;
 import org.h2.api.ErrorCode;

@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.Loops;
+import meridian.sql.h2.lock.RowSelection;
+import meridian.sql.h2.lock.ViewRows;
 import org.h2.command.query.ForUpdate;
 import org.h2.command.query.Select;
 import org.h2.expression.ExpressionColumn;

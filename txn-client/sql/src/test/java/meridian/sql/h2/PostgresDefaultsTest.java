@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
 import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.h2.operator.JoinMemoryBudget;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;

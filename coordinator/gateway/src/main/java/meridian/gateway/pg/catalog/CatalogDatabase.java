@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.sql.h2.PlainDatabase;
-import meridian.sql.h2.RejectingJavaObjectSerializer;
+import meridian.sql.h2.correct.RejectingJavaObjectSerializer;
 import org.h2.engine.ConnectionInfo;
 import org.h2.engine.Database;
 import org.h2.engine.Engine;

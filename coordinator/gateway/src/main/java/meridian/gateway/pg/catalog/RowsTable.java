@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import meridian.sql.h2.SupplierCursor;
+import meridian.sql.h2.internals.SupplierCursor;
 import meridian.sql.types.Kind;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;

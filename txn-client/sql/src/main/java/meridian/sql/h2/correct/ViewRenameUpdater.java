@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,7 +21,7 @@ import org.h2.table.TableView;
 /// H2 stores a view as text, which names tables and columns, but a parsed query references the
 /// objects themselves. So each view is parsed before the rename, and recreated afterwards with the
 /// new names.
-final class ViewRenameUpdater {
+public final class ViewRenameUpdater {
   private final SessionLocal session;
   private final List<Parsed> views = new ArrayList<>();
 
@@ -33,7 +33,7 @@ final class ViewRenameUpdater {
   private record Parsed(TableView view, Set<DbObject> reads, CreateView again) {}
 
   /// Parses all valid views. Must be called before the rename.
-  ViewRenameUpdater(SessionLocal session, Schema schema, Catalog catalog) {
+  public ViewRenameUpdater(SessionLocal session, Schema schema, Catalog catalog) {
     this.session = session;
     this.changeNext = session.getDatabase().getModificationMetaId();
     for (ViewDefinition definition : catalog.all(ViewDefinition.class)) {
@@ -61,7 +61,7 @@ final class ViewRenameUpdater {
   /// Recreates the affected views after the rename.
   ///
   /// @throws DbException if a view can no longer resolve an object that it reads
-  void recreateViews() {
+  public void recreateViews() {
     session.lock();
     try {
       for (Parsed one : views) {

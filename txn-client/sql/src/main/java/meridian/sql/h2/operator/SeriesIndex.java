@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.operator;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.api.ErrorCode;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// An index that produces the rows of `generate_series`. H2's own returns the end bound for `min`
 /// or `max` even if the step skips that value, overflows near the limits of BIGINT, and fails on
 /// `IS NULL`.
-final class SeriesIndex extends RangeIndex {
+public final class SeriesIndex extends RangeIndex {
   private static final Field INDEX = H2Internals.field(RangeTable.class, "index");
 
   private static final Field OPTIMIZED = H2Internals.field(RangeTable.class, "optimized");
@@ -45,7 +46,7 @@ final class SeriesIndex extends RangeIndex {
 
   /// Replaces the index of a planned series, both in the plan and in the table, from which `min`
   /// and `max` take it.
-  static void install(TableFilter filter, RangeTable series) {
+  public static void install(TableFilter filter, RangeTable series) {
     if (!(filter.getIndex() instanceof SeriesIndex)) {
       var index = new SeriesIndex(series);
       H2Internals.write(INDEX, series, index);
@@ -55,7 +56,7 @@ final class SeriesIndex extends RangeIndex {
 
   /// Prepares and returns the start, the end and any step. H2 may defer preparing them until it
   /// reads the series.
-  static List<Expression> arguments(RangeTable series, SessionLocal session) {
+  public static List<Expression> arguments(RangeTable series, SessionLocal session) {
     boolean isPrepared = H2Internals.<Boolean>read(OPTIMIZED, series).orElseThrow();
     var arguments = new ArrayList<Expression>();
     for (Field field : ARGUMENTS) {

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.lock;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ import org.h2.value.Value;
 /// Traces the result of a locking query to the table rows behind one view, for one run. A view's
 /// row has no key, so the values of its plain columns identify it. Rows that agree in those, or tie
 /// at the query's limit, all count as selected.
-final class ViewRows {
+public final class ViewRows {
   private record Match(List<Value> identity, Value[] sortValues) {}
 
   private record Execution(long limit, Optional<SortOrder> order, List<Match> matches) {
@@ -35,22 +35,22 @@ final class ViewRows {
   private final List<Execution> executions = new ArrayList<>();
 
   /// @param order empty if any matching row may be in the result
-  void beginExecution(long limit, Optional<SortOrder> order) {
+  public void beginExecution(long limit, Optional<SortOrder> order) {
     executions.add(new Execution(limit, order, new ArrayList<>()));
   }
 
   /// Records a row that the view has produced.
-  void addScanned(List<Value> identity, List<Key> keys) {
+  public void addScanned(List<Value> identity, List<Key> keys) {
     scanned.computeIfAbsent(identity, any -> new HashSet<>()).addAll(keys);
   }
 
   /// Records a row of the view that satisfies the locking query's condition.
-  void addMatch(List<Value> identity, Value[] sortValues) {
+  public void addMatch(List<Value> identity, Value[] sortValues) {
     executions.getLast().matches().add(new Match(identity, sortValues));
   }
 
   /// Returns the keys behind the result, or all scanned keys if a row cannot be traced.
-  Stream<Key> selectedKeys() {
+  public Stream<Key> selectedKeys() {
     Set<List<Value>> selected = new HashSet<>();
     executions.stream().flatMap(Execution::selected).map(Match::identity).forEach(selected::add);
     boolean isTraced = scanned.keySet().containsAll(selected);

@@ -1,8 +1,7 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.lang.reflect.Field;
 import java.sql.Connection;
-import meridian.sql.h2.internals.H2Internals;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
 

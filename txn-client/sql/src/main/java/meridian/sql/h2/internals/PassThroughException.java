@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.sql.SQLException;
 import org.h2.message.DbException;
@@ -7,11 +7,11 @@ import org.h2.message.DbException;
 public final class PassThroughException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  PassThroughException(DbException error) {
+  public PassThroughException(DbException error) {
     this(DbException.toSQLException(error));
   }
 
-  PassThroughException(SQLException error) {
+  public PassThroughException(SQLException error) {
     super(error);
   }
 

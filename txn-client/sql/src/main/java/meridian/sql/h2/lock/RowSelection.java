@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.lock;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,40 +11,40 @@ import org.h2.result.SortOrder;
 import org.h2.value.Value;
 
 /// The rows that one execution of a `SELECT ... FOR UPDATE` has matched, before its LIMIT.
-final class RowSelection {
-  static final long UNLIMITED = Long.MAX_VALUE;
+public final class RowSelection {
+  public static final long UNLIMITED = Long.MAX_VALUE;
 
   /// A row of the result, with the keys of the table rows that it joins.
-  record Candidate(List<Key> keys, Value[] sortValues) {}
+  public record Candidate(List<Key> keys, Value[] sortValues) {}
 
-  final ForUpdate.Type type;
+  public final ForUpdate.Type type;
 
   /// The number of rows to lock: the sum of OFFSET and LIMIT, as in PostgreSQL.
-  final long limit;
+  public final long limit;
 
   private final Optional<SortOrder> order;
   private final List<Candidate> candidates = new ArrayList<>();
 
-  RowSelection(ForUpdate.Type type, long limit, Optional<SortOrder> order) {
+  public RowSelection(ForUpdate.Type type, long limit, Optional<SortOrder> order) {
     this.type = type;
     this.limit = limit;
     this.order = order;
   }
 
-  boolean skipsLocked() {
+  public boolean skipsLocked() {
     return type == ForUpdate.Type.SKIP_LOCKED;
   }
 
-  void add(Candidate row) {
+  public void add(Candidate row) {
     candidates.add(row);
   }
 
-  int size() {
+  public int size() {
     return candidates.size();
   }
 
   /// Returns the keys of each candidate, in the order of the result.
-  List<List<Key>> inOrder() {
+  public List<List<Key>> inOrder() {
     order.ifPresent(rows -> candidates.sort(Comparator.comparing(Candidate::sortValues, rows)));
     return Loops.map(candidates, Candidate::keys);
   }

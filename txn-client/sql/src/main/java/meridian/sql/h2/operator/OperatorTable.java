@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.operator;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.h2.internals.SupplierCursor;
 import meridian.sql.lower.Operator;
 import meridian.sql.types.Type;
 import org.h2.command.Parser;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// Presents an [Operator] to H2 as a table. Its arguments arrive as the key of an index lookup, so
 /// H2 joins it after the tables that supply them. Without arguments, its rows are computed once for
 /// each execution, and can be looked up by any column.
-final class OperatorTable extends VirtualTable {
+public final class OperatorTable extends VirtualTable {
   private static final int ESTIMATED_ROWS = 10;
   private static final double UNUSABLE = 1e30;
 
@@ -89,7 +90,7 @@ final class OperatorTable extends VirtualTable {
   /// Creates the tables of a statement's operators.
   ///
   /// @param register makes a table known to H2 by its name
-  static List<OperatorTable> install(
+  public static List<OperatorTable> install(
       SessionLocal session,
       OperatorHost host,
       List<Operator> operators,
@@ -113,16 +114,16 @@ final class OperatorTable extends VirtualTable {
     return new Parser(session).parseExpression("CAST(NULL AS " + type.sql() + ")").getType();
   }
 
-  Operator operator() {
+  public Operator operator() {
     return operator;
   }
 
-  OperatorRows rows() {
+  public OperatorRows rows() {
     return rows;
   }
 
   /// Computes the rows, unless this execution already has.
-  void materialize() {
+  public void materialize() {
     if (materialized.isEmpty()) {
       host.afterRun(() -> materialized = Optional.empty());
     }

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.lock;
 
 import java.util.List;
 import java.util.Locale;
@@ -11,10 +11,10 @@ import meridian.sql.syntax.Statement;
 
 /// Recognizes an UPDATE or DELETE whose only condition is the whole primary key. It needs the lock
 /// of the first row that it reads, whatever that row contains.
-final class KeyedWrite {
+public final class KeyedWrite {
   private KeyedWrite() {}
 
-  static boolean is(Statement statement, Translation translation, Environment environment) {
+  public static boolean is(Statement statement, Translation translation, Environment environment) {
     if (!(statement instanceof Statement.Change change)
         || !translation.operators().isEmpty()
         || translation.text().sql().contains("(SELECT")) {

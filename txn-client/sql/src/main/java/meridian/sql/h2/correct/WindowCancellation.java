@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.h2.value.ValueInteger;
 
 /// Makes window frames without an offset cancellable. Their cost can be quadratic: H2 searches for
 /// the peers of each row, and aggregates each frame anew if it excludes rows.
-final class WindowCancellation {
+public final class WindowCancellation {
   private static final Field ORDER = H2Internals.field(Window.class, "orderBy");
   private static final Field FRAME = H2Internals.field(Window.class, "frame");
 
@@ -37,7 +37,7 @@ final class WindowCancellation {
 
   private WindowCancellation() {}
 
-  static void makeCancellable(DataAnalysisOperation function, SessionLocal session) {
+  public static void makeCancellable(DataAnalysisOperation function, SessionLocal session) {
     Window window = function.getOverCondition();
     if (window == null) {
       return;

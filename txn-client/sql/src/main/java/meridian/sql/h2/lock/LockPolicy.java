@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.lock;
 
 import java.time.Duration;
 import meridian.txn.Turns;
@@ -14,16 +14,16 @@ import meridian.txn.Turns;
 public record LockPolicy(
     boolean isReadCommitted, Duration timeout, boolean isRepeatable, boolean validatesSkippedRows) {
   /// Whether the application has asked for locks, so that a wait does not end by itself.
-  boolean isFirm() {
+  public boolean isFirm() {
     return isReadCommitted || !timeout.isZero();
   }
 
   /// Whether writes take locks. A repeatable statement needs none: its retry joins the queue.
-  boolean locksWrites() {
+  public boolean locksWrites() {
     return isFirm() || !isRepeatable;
   }
 
-  Turns.Terms terms() {
+  public Turns.Terms terms() {
     return isFirm() ? Turns.Terms.FIRM : Turns.Terms.IMPLICIT;
   }
 }

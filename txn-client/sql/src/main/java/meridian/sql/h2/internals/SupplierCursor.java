@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class SupplierCursor implements Cursor {
   }
 
   /// Returns the rows of one cursor after another.
-  static Cursor concat(List<Cursor> cursors) {
+  public static Cursor concat(List<Cursor> cursors) {
     var pending = new ArrayDeque<>(cursors);
     return new SupplierCursor(
         () -> {
@@ -31,7 +31,7 @@ public final class SupplierCursor implements Cursor {
         });
   }
 
-  static Cursor filter(Cursor rows, Predicate<Row> isWanted) {
+  public static Cursor filter(Cursor rows, Predicate<Row> isWanted) {
     return new SupplierCursor(
         () -> {
           while (rows.next()) {

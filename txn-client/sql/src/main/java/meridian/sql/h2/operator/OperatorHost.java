@@ -1,10 +1,10 @@
-package meridian.sql.h2;
+package meridian.sql.h2.operator;
 
 import org.h2.command.Prepared;
 import org.h2.value.Value;
 
 /// The execution within which an [OperatorTable] computes its rows.
-interface OperatorHost {
+public interface OperatorHost {
   /// A number that changes with each execution of a statement.
   long executionId();
 

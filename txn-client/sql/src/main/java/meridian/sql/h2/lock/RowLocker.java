@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.lock;
 
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -19,7 +19,7 @@ import meridian.txn.StatementReads;
 import meridian.txn.Turns;
 
 /// Acquires the row locks of one statement, and turns the failures into SQL errors.
-final class RowLocker {
+public final class RowLocker {
   private final StatementScope scope;
   private final LockPolicy policy;
   private final Function<Key, String> tableName;
@@ -29,23 +29,23 @@ final class RowLocker {
 
   private boolean hasChangedRows;
 
-  RowLocker(StatementScope scope, LockPolicy policy, Function<Key, String> tableName) {
+  public RowLocker(StatementScope scope, LockPolicy policy, Function<Key, String> tableName) {
     this.scope = scope;
     this.policy = policy;
     this.tableName = tableName;
   }
 
-  boolean isSettled(Key key) {
+  public boolean isSettled(Key key) {
     return waived.contains(key) || scope.query(reads -> reads.holds(key) || reads.hasAwaited(key));
   }
 
-  boolean isBusy(Key key) {
+  public boolean isBusy(Key key) {
     return scope.query(reads -> reads.isBusy(key));
   }
 
   /// Returns whether a row that was locked since the last call has a newer version than the
   /// statement has read.
-  boolean takeChange() {
+  public boolean takeChange() {
     boolean was = hasChangedRows;
     hasChangedRows = false;
     return was;
@@ -54,7 +54,7 @@ final class RowLocker {
   /// Waits for keys.
   ///
   /// @param kept other locks that the statement needs
-  void await(SortedSet<Key> keys, Set<Key> kept, Turns.Terms terms) throws SQLException {
+  public void await(SortedSet<Key> keys, Set<Key> kept, Turns.Terms terms) throws SQLException {
     Optional<Key> first = keys.stream().filter(key -> !isSettled(key)).findFirst();
     if (first.isEmpty()) {
       return;
@@ -82,7 +82,7 @@ final class RowLocker {
   }
 
   /// Takes all keys without waiting, or fails.
-  void takeAll(List<Key> keys) throws SQLException {
+  public void takeAll(List<Key> keys) throws SQLException {
     // The first answer may name a holder that has just committed. It arrives after that commit is
     // applied, so the second is final.
     takeFree(keys, keys.size());
@@ -96,7 +96,7 @@ final class RowLocker {
   }
 
   /// Takes the first `count` keys that are free.
-  void takeFree(List<Key> keys, int count) {
+  public void takeFree(List<Key> keys, int count) {
     List<Key> wanted = keys.stream().filter(key -> !isSettled(key)).toList();
     if (!wanted.isEmpty()) {
       makeRoom(wanted);
@@ -111,7 +111,7 @@ final class RowLocker {
 
   /// Prefers locks that the application has asked for to those of written rows, if the transaction
   /// cannot hold both.
-  void makeRoom(Collection<Key> keys) {
+  public void makeRoom(Collection<Key> keys) {
     if (!keys.isEmpty()) {
       scope.run(reads -> reads.makeRoom(keys));
     }
@@ -124,7 +124,7 @@ final class RowLocker {
   }
 
   /// Releases some of the locks that this statement has taken.
-  void release(Predicate<Key> selected) {
+  public void release(Predicate<Key> selected) {
     scope.run(reads -> reads.release(reads.locked().stream().filter(selected).toList()));
   }
 }

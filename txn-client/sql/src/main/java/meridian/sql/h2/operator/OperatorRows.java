@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.operator;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,7 +30,7 @@ import org.h2.value.ValueNull;
 import org.h2.value.ValueRow;
 
 /// Computes the rows of an [Operator].
-final class OperatorRows {
+public final class OperatorRows {
   private final SessionLocal session;
   private final OperatorHost host;
   private final Operator operator;
@@ -200,7 +200,7 @@ final class OperatorRows {
     }
   }
 
-  static DbException outOfMemory() {
+  public static DbException outOfMemory() {
     return DbException.fromUser(
         "53200",
         "the rows of a WITH query or a subquery do not fit into memory: select less data, end the recursion, or increase the heap (-Xmx)");

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import meridian.sql.h2.function.Functions;
 import org.h2.engine.CastDataProvider;
@@ -10,7 +10,7 @@ import org.h2.value.ValueNull;
 /// A window frame offset that checks for cancellation whenever it is read. H2 aggregates each row's
 /// frame without such a check, but rereads the offset for each row.
 public final class FrameOffset extends Value {
-  static final String FUNCTION = "MERIDIAN_OFFSET";
+  public static final String FUNCTION = "MERIDIAN_OFFSET";
 
   private final int rows;
 

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.correct;
 
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
