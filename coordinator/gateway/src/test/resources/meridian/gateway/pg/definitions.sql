@@ -284,3 +284,5 @@ create table padded(c char(3), e char(3))
 insert into padded values ('a', 'b'), ('c', null)
 create view extremes as select least(c, e) a, greatest('a'::char(3), 'b'::char(3)) b, least(c, 'b'::char(3)) c, greatest(c, null) d, least(null::char(3), 'x'::char(3)) e from padded
 table extremes
+create view in_rows as select (j, id) <= ('[2]', 1) x, (email::inet, id) > ('10.0.0.1', 1) y from u
+select pg_get_viewdef('in_rows') like '%''[2]''::jsonb%''10.0.0.1''::inet%'

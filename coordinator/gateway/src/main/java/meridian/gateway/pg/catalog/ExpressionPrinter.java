@@ -37,7 +37,7 @@ final class ExpressionPrinter {
   private final QueryPrinter queries = new QueryPrinter(this);
   private final CallPrinter calls = new CallPrinter(this, queries);
   private final NetworkCasts networks = new NetworkCasts();
-  private final JsonConstants json = new JsonConstants();
+  private final ComparedConstants constants = new ComparedConstants();
 
   /// The relations and types that the printed texts name.
   private final Set<Definition> used = new LinkedHashSet<>();
@@ -220,8 +220,8 @@ final class ExpressionPrinter {
 
   /// Returns an operand that needs no further parentheses.
   String print(Expr expression) {
-    json.addOperands(expression);
-    Optional<String> constant = json.text(expression);
+    constants.addOperands(expression);
+    Optional<String> constant = constants.text(expression);
     if (kept.isEmpty() || constant.isPresent()) {
       return constant.orElseGet(() -> text(expression));
     }

@@ -13,7 +13,22 @@ record RepeatedGuards(ExpressionPrinter printer) {
       case Expr.Call call when call.arguments().size() == 2 ->
           Optional.of(call.arguments().getFirst())
               .filter(first -> isRepeated(call.name(), first, call.arguments().getLast()));
-      case Expr.Case outer when isConditional(outer) -> innerCase(outer);
+      // The next two give the result of `extract` a numeric type.
+      case Expr.Cast(_, Expr.Infix(_, String sign, Expr.Cast inner, Expr one), var type, _)
+          when sign.equals("*") && isNumber(one, "1") && inner.type().equals(type) ->
+          Optional.of(inner);
+      case Expr.Call call
+          when call.name().equals("trunc")
+              && call.arguments().size() == 1
+              && call.arguments().getFirst()
+                  instanceof Expr.Infix(_, String sign, Expr.Call inner, Expr zero)
+              && sign.equals("+")
+              && isNumber(zero, "0.0")
+              && inner.name().equals("extract")
+              && printer.print(inner).startsWith("trunc(") ->
+          Optional.of(inner);
+      case Expr.Case outer ->
+          count(outer).filter(inner -> isCount(bare(inner))).or(() -> innerCase(outer));
       default -> Optional.empty();
     };
   }
@@ -26,25 +41,64 @@ record RepeatedGuards(ExpressionPrinter printer) {
               && inner.name().equals(function)
               && second instanceof Expr.Literal
               && areSame(inner.arguments().getLast(), second);
-      // the result of IN for rows with NULLs
+      // the type of a CASE, and the result of IN for rows with NULLs
       case "coalesce" ->
-          first instanceof Expr.Quantified(_, String sign, Expr.Row row, boolean isAll, Expr set)
-              && sign.equals("=")
-              && !isAll
-              && bare(second) instanceof Expr.Case choice
-              && choice.operand().orElse(choice) instanceof Expr.Quantified opposite
-              && opposite.operator().equals("<>")
-              && opposite.isAll()
-              && choice.otherwise().isEmpty()
-              && (printer.list(choice.tests()) + printer.list(choice.results())).equals("truefalse")
-              && areSame(row, opposite.operand())
-              && areSame(set, opposite.set());
+          (isNull(second)
+                  && first instanceof Expr.Call inner
+                  && inner.name().equals(function)
+                  && areSame(inner.arguments().getLast(), second))
+              || (first
+                      instanceof
+                      Expr.Quantified(_, String sign, Expr.Row row, boolean isAll, Expr set)
+                  && sign.equals("=")
+                  && !isAll
+                  && forCompleteRow(bare(second)) instanceof Expr.Case choice
+                  && choice.operand().orElse(choice) instanceof Expr.Quantified opposite
+                  && opposite.operator().equals("<>")
+                  && opposite.isAll()
+                  && choice.otherwise().isEmpty()
+                  && (printer.list(choice.tests()) + printer.list(choice.results()))
+                      .equals("truefalse")
+                  && areSame(row, opposite.operand())
+                  && areSame(set, opposite.set()));
       default -> false;
     };
   }
 
+  /// Skips the branch in which IN handles a row that has a NULL itself.
+  private Expr forCompleteRow(Expr rest) {
+    return rest instanceof Expr.Case choice
+            && choice.tests().getLast() instanceof Expr.Call call
+            && call.name().equals("meridian_differs")
+        ? bare(choice.results().getFirst())
+        : rest;
+  }
+
+  /// Returns the number that a CASE makes non-negative, as for the count of `left`.
+  private Optional<Expr> count(Expr.Case choice) {
+    return choice
+        .otherwise()
+        .filter(
+            number ->
+                choice.operand().isEmpty()
+                    && choice.tests().size() == 1
+                    && choice.results().getFirst() instanceof Expr.Call call
+                    && call.name().equals("greatest")
+                    && isNumber(call.arguments().getLast(), "0")
+                    && printer
+                        .print(choice.tests().getFirst())
+                        .equals("(" + printer.print(number) + " < 0)"));
+  }
+
+  private boolean isCount(Expr value) {
+    return value instanceof Expr.Case choice && count(choice).isPresent();
+  }
+
   /// Handles the separator of `concat_ws`, and the comparison of `nullif`.
   private Optional<Expr> innerCase(Expr.Case outer) {
+    if (!isConditional(outer)) {
+      return Optional.empty();
+    }
     Expr test = outer.tests().getFirst();
     Expr result = outer.results().getFirst();
     if (bare(result) instanceof Expr.Case inner
@@ -53,11 +107,11 @@ record RepeatedGuards(ExpressionPrinter printer) {
         && areSame(test, inner.tests().getFirst())) {
       return Optional.of(inner);
     }
-    return test instanceof Expr.Infix(_, String sign, Expr left, Expr right)
+    return test instanceof Expr.Infix(_, String sign, _, Expr right)
             && sign.equals("=")
             && bare(right) instanceof Expr.Case inner
             && isConditional(inner)
-            && areSame(bare(left), bare(result))
+            && printer.print(test).startsWith("(" + printer.print(result) + " = ")
             && areSame(result, inner.results().getFirst())
         ? Optional.of(inner)
         : Optional.empty();
@@ -71,12 +125,20 @@ record RepeatedGuards(ExpressionPrinter printer) {
   private Expr bare(Expr value) {
     if (value instanceof Expr.Call(_, String name, List<Expr> arguments, _, _, _)
         && (name.equals("meridian_json_key")
-            || (name.equals("coalesce")
-                && arguments.size() == 2
-                && printer.print(arguments.getLast()).matches("NULL(::[\\w ]+)?")))) {
+            || (name.equals("coalesce") && arguments.size() == 2 && isNull(arguments.getLast())))) {
       return bare(arguments.getFirst());
     }
     return value;
+  }
+
+  private static boolean isNull(Expr value) {
+    return value instanceof Expr.Cast cast
+        ? isNull(cast.operand())
+        : value instanceof Expr.Literal literal && literal.token().is("NULL");
+  }
+
+  private static boolean isNumber(Expr value, String text) {
+    return value instanceof Expr.Literal literal && literal.token().sql().equals(text);
   }
 
   private boolean areSame(Expr one, Expr other) {
