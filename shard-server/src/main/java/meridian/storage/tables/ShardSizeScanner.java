@@ -18,7 +18,7 @@ public final class ShardSizeScanner {
   private static final int STRATA = 128;
   private static final long SAMPLE_BYTES = 32 * 1024;
 
-  /// A range of at most this size is read whole. No sample is larger.
+  /// A range of at most this size is read whole.
   private static final long EXACT_BYTES = STRATA * SAMPLE_BYTES;
 
   private final TableReader store;
@@ -53,7 +53,7 @@ public final class ShardSizeScanner {
       sample(shard, keys, Long.MAX_VALUE).live.forEach(counter::count);
       return counter;
     }
-    for (Stratum stratum : SizeStrata.of(runs, keys, bytes / STRATA, reader.blocks())) {
+    for (Stratum stratum : SizeStrata.of(runs, keys, STRATA, reader.blocks())) {
       if (hasTime.getAsBoolean()) {
         Sample sample = sample(shard, stratum.keys(), SAMPLE_BYTES);
         double scale =
@@ -70,7 +70,8 @@ public final class ShardSizeScanner {
     while (!sample.rest.isEmpty() && sample.bytes < bytesMin) {
       List<Run> runs = store.versionRuns(shard);
       try {
-        sample.read(store.uncachedRuns().allRows(runs, RowSpan.of(sample.rest)), bytesMin);
+        sample.read(
+            store.uncachedRuns().newestRows(runs, RowSpan.of(sample.rest), false), bytesMin);
       } catch (DamagedBlock damage) {
         if (runs.equals(store.versionRuns(shard))) { // Otherwise a merge may have deleted the file.
           sample.skipTo(damage.span().keys().end());
@@ -99,7 +100,7 @@ public final class ShardSizeScanner {
       for (Optional<Row> next = rows.next(); next.isPresent(); next = rows.next()) {
         Row row = next.get();
         boolean isNewest = rest.contains(row.key());
-        if (bytes >= (isNewest ? bytesMin : Math.max(bytesMin, EXACT_BYTES))) {
+        if (isNewest && bytes >= bytesMin) {
           return;
         }
         if (isNewest && !row.isDeletion()) {

@@ -3,10 +3,13 @@ package meridian.storage.tables;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
@@ -70,6 +73,79 @@ class ShardSizeScannerTest {
     KeyRange third = KeyRange.of(key(keys / 4), key(keys / 4 * 3));
     assertEquals(0.5, scanner.live(SHARD, third, () -> true).bytes() / rowBytes / keys, 0.03);
     assertEquals(0, scanner.live(SHARD, KeyRange.ALL, () -> false).bytes());
+  }
+
+  /// The history is three times as large as the live keys.
+  @ParameterizedTest
+  @CsvSource({"100, 1", "7777, 1", "19999, 1", "12345, 3"})
+  @Tag("slow")
+  void aLongHistoryOfOneKeyIsNotLive(int hot, int flushes) {
+    var disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(TableOptions.DEFAULT, () -> false);
+    var store = disk.openState();
+    Optional<Value> value = Optional.of(Value.wrap(new byte[500]));
+    int keys = 20_000;
+    int versions = 3 * keys / flushes;
+    flush(store, 1, IntStream.range(0, keys), value);
+    for (long slot = 1L + versions; slot <= 1 + (long) flushes * versions; slot += versions) {
+      List<Version> history =
+          LongStream.iterate(slot, at -> at - 1)
+              .limit(versions)
+              .mapToObj(at -> new Version(new Timestamp(at), at, value))
+              .toList();
+      List<SnapshotRow> rows = new ArrayList<>();
+      // With several flushes, the hot key's block begins far before it.
+      if (flushes > 1) {
+        rows.add(new SnapshotRow(key(3_000), history.subList(0, 1)));
+      }
+      rows.add(new SnapshotRow(key(hot), history));
+      store.flush(new StateFlush(SHARD, rows, List.of(), List.of(), Samples.tables(slot, 0)));
+    }
+
+    var scanner = new ShardSizeScanner(store);
+    LiveSizeCounter live = scanner.live(SHARD, KeyRange.ALL, () -> true);
+
+    double rowBytes = Row.of(key(0), new Version(Timestamp.ZERO, 1, value)).sizeBytes();
+    assertEquals(1, live.bytes() / rowBytes / keys, 0.05);
+    assertTrue(live.middle().orElseThrow().compareTo(key(keys * 45 / 100)) > 0);
+    assertTrue(live.middle().orElseThrow().compareTo(key(keys * 55 / 100)) < 0);
+    Key half = key(keys / 2);
+    for (KeyRange part : List.of(KeyRange.of(Key.EMPTY, half), KeyRange.from(half))) {
+      assertEquals(0.5, scanner.live(SHARD, part, () -> true).bytes() / rowBytes / keys, 0.03);
+    }
+  }
+
+  /// Every thousandth key has a history, the keys are long, and the last tenth has large values.
+  @Test
+  @Tag("slow")
+  void skewedSizesAndHistoriesInOneTableAreEstimated() {
+    var disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(TableOptions.DEFAULT, () -> false);
+    var store = disk.openState();
+    List<SnapshotRow> rows = new ArrayList<>();
+    for (int i = 0; i < 50_000; i++) {
+      Optional<Value> value = Optional.of(Value.wrap(new byte[i < 45_000 ? 10 : 2_000]));
+      rows.add(
+          new SnapshotRow(
+              Key.utf8(key(i).toUtf8() + "x".repeat(200)),
+              LongStream.iterate(i % 1_000 == 500 ? 500 : 1, at -> at > 0, at -> at - 1)
+                  .mapToObj(at -> new Version(new Timestamp(at), at, value))
+                  .toList()));
+    }
+    store.flush(new StateFlush(SHARD, rows, List.of(), List.of(), Samples.tables(500, 0)));
+
+    LiveSizeCounter live = new ShardSizeScanner(store).live(SHARD, KeyRange.ALL, () -> true);
+
+    Key middle = live.middle().orElseThrow();
+    ToDoubleFunction<SnapshotRow> size =
+        row -> Row.of(row.key(), row.versions().getFirst()).sizeBytes();
+    double bytes = rows.stream().mapToDouble(size).sum();
+    assertEquals(1, live.bytes() / bytes, 0.05);
+    assertEquals(
+        0.5,
+        rows.stream().filter(row -> row.key().compareTo(middle) < 0).mapToDouble(size).sum()
+            / bytes,
+        0.05);
   }
 
   private static Key key(int number) {
