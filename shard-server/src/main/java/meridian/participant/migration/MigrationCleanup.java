@@ -67,7 +67,7 @@ final class MigrationCleanup {
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
 
-    if (group.isInUse(Feature.VERSION_5)) {
+    if (group.isInUse(Feature.VERSION_5) && !needsLedgerRecords()) {
       trim(voter, out);
       return;
     }
@@ -79,8 +79,13 @@ final class MigrationCleanup {
     }
   }
 
-  /// Discards all the keys with one entry. A ledger needs no record of that, since its last `Owns`
-  /// excludes them.
+  /// Learners drop handed-off keys at the chain's `Owns` record. A withdrawal has no such record.
+  private boolean needsLedgerRecords() {
+    return shardState.chain().isPresent()
+        && shardState.ownership().withdrawnMergeRange().filter(rest::overlaps).isPresent();
+  }
+
+  /// Discards all the keys with one entry.
   private void trim(Voter voter, Effects out) {
     if (mayHaveKeys()
         || shardState.versions().tombstones().stream()

@@ -12,11 +12,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
+import meridian.ledger.format.ChainRecord;
+import meridian.ledger.format.LedgerArchive;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
@@ -225,6 +229,26 @@ class WithdrawalTest {
   @Test
   void theTargetOfAWithdrawnMergeDeletesItsCopiesAndCollectsAgain() {
     checkThatOnlyCopiesAreDeleted();
+  }
+
+  /// No `Owns` record shows a withdrawal, so a learner would keep the copies.
+  @Test
+  void aLedgerRecordsTheDeletionOfAWithdrawnMergesCopies() {
+    LedgerArchive archive = fixture.useLedger();
+    pass(20);
+    checkThatOnlyCopiesAreDeleted();
+    pass(20);
+    Map<Key, Optional<Value>> rows = new TreeMap<>();
+    long height = fixture.shardState().chain().orElseThrow().position().height();
+    for (long at = 0; at < height; at++) {
+      for (var record :
+          archive.chain(SHARD).orElseThrow().block(at).orElseThrow().block().records()) {
+        if (record instanceof ChainRecord.Row row && !KEYS.contains(row.key())) {
+          rows.put(row.key(), row.value());
+        }
+      }
+    }
+    assertEquals(2_500, rows.values().stream().filter(Optional::isEmpty).count());
   }
 
   private void checkThatOnlyCopiesAreDeleted() {
