@@ -6,10 +6,8 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -75,31 +73,52 @@ public final class LmdbStores {
   }
 
   private static Opened open(DataDirectory directory, MapLimits limits) {
-    var stateBytes = new AtomicReference<LongSupplier>(() -> 0);
-    LongSupplier currentBytes = () -> Objects.requireNonNull(stateBytes.get()).getAsLong();
-    LogStore log = openLog(directory, limits, currentBytes, _ -> 0);
-    Optional<DiskTableStore> state = Optional.empty();
+    var state = new LazyState(directory, limits);
+    Optional<LogStore> log = Optional.empty();
     try {
-      state = Optional.of(StateFolder.open(directory, limits, BLOCK_CACHE_BYTES));
-      requireCurrent(directory, state.get(), log);
-      if (!log.damage().isEmpty()) {
-        // Only the state shows which entries are still needed. Recovery has stored no mark yet.
-        List<String> found = log.damage();
-        log.close();
-        log = openLog(directory, limits, currentBytes, state.get()::storedSlot);
-        if (log.damage().isEmpty()) {
-          LOG.log(
-              Level.WARNING,
-              "In the log, {0}; the state has their effects. Check the disk.",
-              found);
-        }
-      }
-      stateBytes.set(state.get()::uncompressedBytes);
-      return new Opened(log, state.get().start());
+      log =
+          Optional.of(
+              openLog(
+                  directory,
+                  limits,
+                  DiskLogFiles.Channels.REAL,
+                  state::bytes,
+                  state::slotAfterDamage));
+      requireCurrent(directory, state.get(), log.get());
+      return new Opened(log.get(), state.get().start());
     } catch (RuntimeException unusable) {
-      state.ifPresent(DiskTableStore::close);
-      log.close();
+      state.opened.ifPresent(DiskTableStore::close);
+      log.ifPresent(LogStore::close);
       throw unusable;
+    }
+  }
+
+  /// A state that is opened after the log, unless the log's recovery meets damage: only the state
+  /// shows which entries are still needed.
+  private static final class LazyState {
+    private final DataDirectory directory;
+    private final MapLimits limits;
+    private volatile Optional<DiskTableStore> opened = Optional.empty();
+
+    LazyState(DataDirectory directory, MapLimits limits) {
+      this.directory = directory;
+      this.limits = limits;
+    }
+
+    DiskTableStore get() {
+      DiskTableStore store =
+          opened.orElseGet(() -> StateFolder.open(directory, limits, BLOCK_CACHE_BYTES));
+      opened = Optional.of(store);
+      return store;
+    }
+
+    long bytes() {
+      return opened.map(DiskTableStore::uncompressedBytes).orElse(0L);
+    }
+
+    long slotAfterDamage(ShardId shard) {
+      LOG.log(Level.WARNING, "In the log, an entry of {0} is damaged. Check the disk.", shard);
+      return get().storedSlot(shard);
     }
   }
 
@@ -150,17 +169,18 @@ public final class LmdbStores {
   ///
   /// @throws StoreUnusable if the log is missing, or has damage that peers cannot repair
   public static LogStore openLog(DataDirectory directory, MapLimits limits) {
-    return openLog(directory, limits, () -> 0, _ -> 0);
+    return openLog(directory, limits, DiskLogFiles.Channels.REAL, () -> 0, _ -> 0);
   }
 
-  private static LogStore openLog(
+  static LogStore openLog(
       DataDirectory directory,
       MapLimits limits,
+      DiskLogFiles.Channels channels,
       LongSupplier stateBytes,
       ToLongFunction<ShardId> storedSlot) {
     LogOptions options =
         logOptions(() -> archiveBytesMax(directory, stateBytes), directory.cipher());
-    var files = new DiskLogFiles(directory.log(), DiskLogFiles.Channels.REAL);
+    var files = new DiskLogFiles(directory.log(), channels);
     try {
       if (Files.notExists(directory.log())
           || !(SegmentLog.hasFiles(files) || LogUpgrade.hasLegacyLog(files))) {
@@ -172,7 +192,8 @@ public final class LmdbStores {
       }
       refuseUnrecordedSegments(directory);
       SegmentLog log =
-          LogUpgrade.open(files, options, () -> readLegacyLog(directory, limits), storedSlot);
+          LogUpgrade.open(
+              files, options, () -> readLegacyLog(directory, limits, storedSlot), storedSlot);
       recordVersion(directory);
       return log;
     } catch (StorageCipher.Undecryptable failure) {
@@ -258,10 +279,14 @@ public final class LmdbStores {
     }
   }
 
-  private static LogUpgrade readLegacyLog(DataDirectory directory, MapLimits limits) {
+  private static LogUpgrade readLegacyLog(
+      DataDirectory directory, MapLimits limits, ToLongFunction<ShardId> storedSlot) {
     LmdbCells cells = LmdbCells.open(directory.log(), limits);
     LogUpgrade upgrade =
-        reading(directory.log(), cells, () -> LogUpgrade.read(cells, new WireRecordFormat()));
+        reading(
+            directory.log(),
+            cells,
+            () -> LogUpgrade.read(cells, new WireRecordFormat(), storedSlot));
     cells.close();
     upgrade.damage().forEach(finding -> LOG.log(Level.WARNING, "in the log: {0}", finding));
     recordVersion(directory);

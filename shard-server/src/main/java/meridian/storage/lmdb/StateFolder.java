@@ -65,7 +65,7 @@ public final class StateFolder {
     return new StateFolder(folder, Conversion.ofRecords(BATCH_BYTES));
   }
 
-  private StateFolder(Path folder, Conversion conversion) {
+  StateFolder(Path folder, Conversion conversion) {
     this.conversion = conversion;
     this.folder = folder;
     this.catalog = folder.resolve("catalog");

@@ -9,11 +9,14 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import meridian.entry.LogEntry;
 import meridian.entry.Tentative;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
+import meridian.storage.ObsoleteDamage;
 import meridian.storage.RecoveredLog;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.CellChecksums;
@@ -68,9 +71,11 @@ final class LegacyLog {
   }
 
   /// Returns the logs of all shards, once all cells have been read.
-  SortedMap<ShardId, RecoveredLog> logs() {
+  SortedMap<ShardId, RecoveredLog> logs(ToLongFunction<ShardId> storedSlot) {
     SortedMap<ShardId, RecoveredLog> logs = new TreeMap<>();
-    groups.forEach((shard, group) -> logs.put(shard, recover(shard, group)));
+    groups.forEach(
+        (shard, group) ->
+            logs.put(shard, recover(shard, withoutObsoleteDamage(shard, group, storedSlot))));
     return logs;
   }
 
@@ -161,8 +166,29 @@ final class LegacyLog {
     votes.computeIfAbsent(shard, _ -> new TreeMap<>()).put(vote.part().txn(), vote);
   }
 
+  private ShardLogMetadata withoutObsoleteDamage(
+      ShardId shard, ShardLogMetadata group, ToLongFunction<ShardId> storedSlot) {
+    LongStream.Builder damaged = LongStream.builder();
+    long last = group.cutThrough();
+    for (Found one : found.getOrDefault(shard, List.of())) {
+      if (one.entry().isEmpty()) {
+        damaged.add(one.slot());
+      }
+      if (one.slot() > last + 1) {
+        damaged.add(one.slot() - 1);
+      }
+      last = one.slot();
+    }
+    return group.withCutThrough(
+        ObsoleteDamage.last(damaged.build().toArray(), last, () -> storedSlot.applyAsLong(shard))
+            .orElse(group.cutThrough()));
+  }
+
   private RecoveredLog recover(ShardId shard, ShardLogMetadata group) {
-    List<Found> all = found.getOrDefault(shard, List.of());
+    List<Found> all =
+        found.getOrDefault(shard, List.of()).stream()
+            .dropWhile(one -> one.slot() <= group.cutThrough())
+            .toList();
     List<LogEntry> entries = new ArrayList<>();
     boolean broken = cellLast.getOrDefault(shard, 0L) < cellUnknown;
     boolean joined = true;

@@ -25,24 +25,27 @@ public final class LogUpgrade {
   private final LegacyLog legacy;
   private final SortedMap<ShardId, RecoveredLog> logs;
 
-  LogUpgrade(LegacyLog legacy) {
+  LogUpgrade(LegacyLog legacy, ToLongFunction<ShardId> storedSlot) {
     this.legacy = legacy;
-    this.logs = legacy.logs();
+    this.logs = legacy.logs(storedSlot);
   }
 
   /// Reads a legacy log, and changes nothing.
   ///
+  /// @param storedSlot returns the slot of a shard's stored state; called only if there is damage
   /// @throws meridian.storage.StoreUnusable if it has damage that peers cannot repair
-  public static LogUpgrade read(Cells cells, RecordFormat format) {
+  public static LogUpgrade read(
+      Cells cells, RecordFormat format, ToLongFunction<ShardId> storedSlot) {
     return new LogUpgrade(
-        cells.read(reader -> new LegacyLog(format, cells.location()).readCells(reader)));
+        cells.read(reader -> new LegacyLog(format, cells.location()).readCells(reader)),
+        storedSlot);
   }
 
   public static boolean hasLegacyLog(LogFiles files) {
     return files.list().contains(LEGACY_FILES.getFirst());
   }
 
-  /// Describes the damaged records. Their shards remain marked as damaged in the segments.
+  /// Describes the damaged records. Shards that need them remain marked as damaged in the segments.
   public List<String> damage() {
     return List.copyOf(legacy.findings);
   }

@@ -13,6 +13,7 @@ import java.util.stream.LongStream;
 import meridian.entry.LogEntry;
 import meridian.entry.Tentative;
 import meridian.model.ShardId;
+import meridian.storage.ObsoleteDamage;
 import meridian.storage.RecoveredLog;
 import meridian.storage.cells.ShardLogMetadata;
 
@@ -51,8 +52,6 @@ final class LiveRecordLoader {
         });
   }
 
-  /// Cuts the log through the last damaged entry that precedes the stored state's slot (rule M1).
-  /// The entry at that slot must remain, since it shows whether the later ones continue the state.
   private void cutObsoleteDamage(SegmentIndex.ShardLog log, LongSupplier storedSlot) {
     long first = log.group.cutThrough() + 1;
     long[] damaged =
@@ -60,10 +59,7 @@ final class LiveRecordLoader {
             .filter(i -> bodies.get(Arrays.binarySearch(addresses, log.entries.get(i))).isEmpty())
             .mapToLong(i -> first + i)
             .toArray();
-    long stored = damaged.length == 0 ? 0 : storedSlot.getAsLong();
-    LongStream.of(damaged)
-        .filter(slot -> slot < stored)
-        .max()
+    ObsoleteDamage.last(damaged, log.slotLast(), storedSlot)
         .ifPresent(
             slot -> {
               var _ = log.entries.removeFirst((int) (slot - first + 1));

@@ -121,6 +121,20 @@ class LogUpgradeTest {
   }
 
   @Test
+  void damageThatTheStateNoLongerNeedsIsCut() {
+    var cut = new RecoveredLog(BALLOT, Ballot.ZERO, 2, expected.get(B).entries().subList(1, 2));
+    for (int at : List.of(BYTE_OF_BODY, BYTE_OF_HEAD)) {
+      cells.get(6).getValue()[at] ^= 1;
+      assertTrue(read().logs(_ -> 2).get(B).damaged(), "an entry follows the stored slot");
+      assertEquals(cut, read().logs(_ -> 3).get(B));
+      cells.get(6).getValue()[at] ^= 1;
+    }
+    cells.get(8).getValue()[BYTE_OF_BODY] ^= 1;
+    assertTrue(read().logs(_ -> 2).get(B).damaged());
+    assertEquals(new RecoveredLog(BALLOT, Ballot.ZERO, 3, List.of()), read().logs(_ -> 3).get(B));
+  }
+
+  @Test
   void noFlippedBitChangesALogUnnoticed() {
     int opened = 0;
     for (var cell : cells) {
@@ -128,7 +142,7 @@ class LogUpgradeTest {
         for (int bit = 0; bit < bytes.length * 8; bit += bytes.length > 200 ? 61 : 1) {
           bytes[bit / 8] ^= (byte) (1 << (bit % 8));
           try {
-            var logs = read().logs();
+            var logs = read().logs(_ -> 0);
             expected.forEach(
                 (shard, log) ->
                     assertTrue(logs.get(shard).damaged() || logs.get(shard).equals(log)));
@@ -151,7 +165,7 @@ class LogUpgradeTest {
   }
 
   private LogStore start(LogFiles files) {
-    return LogUpgrade.open(files, options, () -> new LogUpgrade(read()), _ -> 0);
+    return LogUpgrade.open(files, options, () -> new LogUpgrade(read(), _ -> 0), _ -> 0);
   }
 
   private LegacyLog read() {

@@ -80,6 +80,18 @@ class SegmentDamageTest {
   }
 
   @Test
+  void aDamagedLastEntryAtTheStoredSlotIsCut() {
+    LogEntry last = Samples.entryOf(1, 1, 100);
+    fixture.commit(new LogWrite.Append(SHARD, last));
+    fixture.log.close();
+    fixture.files.corrupt(LogFixture.FORMAT.encode(last));
+
+    assertEquals(
+        new RecoveredLog(Ballot.ZERO, Ballot.ZERO, 1, List.of()),
+        SegmentLog.open(fixture.files, fixture.options(), _ -> 1).recovered().get(SHARD));
+  }
+
+  @Test
   void anySubsetOfTheLastBatchIsATornWrite() {
     byte[] file = segmentWithUnsealedBatch();
     byte[] intact = file.clone();
