@@ -278,7 +278,11 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
 
   private void logHeldDecisions(Now now, Effects out) {
     for (DecisionBatcher.Held left : batcher.log(out)) {
-      resume(left.message(), left.from(), now, out);
+      try {
+        resume(left.message(), left.from(), now, out);
+      } catch (CorruptRecord damaged) {
+        // `finish` must not fail. The coordinator repeats its decision, which reports the damage.
+      }
     }
   }
 

@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -53,8 +56,10 @@ import meridian.shard.Tuning;
 import meridian.simulate.kernel.DurableLog;
 import meridian.simulate.kernel.DurableLogs;
 import meridian.state.ShardState;
+import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogArchive;
+import meridian.storage.StateExtent;
 import meridian.storage.StateStore;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.memory.MemoryDisk;
@@ -104,7 +109,8 @@ public final class LeaderFixture {
   public final DurableLog disk = disks.of(SHARD);
   private final TestHost host = new TestHost();
   private ShardNode node;
-  private final StateStore state = new MemoryDisk(new WireRecordFormat()).openState();
+  private final StateStore state = failing(new MemoryDisk(new WireRecordFormat()).openState());
+  private boolean areOutcomesDamaged;
   private final Settings settings;
   private final FastPathSettings fastPath;
   private long micros = 1;
@@ -138,6 +144,29 @@ public final class LeaderFixture {
         host,
         new Random(1),
         now());
+  }
+
+  private StateStore failing(StateStore intact) {
+    InvocationHandler handler =
+        (_, method, arguments) -> {
+          if (areOutcomesDamaged && method.getName().equals("outcome")) {
+            var all = new StateExtent.Outcomes(Optional.empty(), Optional.empty());
+            throw new CorruptRecord(SHARD, all, "test");
+          }
+          try {
+            return method.invoke(intact, arguments);
+          } catch (InvocationTargetException failure) {
+            throw failure.getCause();
+          }
+        };
+    return (StateStore)
+        Proxy.newProxyInstance(
+            StateStore.class.getClassLoader(), new Class<?>[] {StateStore.class}, handler);
+  }
+
+  /// Makes every later lookup of a flushed outcome fail.
+  public void damageOutcomes() {
+    areOutcomesDamaged = true;
   }
 
   /// Restarts the node on the same disk.
@@ -285,10 +314,18 @@ public final class LeaderFixture {
 
   /// Delivers several messages in one turn of the event loop.
   public void together(ParticipantMessage... messages) {
+    together(List.of(messages), () -> {});
+  }
+
+  /// Like [#together(ParticipantMessage...)], but a Paxos message comes from [#PEER], and an action
+  /// runs just before the turn ends.
+  public void together(List<? extends Message> messages, Runnable beforeEnd) {
     Effects out = new Effects();
-    for (ParticipantMessage message : messages) {
-      node.step(new Input.Deliver(COORDINATOR, clock(), message), now(), out);
+    for (Message message : messages) {
+      NodeId sender = message instanceof PaxosMessage ? PEER : COORDINATOR;
+      node.step(new Input.Deliver(sender, clock(), message), now(), out);
     }
+    beforeEnd.run();
     node.finish(now(), out);
     release(out);
   }

@@ -1,6 +1,7 @@
 package meridian.participant.vote;
 
 import static meridian.participant.LeaderFixture.ABORT;
+import static meridian.participant.LeaderFixture.PEER;
 import static meridian.participant.LeaderFixture.SHARD;
 import static meridian.participant.LeaderFixture.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,6 +19,7 @@ import meridian.commit.ParticipantMessage;
 import meridian.commit.ParticipantMessage.Decided;
 import meridian.commit.ParticipantMessage.PrepareTxn;
 import meridian.commit.TxnStatus;
+import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.entry.LogEntry;
@@ -28,6 +30,8 @@ import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.participant.LeaderFixture;
+import meridian.paxos.PaxosMessage;
+import meridian.shard.Tuning;
 import meridian.storage.Feature;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.BeforeEach;
@@ -148,6 +152,47 @@ final class DecisionBatcherTest {
     assertEquals(1, fixture.contradictions.size());
     fixture.chooseAll();
     assertTrue(isVisible("a"));
+  }
+
+  private PaxosMessage deposal() {
+    return new PaxosMessage.Prepare(SHARD, new Ballot(9, PEER));
+  }
+
+  @Test
+  void aLeaderThatIsDeposedWithinTheTurnLogsNothingAndKeepsTheLocks() {
+    Decided a = prepared("a");
+    Decided b = prepared("b");
+    long last = fixture.log().slotLast();
+    fixture.together(List.of(a, b, deposal()), () -> {});
+    assertEquals(last, fixture.log().slotLast());
+    fixture.leadAgain();
+    assertEquals(2, fixture.replica().participant().undecided());
+    assertEquals(List.of(2), turn(a, b));
+  }
+
+  @Test
+  void damageThatAppearsWhileADecisionIsHeldDoesNotStopTheNode() {
+    Decided a = prepared("a");
+    fixture.written("b", "v"); // A flushed outcome with a later id makes lookups read the disk.
+    fixture.pass(2 * Tuning.DEFAULT.flushMicros());
+    fixture.together(List.of(a, deposal()), fixture::damageOutcomes);
+    assertEquals(1, fixture.about(a.txn()).size());
+  }
+
+  @Test
+  void aRestartedLeaderAppliesALoggedBatchWithEachCommitsOwnTimestamp() {
+    Decided a = prepared("a");
+    fixture.pass(5_000);
+    Decided b = prepared("b");
+    assertEquals(List.of(2), turn(b, a));
+    fixture.restart();
+    fixture.leadAgain(PEER, Ballot.ZERO, List.of());
+    fixture.chooseAll();
+    assertEquals(
+        fixture.ts(a.txn()), fixture.shardState().latest(Key.utf8("a")).orElseThrow().ts());
+    assertEquals(
+        fixture.ts(b.txn()), fixture.shardState().latest(Key.utf8("b")).orElseThrow().ts());
+    assertEquals(0, fixture.replica().participant().tailBytes());
   }
 
   @Test
