@@ -27,6 +27,9 @@ final class LogFixture {
   final LogModel model = new LogModel();
   LogStore log;
 
+  /// Whether logs that are opened from now on run their background work as late as possible.
+  boolean isLazy;
+
   LogFixture(long seed) {
     random = new SplittableRandom(seed);
     files = new MemoryLogFiles(random);
@@ -34,7 +37,7 @@ final class LogFixture {
   }
 
   LogStore reopen() {
-    log = files.openLog(options());
+    log = isLazy ? SegmentLog.open(new LazyLogFiles(files), options()) : files.openLog(options());
     return log;
   }
 

@@ -7,10 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import meridian.model.ShardId;
+import meridian.storage.LogArchive;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
 import meridian.storage.Samples;
 import meridian.storage.memory.MemoryLogFiles;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Fails writes, syncs and directory operations during commits and recoveries.
@@ -27,6 +30,64 @@ class SegmentCrashTest {
         fixture.files.setCapacity(life == 3 ? fixture.files.usedBytes() : Long.MAX_VALUE);
         recover(fixture, commitUntilFailure(fixture), "seed " + seed + ", life " + life);
       }
+    }
+  }
+
+  /// Lives span several switches. An idle shard pins old segments, so that checkpoints move records
+  /// while later commits cut them.
+  @Test
+  @Tag("slow")
+  void failuresAroundBackgroundCheckpointsLoseNothing() {
+    ShardId idle = Samples.shard(7);
+    for (int seed = 0; seed < Integer.getInteger("seeds", 60); seed++) {
+      LogFixture fixture = new LogFixture(seed);
+      fixture.isLazy = seed % 2 == 0;
+      fixture.reopen();
+      if (seed % 3 == 0) {
+        fixture.files.useCopyOnWrite();
+      }
+      for (int life = 0; life < 4; life++) {
+        String where = "seed " + seed + ", life " + life;
+        List<LogWrite> batch = List.of();
+        fixture.files.failAfter(fixture.random.nextInt(250));
+        try {
+          while (true) {
+            if (fixture.random.nextInt(8) == 0) {
+              long room = fixture.random.nextInt(4 * LogFiles.BLOCK_BYTES);
+              fixture.files.setCapacity(
+                  fixture.random.nextInt(3) == 0
+                      ? fixture.files.usedBytes() + room
+                      : Long.MAX_VALUE);
+            }
+            batch = List.of();
+            for (int calls = fixture.random.nextInt(-60, 20) / 10 * 16; calls > 0; calls--) {
+              fixture.log.idle();
+            }
+            long last = fixture.slotLast(idle);
+            batch =
+                switch (fixture.random.nextInt(24)) {
+                  case 0, 1 -> List.of(new LogWrite.Append(idle, Samples.entryOf(last + 1, 1, 10)));
+                  case 2 -> List.of(new LogWrite.Cut(idle, last / 2, 1, 1));
+                  default -> fixture.model.nextBatch(fixture.random);
+                };
+            try {
+              fixture.commit(batch);
+            } catch (LogStore.NoSpace full) {
+              // Nothing has changed, and the next batch may fit.
+            }
+            assertArchiveIsWhole(fixture.log.archive(), idle, where);
+          }
+        } catch (LogFiles.Failure failure) {
+          fixture.files.setCapacity(Long.MAX_VALUE);
+          recover(fixture, batch, where);
+        }
+      }
+    }
+  }
+
+  private static void assertArchiveIsWhole(LogArchive archive, ShardId shard, String where) {
+    for (long slot = archive.droppedThrough(shard) + 1; slot <= archive.cutThrough(shard); slot++) {
+      assertEquals(List.of(Samples.entryOf(slot, 1, 10)), archive.read(shard, slot, 1, 1), where);
     }
   }
 
