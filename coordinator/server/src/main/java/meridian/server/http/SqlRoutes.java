@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import meridian.admin.AdminException;
 import meridian.admin.Request;
 import meridian.admin.Route;
@@ -22,6 +23,8 @@ import meridian.server.monitor.PollingGateways;
 
 /// Collects the SQL activity of all gateways, through the servers that they poll.
 final class SqlRoutes {
+  private static final long DISCONNECTED_WAIT_MILLIS = 500;
+
   private final HostedNode node;
   private final PeerAdminClients peers;
 
@@ -120,13 +123,20 @@ final class SqlRoutes {
         .otherServers()
         .map(
             id ->
-                VirtualThreads.call(
-                        () -> peers.client(id).sendTo(id.toString(), route, request, headers))
-                    .otherwise(
-                        why ->
-                            SqlActivity.warning(
-                                "any gateways of " + id + " are missing: " + why.getMessage())))
+                orWarning(
+                    id,
+                    isConnected(id),
+                    VirtualThreads.call(
+                        () -> peers.client(id).sendTo(id.toString(), route, request, headers))))
         .toList();
+  }
+
+  /// A server without a peer connection is probably silent, so its answer is awaited only briefly.
+  static Future<SqlActivity> orWarning(NodeId id, boolean isConnected, Future<SqlActivity> answer) {
+    return (isConnected ? answer : answer.timeout(DISCONNECTED_WAIT_MILLIS, TimeUnit.MILLISECONDS))
+        .otherwise(
+            why ->
+                SqlActivity.warning("any gateways of " + id + " are missing: " + why.getMessage()));
   }
 
   private Future<SqlActivity> collect(Question question, List<Future<SqlActivity>> ofPeers) {

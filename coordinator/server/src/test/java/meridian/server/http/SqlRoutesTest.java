@@ -2,12 +2,15 @@ package meridian.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import meridian.admin.SqlActivity;
+import meridian.model.NodeId;
 import org.junit.jupiter.api.Test;
 
 class SqlRoutesTest {
@@ -27,5 +30,15 @@ class SqlRoutesTest {
             1, "", "", "", "", "", "", "", "", 0, Optional.empty(), Optional.empty(), 0, 0);
     owner.complete(new SqlActivity(List.of(session), List.of(), List.of()));
     assertEquals(List.of(session), answer.result().sessions());
+  }
+
+  @Test
+  void aSilentServerWithoutAConnectionBecomesAWarningSoon() throws Exception {
+    Future<SqlActivity> silent = Promise.<SqlActivity>promise().future();
+    Future<SqlActivity> connected = SqlRoutes.orWarning(new NodeId(2), true, silent);
+    SqlActivity warning =
+        SqlRoutes.orWarning(new NodeId(3), false, silent).await(4, TimeUnit.SECONDS);
+    assertTrue(warning.warnings().getFirst().contains("any gateways of n3 are missing"));
+    assertFalse(connected.isComplete());
   }
 }
