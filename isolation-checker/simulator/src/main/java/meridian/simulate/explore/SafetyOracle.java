@@ -312,6 +312,8 @@ final class SafetyOracle {
           when d.txn().equals(txn) && d.decision() instanceof Decision.Commit commit ->
           Optional.of(commit.ts());
       case Command.OnePhase o when o.part().txn().equals(txn) -> Optional.of(o.ts());
+      case Command.CommitBatch _ ->
+          entry.unbatched().stream().flatMap(member -> commit(member, txn).stream()).findAny();
       default -> Optional.empty();
     };
   }
