@@ -10,6 +10,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import meridian.entry.Command;
+import meridian.entry.Decision;
 import meridian.ledger.format.Block;
 import meridian.ledger.format.Header;
 import meridian.ledger.format.MerkleFrontier;
@@ -24,6 +27,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
@@ -83,6 +87,13 @@ final class Samples {
       return KeyRange.point(Key.wrap(someBytes()));
     } else if (plain == ShardMap.class) {
       return shardMap();
+    } else if (plain == Command.CommitBatch.class) {
+      return new Command.CommitBatch(
+          Stream.generate(
+                  () ->
+                      new Command.Decide(of(TxnId.class), new Decision.Commit(of(Timestamp.class))))
+              .limit(2 + chance.nextInt(3))
+              .toList());
     } else if (plain == ProgramCall.class) {
       return programCall();
     } else if (plain == Program.class) {
