@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import meridian.model.Loops;
 import meridian.storage.RowSpan;
@@ -53,10 +52,7 @@ record MergePolicy(TableOptions options) {
   /// Returns the merge that collects the garbage of the runs behind the horizon. If they have too
   /// little, it tries them without the largest, since the deletions of a queue hide only recent
   /// rows.
-  ///
-  /// @param isIdle whether no other merge has a run. Passing over a busy run would keep the
-  ///   deletions that hide its rows
-  Optional<MergeJob> collection(List<Run> runs, long horizonSlot, Predicate<Run> isIdle) {
+  Optional<MergeJob> collection(List<Run> runs, long horizonSlot) {
     List<Run> old =
         runs.stream()
             .filter(run -> run.max(Table::slotMax) <= horizonSlot)
@@ -65,8 +61,7 @@ record MergePolicy(TableOptions options) {
     for (int count = old.size(); count > 0; count--) {
       List<Run> chosen = old.subList(0, count);
       boolean isWhole = count == old.size();
-      if (chosen.stream().allMatch(isIdle)
-          && garbageShare(chosen, isWhole) >= options.garbageShare()) {
+      if (garbageShare(chosen, isWhole) >= options.garbageShare()) {
         var purpose = isWhole ? MergeJob.Purpose.COLLECT : MergeJob.Purpose.COLLECT_PART;
         return Optional.of(MergeJob.of(purpose, chosen, RowSpan.ALL));
       }

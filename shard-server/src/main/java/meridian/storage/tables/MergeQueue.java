@@ -21,6 +21,9 @@ final class MergeQueue {
   /// One of this many steps goes to the job that has waited longest.
   private static final int STEPS_PER_FAIR_STEP = 3;
 
+  /// With more runs, a waiting collection reserves none, since flushes would soon have to wait.
+  private static final int RESERVING_RUNS_MAX = 20;
+
   private final MergePolicy policy;
 
   /// In the order of their last steps.
@@ -86,10 +89,15 @@ final class MergeQueue {
         debtBytes == 0
             && settlement.isEmpty()
             && jobs.stream().noneMatch(job -> job.purpose().collects());
-    (mayCollect
-            ? policy.collection(rows.runs(), horizonSlot, idle::contains)
-            : Optional.<MergeJob>empty())
-        .or(() -> policy.combination(idle))
+    Optional<MergeJob> due =
+        mayCollect ? policy.collection(rows.runs(), horizonSlot) : Optional.empty();
+    // A collection waits for its busy runs, since it would otherwise keep the deletions that hide
+    // their rows. Meanwhile no combination takes the others, or some would always be busy.
+    Optional<MergeJob> reserving = due.filter(_ -> rows.runs().size() <= RESERVING_RUNS_MAX);
+    List<Run> free =
+        idle.stream().filter(run -> reserving.filter(job -> job.includes(run)).isEmpty()).toList();
+    due.filter(job -> rows.runs().stream().filter(job::includes).allMatch(idle::contains))
+        .or(() -> policy.combination(free))
         .ifPresent(jobs::add);
     return steps % STEPS_PER_FAIR_STEP == STEPS_PER_FAIR_STEP - 1
         ? jobs.stream().findFirst()

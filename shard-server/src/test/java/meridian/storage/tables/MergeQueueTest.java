@@ -64,6 +64,20 @@ class MergeQueueTest {
   }
 
   @Test
+  void aWaitingCollectionReservesItsIdleRunsUntilTheyAreMany() {
+    addFourRuns(LARGE);
+    MergeJob combination = next(0).orElseThrow();
+    add(LARGE + 1, 1_000, 1_000, 2);
+    addFourRuns(1);
+    assertEquals(Optional.of(combination), next(HORIZON));
+
+    for (int i = 0; i < 3; i++) {
+      addFourRuns(1);
+    }
+    assertEquals(16, next(HORIZON).orElseThrow().runs().size());
+  }
+
+  @Test
   void smallMergesDoNotStarveALargeOne() {
     addFourRuns(LARGE);
     MergeJob large = next(0).orElseThrow();
