@@ -272,3 +272,18 @@ update seat set n = 2
 insert into seat values (4, 2)
 do $$ begin update seat set n = 2; exception when unique_violation then update seat set n = n + 1; end $$
 select n, id from seat where n > 0 order by 1
+
+-- A volatile function sees the rows that its statement has changed so far
+create table invoice(id int primary key, num int not null unique)
+create function next_num() returns int language sql as 'select coalesce(max(num), 0) + 1 from invoice'
+insert into invoice select g, next_num() from generate_series(1, 3) g
+insert into invoice select id + 10, next_num() from invoice returning num
+update invoice set num = next_num() where id < 3 returning num
+update invoice set num = next_num() from generate_series(11, 12) g where id = g
+merge into invoice using generate_series(20, 21) g on id = g when not matched then insert values (g, next_num())
+update invoice set num = nullif(next_num(), 14)
+update invoice set id = id + 100, num = next_num()
+delete from invoice where num < next_num() - 5
+insert into invoice select 1, next_num() on conflict do nothing
+insert into invoice values (1, 0) on conflict (id) do update set num = next_num() returning num
+select count(*), min(num), max(num) from invoice

@@ -82,6 +82,11 @@ final class Assignments {
                   (i, field) ->
                       field.with(binder.coercion.assigned(field.value(), columns.get(i).type())))
               .sql();
+      // DIRECT inserts each row before it computes the next, but cannot skip duplicates.
+      if (binder.callsVolatileFunction && key.isEmpty() && insert.conflict().isEmpty()) {
+        rows = Sql.of("DIRECT #", rows);
+        binder.readsAfterWriting = true;
+      }
     }
     return Sql.of("(#) ## #", quoted(columns), key, insert.overriding(), rows);
   }

@@ -88,6 +88,7 @@ public final class Binder {
   boolean changesRows;
   boolean locksRows;
   boolean readsAfterWriting;
+  boolean callsVolatileFunction;
   private long work;
 
   private Binder(
@@ -143,6 +144,7 @@ public final class Binder {
             changesRows,
             locksRows,
             readsAfterWriting,
+            callsVolatileFunction,
             parameters.assumed(),
             parameters.expected(),
             definition);

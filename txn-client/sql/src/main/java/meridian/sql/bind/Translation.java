@@ -14,6 +14,7 @@ import meridian.sql.types.Type;
 /// @param columns the result's columns, by PostgreSQL's names; empty if only H2 knows them
 /// @param asOf the argument of AS OF SYSTEM TIME; empty to read current data
 /// @param readsAfterWriting whether H2 may read a table after the statement has written
+/// @param callsVolatileFunction whether a user's function must see the rows changed so far
 /// @param assumed the types of the parameter values on which the text depends, by number
 /// @param expected the types that the parameters' contexts call for, by number
 public record Translation(
@@ -25,6 +26,7 @@ public record Translation(
     boolean changesRows,
     boolean locksRows,
     boolean readsAfterWriting,
+    boolean callsVolatileFunction,
     Map<Integer, Type> assumed,
     Map<Integer, Type> expected,
     Optional<BoundDefinition> definition) {
@@ -36,6 +38,7 @@ public record Translation(
         List.of(),
         Optional.empty(),
         Optional.empty(),
+        false,
         false,
         false,
         false,

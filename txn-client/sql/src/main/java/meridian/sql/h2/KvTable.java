@@ -355,7 +355,7 @@ final class KvTable extends TableBase {
 
   @Override
   public boolean fireRow() {
-    return super.fireRow() || ownTriggers.exist();
+    return super.fireRow() || ownTriggers.exist() || ownTriggers.callsVolatileFunction();
   }
 
   @Override

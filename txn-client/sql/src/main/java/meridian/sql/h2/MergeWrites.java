@@ -12,7 +12,7 @@ import org.h2.value.Value;
 
 /// The writes of `MERGE ... USING` and `UPDATE ... FROM`. H2 changes each row as soon as it has
 /// joined it, so later rows would see the change, and one row could change twice. These writes wait
-/// until the join is complete, unless BEFORE triggers must see them.
+/// until the join is complete, unless BEFORE triggers or functions must see them.
 final class MergeWrites extends WriteStrategy {
   private final List<Runnable> deletes = new ArrayList<>();
   private final List<Runnable> inserts = new ArrayList<>();

@@ -90,14 +90,22 @@ final class TableTriggers {
         : List.of();
   }
 
-  /// Whether BEFORE triggers may change or skip rows. Updated and deleted rows are then written one
-  /// by one, so that each firing sees the earlier ones; H2 would write them all at the end.
+  /// Whether BEFORE triggers or the statement's volatile functions run before each row. Updated and
+  /// deleted rows are then written one by one, so that each call sees the earlier ones; H2 would
+  /// write them all at the end.
   boolean precede(Event event) {
-    return !of(event, true).isEmpty();
+    return !of(event, true).isEmpty() || (event != Event.INSERT && callsVolatileFunction());
+  }
+
+  boolean callsVolatileFunction() {
+    Optional<ClassifiedStatement> plan = engine.triggers().plan();
+    return plan.isPresent()
+        && plan.get().translation().callsVolatileFunction()
+        && !engine.isDefining();
   }
 
   boolean precedeAny() {
-    return enabled().stream().anyMatch(one -> one.source().isBefore());
+    return callsVolatileFunction() || enabled().stream().anyMatch(one -> one.source().isBefore());
   }
 
   /// Converts a row that BEFORE triggers may still complete, so that NOT NULL does not apply yet.
