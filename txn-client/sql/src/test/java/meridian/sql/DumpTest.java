@@ -69,6 +69,7 @@ class DumpTest {
         "create index by_v on t using hash (v)",
         "create index by_prefix on t(v varchar_pattern_ops)",
         "create view v as select m, 'ok'::mood k, '::1'::inet i, id from t",
+        "create view by_array as select array[id, 1] k, count(*) n from t group by array[id, 1]",
         "insert into t(v) values ('a')");
     TableDefinition table = a.unwrap(SqlSession.class).catalog().table("t").orElseThrow();
     assertEquals(

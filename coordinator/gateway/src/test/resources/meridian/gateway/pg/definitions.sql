@@ -286,3 +286,5 @@ create view extremes as select least(c, e) a, greatest('a'::char(3), 'b'::char(3
 table extremes
 create view in_rows as select (j, id) <= ('[2]', 1) x, (email::inet, id) > ('10.0.0.1', 1) y from u
 select pg_get_viewdef('in_rows') like '%''[2]''::jsonb%''10.0.0.1''::inet%'
+create view by_array as select array[id] || 1 x, count(*) from u group by 1 having cardinality(array[id] || 1) > 0 order by (array[id] || 1)[1]
+select pg_get_viewdef('by_array') like '%array_agg%'

@@ -335,7 +335,8 @@ final class Calls {
     Coercion.Unified both = binder.coercion.unify(List.of(first, second));
     Typed value = first.kind() == Kind.BPCHAR ? first : both.values().getFirst();
     Typed other = both.values().getLast();
-    if (value.type().isArray() && !value.has(Sql.Trait.VOLATILE)) {
+    // A dumped grouping key is compared with NULL, and must not double with each reload.
+    if (value.type().isArray() && !value.has(Sql.Trait.VOLATILE) && !second.isNull()) {
       Typed differs =
           binder.arrayKeys.hasElementKeys(value.type())
               ? binder.comparisons.compare("IS DISTINCT FROM", value, other)

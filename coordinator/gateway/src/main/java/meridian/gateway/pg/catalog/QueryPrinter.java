@@ -63,7 +63,9 @@ record QueryPrinter(ExpressionPrinter expressions) {
   }
 
   private String ordered(Query.Ordered query, List<String> labels) {
-    String order = order("\n  ORDER BY ", query.order());
+    String written = order("\n  ORDER BY ", query.order());
+    String order =
+        query.body() instanceof Query.Select select ? withPlainKeys(select, written) : written;
     String body =
         query.body() instanceof Query.Select select
             ? select(select, labels, order)
@@ -93,7 +95,7 @@ record QueryPrinter(ExpressionPrinter expressions) {
               ? Optional.of(labels.get(items.size()))
               : item.alias();
       items.add(
-          expressions.print(item.value())
+          withPlainKeys(select, expressions.print(item.value()))
               + label
                   .filter(
                       name ->
@@ -102,7 +104,7 @@ record QueryPrinter(ExpressionPrinter expressions) {
                   .map(name -> " AS " + Identifiers.quotedIfNeeded(name))
                   .orElse(""));
     }
-    String having = clause("\n HAVING ", select.having());
+    String having = withPlainKeys(select, clause("\n HAVING ", select.having()));
     return "SELECT "
         + (!select.distinctOn().isEmpty()
             ? "DISTINCT ON (" + expressions.list(select.distinctOn()) + ") "
@@ -120,6 +122,19 @@ record QueryPrinter(ExpressionPrinter expressions) {
             select.windows().entrySet(),
             one -> Identifiers.quotedIfNeeded(one.getKey()) + " AS " + window(one.getValue()))
         + clause("\n QUALIFY ", select.qualify());
+  }
+
+  /// Undoes the binder's `ANY_VALUE(key)`. PostgreSQL 15 lacks that aggregate, and its substitute
+  /// is NULL for an array.
+  private String withPlainKeys(Query.Select select, String text) {
+    String plain = text;
+    if (select.groupingSets().size() == 1) {
+      for (Expr key : select.groupingSets().getFirst()) {
+        String printed = expressions.print(key);
+        plain = plain.replace("(array_agg(" + printed + "))[1]", printed);
+      }
+    }
+    return plain;
   }
 
   /// Adds the columns that a grouped primary key determines, because a dump creates views before
