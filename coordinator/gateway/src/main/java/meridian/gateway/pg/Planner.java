@@ -153,12 +153,14 @@ final class Planner implements AutoCloseable {
       throws SQLException {
     List<Value> used = used(statement, values);
     UnsupportedFeatures.checkCommand(statement.nodes());
-    return located(statement, () -> sql.plan(statement.text(), number -> used.get(number - 1)));
+    return canceller.interruptibly(
+        () -> located(statement, () -> sql.plan(statement.text(), number -> used.get(number - 1))));
   }
 
   private CatalogQuery prepareCatalogQuery(EngineStatement statement, List<Value> values)
       throws SQLException {
-    return located(statement, () -> catalog.prepare(statement.nodes(), values));
+    return canceller.interruptibly(
+        () -> located(statement, () -> catalog.prepare(statement.nodes(), values)));
   }
 
   /// The columns of a statement's result; none if it returns no rows.
@@ -185,7 +187,8 @@ final class Planner implements AutoCloseable {
       return prepareCatalogQuery(statement, used(statement, samples)).columns();
     }
     ClassifiedStatement plan = plan(statement, samples);
-    try (PreparedStatement h2 = sql.h2().prepareStatement(plan.h2Sql())) {
+    try (PreparedStatement h2 =
+        canceller.interruptibly(() -> sql.h2().prepareStatement(plan.h2Sql()))) {
       ResultSetMetaData result = h2.getMetaData();
       return result == null ? List.of() : Types.columns(plan.translation().columns(), result);
     }
@@ -315,7 +318,7 @@ final class Planner implements AutoCloseable {
     CatalogQuery query = prepareCatalogQuery(statement, values);
     whenAccepted.run();
     canceller.watch(query.statement());
-    return resultOf(query);
+    return canceller.interruptibly(() -> resultOf(query));
   }
 
   static Result resultOf(CatalogQuery query) throws SQLException {
@@ -352,7 +355,7 @@ final class Planner implements AutoCloseable {
     String text = script.sql();
     PreparedStatement statement = cache.get(text);
     if (statement == null || statement.isClosed()) {
-      statement = driver.prepare(script);
+      statement = canceller.interruptibly(() -> driver.prepare(script));
     }
     if (text.length() <= CACHED_CHARS_MAX) {
       cache.putLast(text, statement);

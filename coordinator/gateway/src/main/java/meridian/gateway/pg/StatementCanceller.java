@@ -19,6 +19,10 @@ final class StatementCanceller {
   private final Deadline grace = new Deadline();
   private volatile Optional<HeapWatchdog.Running> running = Optional.empty();
   private volatile Optional<Statement> target = Optional.empty();
+
+  /// The thread that is within [#interruptibly]. Guarded by this object's monitor.
+  private Optional<Thread> interruptible = Optional.empty();
+
   private Duration timeout = Duration.ZERO;
 
   interface Action {
@@ -74,6 +78,24 @@ final class StatementCanceller {
     check();
   }
 
+  /// Runs work that belongs to no statement of the driver, and commits nothing. Only an interrupt
+  /// stops some functions, such as a regular expression that H2 evaluates while it plans.
+  <T> T interruptibly(SqlSession.Work<T> work) throws SQLException {
+    synchronized (this) {
+      interruptible = Optional.of(Thread.currentThread());
+    }
+    try {
+      return work.run();
+    } finally {
+      synchronized (this) {
+        interruptible = Optional.empty();
+        if (isCancelled()) {
+          var ignored = Thread.interrupted(); // the work may not have consumed the interrupt
+        }
+      }
+    }
+  }
+
   void check() throws SQLException {
     if (isCancelled()) {
       throw error();
@@ -121,6 +143,9 @@ final class StatementCanceller {
       grace.start(GRACE);
     }
     session.abandonWaits(); // a commit, for example, belongs to no JDBC statement
+    synchronized (this) {
+      interruptible.ifPresent(Thread::interrupt);
+    }
     Optional<Statement> statement = target;
     try {
       if (statement.isPresent()) {

@@ -161,6 +161,13 @@ class LimitsTest {
       client.bind("", "", true, List.of(new byte[3]), false);
       assertEquals("1, E 22P03, Z I", client.ask("> E - 0 | S"));
       assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 50; " + ENDLESS));
+      assertEquals(
+          "C SET, E 57014, Z I", // H2 evaluates this constant while it plans
+          client.ask("set statement_timeout = 300; select repeat('a', 40) ~ '^(a+)+\\1b$'"));
+      for (String text : List.of("repeat('a', 40)", "repeat('a', 40) || relname")) {
+        String query = "select 1 from pg_class where " + text + " ~ '^(a+)+\\1#$'";
+        assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 500; " + query));
+      }
       assertEquals("E 0A000, Z I", client.ask("copy t from 'rows.csv'"));
       assertEquals("E 42601, Z I", client.ask("set meridian.reads = sometimes"));
       assertEquals(
