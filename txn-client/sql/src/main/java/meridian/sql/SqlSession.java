@@ -276,6 +276,11 @@ public final class SqlSession implements AutoCloseable {
     engine.usePostgresDefaults(textCast);
   }
 
+  /// Refuses names that are qualified with another database than this.
+  public void setDatabaseName(String name) {
+    engine.setDatabaseName(name);
+  }
+
   /// Sets the consistency of queries outside a transaction, like SET READS.
   public void setReads(String level) throws SQLException {
     dispatcher.setReads(ReadsSetting.parse(level));

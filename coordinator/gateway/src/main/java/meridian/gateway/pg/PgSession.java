@@ -28,6 +28,7 @@ import meridian.sql.catalog.SearchPath;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.h2.internals.QueryCaches;
 import meridian.sql.routine.SessionCall;
+import meridian.sql.syntax.SqlError;
 import org.h2.util.TimeZoneProvider;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
@@ -147,7 +148,11 @@ final class PgSession implements AutoCloseable {
                 activity, warning -> channel.warn(warning, "01000"), transaction::forbidReplay))
         .call(
             () -> {
-              canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
+              try {
+                canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
+              } catch (SqlError invalid) { // the gateway also resolves names outside the binder
+                throw new SQLException(invalid.getMessage(), invalid.state(), invalid);
+              }
               return true;
             });
   }

@@ -83,6 +83,26 @@ class DatabasesTest {
   }
 
   @Test
+  void aNameOfAnotherDatabaseDoesNotReachThisOne() throws Exception {
+    run(admin, "create database test", "create table t(a int)", "insert into t values (1)");
+    for (String sql :
+        new String[] {
+          "select * from test.public.t",
+          "insert into test.public.t values (2)",
+          "delete from test.public.t",
+          "truncate test.public.t",
+          "alter table test.public.t add b int",
+          "create table test.public.u(a int)",
+          "create index on test.public.t(a)",
+          "drop table test.public.t",
+          "drop table if exists test.public.t"
+        }) {
+      assertEquals("0A000", ask(admin, sql), sql);
+    }
+    assertEquals("1", ask(admin, "select * from postgres.public.t"));
+  }
+
+  @Test
   void anUnknownNameOpensTheDefaultDatabaseOnlyUntilAnotherIsCreated() throws Exception {
     try (Connection early = open("shop")) {
       run(early, "create table t(a int)", "insert into t values (1)");

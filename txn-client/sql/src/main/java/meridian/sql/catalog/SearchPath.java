@@ -2,11 +2,14 @@ package meridian.sql.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.syntax.SqlError;
 
 /// Resolves names, given as their dotted parts, to the stored names of a catalog.
 ///
 /// @param schemas the schemas in which to look for an unqualified name; they need not exist
-public record SearchPath(Catalog catalog, List<String> schemas, LetterCase letterCase) {
+/// @param database the only name that may qualify a schema; empty to accept any
+public record SearchPath(
+    Catalog catalog, List<String> schemas, LetterCase letterCase, Optional<String> database) {
   /// How the name of a relation matches one that differs only in letter case.
   public enum LetterCase {
     IGNORED,
@@ -18,11 +21,11 @@ public record SearchPath(Catalog catalog, List<String> schemas, LetterCase lette
   public static final List<String> DEFAULT = List.of(QualifiedName.DEFAULT_SCHEMA);
 
   public SearchPath(Catalog catalog, List<String> schemas) {
-    this(catalog, schemas, LetterCase.IGNORED);
+    this(catalog, schemas, LetterCase.IGNORED, Optional.empty());
   }
 
   public SearchPath in(Catalog other) {
-    return new SearchPath(other, schemas, letterCase);
+    return new SearchPath(other, schemas, letterCase, database);
   }
 
   /// Whether the session has `meridian.conventions = postgres`, which alone requires exact names.
@@ -98,6 +101,11 @@ public record SearchPath(Catalog catalog, List<String> schemas, LetterCase lette
 
   /// The schemas in which a name is looked for.
   public List<String> searched(List<String> name) {
+    if (name.size() > 2 && !database.orElse(name.getFirst()).equals(name.getFirst())) {
+      throw SqlError.unsupported(
+          "the cross-database reference " + String.join(".", name),
+          "connect to the database " + name.getFirst());
+    }
     if (name.size() > 1) {
       return List.of(name.get(name.size() - 2));
     }

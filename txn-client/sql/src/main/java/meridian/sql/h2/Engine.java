@@ -96,6 +96,7 @@ public final class Engine implements AutoCloseable {
 
   private List<String> searchedSchemas = SearchPath.DEFAULT;
   private SearchPath.LetterCase letterCase = SearchPath.LetterCase.IGNORED;
+  private Optional<String> databaseName = Optional.empty();
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
   private SortedMap<String, String> invalid = new TreeMap<>();
@@ -221,7 +222,11 @@ public final class Engine implements AutoCloseable {
   }
 
   public SearchPath searchPath() {
-    return new SearchPath(catalog, searchedSchemas, letterCase);
+    return new SearchPath(catalog, searchedSchemas, letterCase, databaseName);
+  }
+
+  public void setDatabaseName(String name) {
+    databaseName = Optional.of(name);
   }
 
   public void setLetterCase(SearchPath.LetterCase next) {
