@@ -7,6 +7,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
+import meridian.sql.catalog.DatabaseGuard;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.syntax.Control;
@@ -21,7 +22,13 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
     }
     Database kv = session.database();
     try {
-      kv.<Optional<String>, SQLException>transact(tx -> apply(statement, tx)).ifPresent(warnings);
+      kv.<Optional<String>, SQLException>transact(
+              tx -> {
+                Optional<String> warning = apply(statement, tx);
+                DatabaseGuard.update(tx, kv.epoch());
+                return warning;
+              })
+          .ifPresent(warnings);
     } catch (MeridianException failed) {
       throw failed.errorReason() == ErrorReason.PERMISSION_DENIED
           ? new SQLException(

@@ -32,6 +32,7 @@ import meridian.sql.h2.Routines;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
 import org.h2.util.TimeZoneProvider;
@@ -85,6 +86,7 @@ public final class SqlSession implements AutoCloseable {
             : database.at(Isolation.STRICT_SERIALIZABLE);
     this.engine = new Engine();
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
+    engine.setOwnDatabase(new DatabaseQualifiers(kv, engine, id));
     this.known = new CatalogCache(kv, engine);
     this.transaction = new UserTransaction(kv, engine, known, locking);
     this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
@@ -276,9 +278,13 @@ public final class SqlSession implements AutoCloseable {
     engine.usePostgresDefaults(textCast);
   }
 
-  /// Refuses names that are qualified with another database than this.
-  public void setDatabaseName(String name) {
-    engine.setDatabaseName(name);
+  /// Refuses a name, given as its dotted parts, that is qualified with another database.
+  public void requireLocal(List<String> name) throws SQLException {
+    try {
+      engine.searchPath().requireLocal(name);
+    } catch (SqlError foreign) {
+      throw new SQLException(foreign.getMessage(), foreign.state(), foreign);
+    }
   }
 
   /// Sets the consistency of queries outside a transaction, like SET READS.

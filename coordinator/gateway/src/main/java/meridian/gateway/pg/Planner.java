@@ -69,7 +69,6 @@ final class Planner implements AutoCloseable {
     this.warnings = warnings;
     this.whenAccepted = whenAccepted;
     sql.onExecution(whenAccepted);
-    sql.setDatabaseName(session.database());
     sql.usePostgresDefaults(TextCast.class);
     sql.setSessionFacts(session.facts());
   }

@@ -1,6 +1,7 @@
 package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,6 +91,9 @@ class DatabasesTest {
           "select * from test.public.t",
           "insert into test.public.t values (2)",
           "delete from test.public.t",
+          "select test.public.f()",
+          "select 'test.public.t'::regclass",
+          "select pg_get_serial_sequence('test.public.t', 'a')",
           "truncate test.public.t",
           "alter table test.public.t add b int",
           "create table test.public.u(a int)",
@@ -100,6 +104,61 @@ class DatabasesTest {
       assertEquals("0A000", ask(admin, sql), sql);
     }
     assertEquals("1", ask(admin, "select * from postgres.public.t"));
+  }
+
+  @Test
+  void jdbcAcceptsAnyQualifierOnlyUntilADatabaseIsCreated() throws Exception {
+    run(admin, "create table t(a int)", "insert into t values (1)");
+    try (Connection jdbc = DriverManager.getConnection("jdbc:" + server.uri())) {
+      assertEquals("1", ask(jdbc, "select * from test.public.t"));
+      run(admin, "create database test");
+      assertEquals("0A000", ask(jdbc, "delete from test.public.t"));
+      assertEquals("0A000", ask(jdbc, "select * from test.public.t"));
+      assertEquals("1", ask(jdbc, "select * from " + jdbc.getCatalog() + ".public.t"));
+    }
+  }
+
+  @Test
+  void earlierReleasesAreLockedOutWhileASecondDatabaseExists() throws Exception {
+    run(admin, "create table t(a int)", "insert into t values (1)");
+    int unguarded = kv.scan(SqlKeyLayout.definitions()).list().size();
+    var stamp = kv.get(SqlKeyLayout.stamp(1)).orElseThrow();
+    run(admin, "create database one", "create database two", "drop database one");
+    assertEquals(unguarded + 2, kv.scan(SqlKeyLayout.definitions()).list().size());
+    assertNotEquals(stamp, kv.get(SqlKeyLayout.stamp(1)).orElseThrow());
+    assertEquals("1", ask(admin, "select * from t"));
+    run(admin, "drop database two");
+    assertEquals(unguarded, kv.scan(SqlKeyLayout.definitions()).list().size());
+  }
+
+  @Test
+  void anInsertIsRefusedIfItsFunctionWouldMissEarlierRows() throws Exception {
+    run(
+        admin,
+        "create table t(id int primary key, n int)",
+        "create view v as select n from t",
+        "create function f() returns int language sql as 'select coalesce(max(n), 0) + 1 from v'",
+        "create function one() returns int language sql as 'select 1'");
+    for (String rows :
+        new String[] {
+          "select g, f() from generate_series(1, 2) g order by g desc",
+          "select g, f() from generate_series(1, 2) g limit 2",
+          "select g, f() from generate_series(1, 2) g group by g",
+          "select row_number() over (order by g), f() from generate_series(1, 2) g",
+          "select * from (select g, f() from generate_series(1, 2) g) s",
+          "select generate_series(1, 2), f()",
+          "select 1, f() union all select 2, f()",
+          "select g, f() from generate_series(1, 2) g on conflict do nothing"
+        }) {
+      assertEquals("0A000", ask(admin, "insert into t " + rows), rows);
+    }
+    run(
+        admin,
+        "insert into t select g, one() from generate_series(1, 1) g order by g",
+        "insert into t values (2, f()), (3, f())",
+        "insert into t values (4, f()), (5, f()) on conflict (id) do update set n = 0",
+        "insert into t select g, f() from (select g from generate_series(6, 7) g order by g) s");
+    assertEquals("1 2 3 4 5 6 7", ask(admin, "select n from t order by id"));
   }
 
   @Test

@@ -287,3 +287,7 @@ delete from invoice where num < next_num() - 5
 insert into invoice select 1, next_num() on conflict do nothing
 insert into invoice values (1, 0) on conflict (id) do update set num = next_num() returning num
 select count(*), min(num), max(num) from invoice
+insert into invoice values (30, next_num()), (31, next_num()) returning num
+insert into invoice values (30, next_num()), (32, next_num()), (33, next_num()) on conflict (id) do update set num = excluded.num returning num
+insert into invoice select g, next_num() from (select g from generate_series(40, 43) g order by g desc limit 3) s returning id, num
+insert into invoice select a * 100 + b, next_num() from (values (5), (6)) v(a) left join (values (1), (2)) w(b) on true returning num

@@ -83,7 +83,12 @@ final class Assignments {
                       field.with(binder.coercion.assigned(field.value(), columns.get(i).type())))
               .sql();
       // DIRECT inserts each row before it computes the next, but cannot skip duplicates.
-      if (binder.callsVolatileFunction && key.isEmpty() && insert.conflict().isEmpty()) {
+      boolean isDirect = key.isEmpty() && insert.conflict().isEmpty();
+      if (binder.volatileCalls.exist()) {
+        binder.volatileCalls.checkInsert(
+            binder.environment.names().relation(tableName), insert.source().get(), query, isDirect);
+      }
+      if (binder.volatileCalls.exist() && isDirect) {
         rows = Sql.of("DIRECT #", rows);
         binder.readsAfterWriting = true;
       }

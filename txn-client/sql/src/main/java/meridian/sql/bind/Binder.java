@@ -88,7 +88,7 @@ public final class Binder {
   boolean changesRows;
   boolean locksRows;
   boolean readsAfterWriting;
-  boolean callsVolatileFunction;
+  final VolatileCalls volatileCalls = new VolatileCalls();
   private long work;
 
   private Binder(
@@ -144,7 +144,7 @@ public final class Binder {
             changesRows,
             locksRows,
             readsAfterWriting,
-            callsVolatileFunction,
+            volatileCalls.exist(),
             parameters.assumed(),
             parameters.expected(),
             definition);

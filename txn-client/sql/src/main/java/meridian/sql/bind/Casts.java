@@ -85,6 +85,11 @@ final class Casts {
       return binder.domains.checked(written(value, domain.get().base(), isLiteral), domain.get());
     }
     if (name.name().equals("regclass") && !binder.isGateway()) {
+      // H2 would ignore the database in the name.
+      value
+          .literal()
+          .filter(text -> text.indexOf('.') < text.lastIndexOf('.'))
+          .ifPresent(binder::relationIn);
       return binder.typedByH2("(#::REGCLASS)", List.of(value));
     }
     if (name.name().equals("regproc") && !binder.isGateway()) {

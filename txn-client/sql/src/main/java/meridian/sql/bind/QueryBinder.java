@@ -26,6 +26,10 @@ final class QueryBinder {
 
   /// Binds a query whose untyped columns may still get a type from its context.
   BoundQuery bind(Query query, Scope scope) {
+    return binder.volatileCalls.inQuery(() -> bindByKind(query, scope));
+  }
+
+  private BoundQuery bindByKind(Query query, Scope scope) {
     BoundQuery bound =
         switch (query) {
           case Query.Select select ->

@@ -95,13 +95,11 @@ record RoutineCalls(Binder binder) {
   }
 
   private Typed resolved(Expr.Call call, List<Typed> arguments, Supplier<Typed> builtIn) {
-    boolean isQualified = !call.schema().isEmpty();
+    boolean isQualified = !call.qualifier().isEmpty();
+    var name = new ArrayList<>(call.qualifier());
+    name.add(call.name());
     var byCost = new TreeMap<Integer, List<StoredNames.Function>>();
-    for (StoredNames.Function function :
-        binder
-            .environment
-            .names()
-            .functions(isQualified ? List.of(call.schema(), call.name()) : List.of(call.name()))) {
+    for (StoredNames.Function function : binder.environment.names().functions(name)) {
       byCost
           .computeIfAbsent(cost(function.source(), arguments), any -> new ArrayList<>())
           .add(function);
@@ -182,7 +180,9 @@ record RoutineCalls(Binder binder) {
     }
     binder.changesRows |= function.mayWrite() && binder.isIn(Place.STATEMENT);
     binder.readsAfterWriting |= !source.isVolatile();
-    binder.callsVolatileFunction |= source.isVolatile();
+    if (source.isVolatile()) {
+      binder.volatileCalls.add(function);
+    }
     Type type = binder.casts.resolve(typeName(source.result()));
     Typed call = Typed.of(type, "MERIDIAN_ROUTINE(#)", values);
     call = type.isMixedInterval() ? binder.library("interval", type, call) : call.cast(type);

@@ -62,7 +62,10 @@ public interface StoredNames {
   /// A user's function.
   ///
   /// @param mayWrite whether a call may change rows or the schema
-  record Function(String signature, FunctionSource source, boolean mayWrite) {}
+  ///
+  /// @param mayUse tests the stored name of a table
+  record Function(
+      String signature, FunctionSource source, boolean mayWrite, Predicate<String> mayUse) {}
 
   /// Returns the functions that a name can mean.
   List<Function> functions(List<String> name);

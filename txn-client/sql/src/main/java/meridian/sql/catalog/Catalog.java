@@ -232,7 +232,7 @@ public record Catalog(
         counts = counts(row.getValue());
       } else {
         long number = SqlKeyLayout.number(database, row.getKey());
-        if (number > 0) { // the others are the FormatGuard
+        if (number > 0) { // the others are the FormatGuard and the DatabaseGuard
           definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
         }
       }

@@ -117,6 +117,19 @@ public final class CatalogFence {
     return epoch.number() > 0;
   }
 
+  /// Makes each connection to the default database reload at its next use of a table.
+  static void forceReload(Transaction tx, ClusterEpoch epoch) {
+    Catalog stored = Catalog.read(tx);
+    boolean needsFence = stored.version() == 0 && epoch.number() > 0;
+    restamped(
+            stored,
+            stored.all(TableDefinition.class),
+            needsFence ? skippedVersions(epoch) : stored.version() + 1,
+            // A recovery fences only a catalog that has assigned a number.
+            needsFence ? epoch.number() * NUMBER_STEP : Math.max(1, stored.numberLast()))
+        .write(tx, stored);
+  }
+
   /// Raises the fence over definitions that were copied into a recovered store, since open
   /// connections may have cached later versions of them.
   public static void raiseOverCopy(Database kv) {

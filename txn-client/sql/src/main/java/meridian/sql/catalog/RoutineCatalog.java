@@ -40,6 +40,7 @@ public record RoutineCatalog(Catalog catalog) {
   /// Returns the functions that a name can mean. One hides those of later schemas that have the
   /// same parameters.
   public static List<Definition.Routine> visible(SearchPath path, List<String> name) {
+    path.requireLocal(name);
     var all = new RoutineCatalog(path.catalog());
     if (all.functions().isEmpty()) {
       return List.of();
@@ -133,16 +134,43 @@ public record RoutineCatalog(Catalog catalog) {
     if (!function.source().isVolatile() || !visited.add(function.number())) {
       return false;
     }
-    Set<String> own =
-        Lexer.tokens(function.source().body(), Profile.GATEWAY).stream()
-            .filter(Token::isName)
-            .map(token -> token.value().toUpperCase(Locale.ROOT))
-            .collect(Collectors.toSet());
+    Set<String> own = names(function.source().body());
     return !Collections.disjoint(own, words)
         || !Program.of(function.source()).fragments().stream().allMatch(Fragment::isData)
         || functions().stream()
             .filter(other -> own.contains(shortName(other).toUpperCase(Locale.ROOT)))
             .anyMatch(other -> reaches(other, words, visited));
+  }
+
+  /// Whether a call may use a table: directly, or through functions, views or triggers.
+  public boolean mayUse(Definition.Routine function, String table) {
+    Set<String> words = new HashSet<>(names(function.source().body()));
+    for (int known = 0; known < words.size(); ) {
+      known = words.size();
+      for (Definition one : catalog.definitions().values()) {
+        if (one instanceof Definition.Routine other && isAmong(other.name(), words)) {
+          words.addAll(names(other.source().body()));
+        } else if (one instanceof ViewDefinition view && isAmong(view.name(), words)) {
+          words.addAll(names(view.query()));
+        } else if (one instanceof Definition.Trigger trigger && isAmong(trigger.table(), words)) {
+          words.addAll(
+              names(((Definition.Routine) catalog.get(trigger.function())).source().body()));
+        }
+      }
+    }
+    return words.contains("EXECUTE") || isAmong(table, words);
+  }
+
+  private boolean isAmong(String stored, Set<String> words) {
+    return words.contains(stored.toUpperCase(Locale.ROOT))
+        || words.contains(catalog.qualified(stored).name().toUpperCase(Locale.ROOT));
+  }
+
+  private static Set<String> names(String sql) {
+    return Lexer.tokens(sql, Profile.GATEWAY).stream()
+        .filter(Token::isName)
+        .map(token -> token.value().toUpperCase(Locale.ROOT))
+        .collect(Collectors.toSet());
   }
 
   private String shortName(Definition.Routine function) {

@@ -2,14 +2,15 @@ package meridian.sql.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.sql.syntax.SqlError;
 
 /// Resolves names, given as their dotted parts, to the stored names of a catalog.
 ///
 /// @param schemas the schemas in which to look for an unqualified name; they need not exist
-/// @param database the only name that may qualify a schema; empty to accept any
+/// @param database tests whether a name may qualify a schema
 public record SearchPath(
-    Catalog catalog, List<String> schemas, LetterCase letterCase, Optional<String> database) {
+    Catalog catalog, List<String> schemas, LetterCase letterCase, Predicate<String> database) {
   /// How the name of a relation matches one that differs only in letter case.
   public enum LetterCase {
     IGNORED,
@@ -20,8 +21,10 @@ public record SearchPath(
 
   public static final List<String> DEFAULT = List.of(QualifiedName.DEFAULT_SCHEMA);
 
+  public static final Predicate<String> ANY_DATABASE = name -> true;
+
   public SearchPath(Catalog catalog, List<String> schemas) {
-    this(catalog, schemas, LetterCase.IGNORED, Optional.empty());
+    this(catalog, schemas, LetterCase.IGNORED, ANY_DATABASE);
   }
 
   public SearchPath in(Catalog other) {
@@ -99,13 +102,18 @@ public record SearchPath(
     return catalog.schema(schema).isEmpty() ? unused(stored) : stored;
   }
 
-  /// The schemas in which a name is looked for.
-  public List<String> searched(List<String> name) {
-    if (name.size() > 2 && !database.orElse(name.getFirst()).equals(name.getFirst())) {
+  /// Refuses a name that is qualified with another database.
+  public void requireLocal(List<String> name) {
+    if (name.size() > 2 && !database.test(name.getFirst())) {
       throw SqlError.unsupported(
           "the cross-database reference " + String.join(".", name),
           "connect to the database " + name.getFirst());
     }
+  }
+
+  /// The schemas in which a name is looked for.
+  public List<String> searched(List<String> name) {
+    requireLocal(name);
     if (name.size() > 1) {
       return List.of(name.get(name.size() - 2));
     }

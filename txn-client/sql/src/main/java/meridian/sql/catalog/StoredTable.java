@@ -22,7 +22,9 @@ public final class StoredTable {
   ///
   /// @throws IllegalArgumentException if the definition is malformed
   public static Optional<TableDefinition> decode(Key key, Value value) {
-    if (!SqlKeyLayout.definitions().contains(key) || key.equals(SqlKeyLayout.VERSION)) {
+    if (!SqlKeyLayout.definitions().contains(key)
+        || key.equals(SqlKeyLayout.VERSION)
+        || SqlKeyLayout.number(DatabaseId.DEFAULT, key) < 0) {
       return Optional.empty();
     }
     return DefinitionCodec.decode(SqlKeyLayout.number(DatabaseId.DEFAULT, key), value)

@@ -189,6 +189,7 @@ public record CatalogNames(SearchPath path) implements StoredNames {
     return new StoredNames.Function(
         function.signature(),
         function.source(),
-        new RoutineCatalog(path.catalog()).mayWrite(function));
+        new RoutineCatalog(path.catalog()).mayWrite(function),
+        table -> new RoutineCatalog(path.catalog()).mayUse(function, table));
   }
 }

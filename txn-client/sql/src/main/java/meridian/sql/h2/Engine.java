@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import meridian.client.ReadTransaction;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
@@ -96,7 +97,7 @@ public final class Engine implements AutoCloseable {
 
   private List<String> searchedSchemas = SearchPath.DEFAULT;
   private SearchPath.LetterCase letterCase = SearchPath.LetterCase.IGNORED;
-  private Optional<String> databaseName = Optional.empty();
+  private Predicate<String> isOwnDatabase = SearchPath.ANY_DATABASE;
 
   /// The error messages of stored expressions that cannot be compiled, by expression text.
   private SortedMap<String, String> invalid = new TreeMap<>();
@@ -222,11 +223,11 @@ public final class Engine implements AutoCloseable {
   }
 
   public SearchPath searchPath() {
-    return new SearchPath(catalog, searchedSchemas, letterCase, databaseName);
+    return new SearchPath(catalog, searchedSchemas, letterCase, isOwnDatabase);
   }
 
-  public void setDatabaseName(String name) {
-    databaseName = Optional.of(name);
+  public void setOwnDatabase(Predicate<String> isOwn) {
+    isOwnDatabase = isOwn;
   }
 
   public void setLetterCase(SearchPath.LetterCase next) {

@@ -98,18 +98,18 @@ public sealed interface Expr {
   /// @param name in lower case
   /// @param layout for H2's calls with keywords among the arguments, these with `#` for each
   ///   argument
-  /// @param schema empty unless the name is qualified
+  /// @param qualifier the dotted parts before the name
   record Call(
       int at,
       String name,
       List<Expr> arguments,
       Optional<String> layout,
       Clauses clauses,
-      String schema)
+      List<String> qualifier)
       implements Expr {
     public Call(
         int at, String name, List<Expr> arguments, Optional<String> layout, Clauses clauses) {
-      this(at, name, arguments, layout, clauses, "");
+      this(at, name, arguments, layout, clauses, List.of());
     }
 
     public Call(int at, String name, List<Expr> arguments) {

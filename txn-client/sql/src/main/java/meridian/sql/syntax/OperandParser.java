@@ -191,7 +191,7 @@ final class OperandParser {
               plain.arguments(),
               plain.layout(),
               plain.clauses(),
-              name.get(name.size() - 2))
+              List.copyOf(name.subList(0, name.size() - 1)))
           : call;
     }
     in.columnOffsets.add(at);

@@ -33,7 +33,7 @@ record CatalogContext(
   }
 
   ObjectNames names() {
-    return new ObjectNames(contents, values);
+    return new ObjectNames(contents, values, session);
   }
 
   Optional<Definition> definition(long oid) {

@@ -10,10 +10,11 @@ import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.OperandBoundaries;
 import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.SqlSession;
 import meridian.sql.syntax.Identifiers;
 
 /// Converts between the OIDs of objects and their names, under a session's search path.
-record ObjectNames(CatalogContents contents, SessionValues session) {
+record ObjectNames(CatalogContents contents, SessionValues session, SqlSession sql) {
   /// A kind of object: its table, the prefix of that table's columns, and the SQLSTATE if it is
   /// missing.
   enum Category {
@@ -80,6 +81,7 @@ record ObjectNames(CatalogContents contents, SessionValues session) {
       name.add(SqlTree.at(nodes, end).text());
       end += 2;
     } while (SqlTree.has(nodes, end - 1, "."));
+    sql.requireLocal(name);
     if (category != Category.TYPE) {
       return end > nodes.size() || category == Category.FUNCTION
           ? find(category, name)
