@@ -138,6 +138,8 @@ class DatabasesTest {
         "create table t(id int primary key, n int)",
         "create view v as select n from t",
         "create function f() returns int language sql as 'select coalesce(max(n), 0) + 1 from v'",
+        "create view hidden as select g, f() from generate_series(1, 2) g",
+        "create view outermost as select * from hidden",
         "create function one() returns int language sql as 'select 1'");
     for (String rows :
         new String[] {
@@ -146,6 +148,8 @@ class DatabasesTest {
           "select g, f() from generate_series(1, 2) g group by g",
           "select row_number() over (order by g), f() from generate_series(1, 2) g",
           "select * from (select g, f() from generate_series(1, 2) g) s",
+          "select * from outermost",
+          "with s as (select g, f() from generate_series(1, 2) g) select * from s",
           "select generate_series(1, 2), f()",
           "select 1, f() union all select 2, f()",
           "select g, f() from generate_series(1, 2) g on conflict do nothing"
@@ -159,6 +163,17 @@ class DatabasesTest {
         "insert into t values (4, f()), (5, f()) on conflict (id) do update set n = 0",
         "insert into t select g, f() from (select g from generate_series(6, 7) g order by g) s");
     assertEquals("1 2 3 4 5 6 7", ask(admin, "select n from t order by id"));
+    String with = "with s as (select g, f() from generate_series(8, 9) g) ";
+    assertEquals("0A000", ask(admin, with + "insert into t select * from s"));
+
+    run(
+        admin,
+        "create table u(n int)",
+        "create function feed() returns trigger language plpgsql as"
+            + " 'begin insert into t values (new.n + 100, new.n); return new; end'",
+        "create trigger feed before insert on u for each row execute function feed()");
+    assertEquals(
+        "0A000", ask(admin, "insert into u select f() from generate_series(1, 2) limit 2"));
   }
 
   @Test

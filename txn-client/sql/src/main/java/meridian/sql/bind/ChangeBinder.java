@@ -50,7 +50,8 @@ final class ChangeBinder {
     this.change = change;
     this.table = binder.tables.lookUp(change.target());
     this.source = binder.tables.source(change.target());
-    this.outer = new WithBinder(binder, scope).bind(change.with());
+    this.outer =
+        binder.volatileCalls.inQuery(() -> new WithBinder(binder, scope).bind(change.with()));
     this.target = FromBinder.stored(change.target(), table, source);
     this.assignments = new Assignments(binder, change.target().name(), target);
   }

@@ -210,6 +210,11 @@ final class FromBinder {
             .table(table.name())
             .orElseThrow(() -> Scope.noTable(table.name()).at(table.at()));
     binder.storedTables.put(table.at(), found.sql());
+    if (binder.isIn(Place.STATEMENT)) {
+      binder.environment.names().functionsOfView(table.name()).stream()
+          .filter(function -> function.source().isVolatile())
+          .forEach(binder.volatileCalls::addNested);
+    }
     return found;
   }
 

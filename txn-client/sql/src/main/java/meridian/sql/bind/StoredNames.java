@@ -67,6 +67,9 @@ public interface StoredNames {
   record Function(
       String signature, FunctionSource source, boolean mayWrite, Predicate<String> mayUse) {}
 
+  /// Returns the users' functions that reading a relation calls.
+  List<Function> functionsOfView(List<String> name);
+
   /// Returns the functions that a name can mean.
   List<Function> functions(List<String> name);
 

@@ -25,11 +25,16 @@ final class VolatileCalls {
     calls.add(new Call(function, depth != 1));
   }
 
+  /// Adds a call that a view hides.
+  void addNested(StoredNames.Function function) {
+    calls.add(new Call(function, true));
+  }
+
   void noteSetCall() {
     selectsSet |= depth == 1;
   }
 
-  BoundQuery inQuery(Supplier<BoundQuery> binding) {
+  <T> T inQuery(Supplier<T> binding) {
     depth++;
     try {
       return binding.get();

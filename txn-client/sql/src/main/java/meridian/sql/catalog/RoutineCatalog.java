@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -87,11 +88,7 @@ public record RoutineCatalog(Catalog catalog) {
 
   /// Returns a table or a view whose stored SQL calls a function.
   public Optional<Definition.Named> caller(Definition.Routine function) {
-    Predicate<String> calls =
-        sql ->
-            sql.contains(CALL)
-                && Lexer.tokens(sql, Profile.JDBC).stream()
-                    .anyMatch(token -> token.value().equals(function.signature()));
+    Predicate<String> calls = sql -> calls(sql, function);
     return catalog.all(Definition.Named.class).stream()
         .filter(
             one ->
@@ -142,7 +139,8 @@ public record RoutineCatalog(Catalog catalog) {
             .anyMatch(other -> reaches(other, words, visited));
   }
 
-  /// Whether a call may use a table: directly, or through functions, views or triggers.
+  /// Whether a call may use a table, or what its BEFORE triggers write: directly, or through
+  /// functions, views or triggers.
   public boolean mayUse(Definition.Routine function, String table) {
     Set<String> words = new HashSet<>(names(function.source().body()));
     for (int known = 0; known < words.size(); ) {
@@ -158,7 +156,33 @@ public record RoutineCatalog(Catalog catalog) {
         }
       }
     }
-    return words.contains("EXECUTE") || isAmong(table, words);
+    return words.contains("EXECUTE")
+        || isAmong(table, words)
+        || (words.contains("FROM")
+            && triggersOf(table).stream()
+                .filter(trigger -> trigger.isEnabled() && trigger.source().isBefore())
+                .anyMatch(
+                    trigger -> mayWrite((Definition.Routine) catalog.get(trigger.function()))));
+  }
+
+  /// Returns the functions that a view calls, also through other views.
+  public List<Definition.Routine> calledBy(ViewDefinition view) {
+    List<Definition.Routine> functions = functions();
+    List<ViewDefinition> views = new ArrayList<>(List.of(view));
+    for (int i = 0; i < views.size() && !functions.isEmpty(); i++) {
+      catalog.viewsReadBy(views.get(i)).stream()
+          .filter(read -> !views.contains(read))
+          .forEach(views::add);
+    }
+    return functions.stream()
+        .filter(function -> views.stream().anyMatch(one -> calls(one.query(), function)))
+        .toList();
+  }
+
+  private static boolean calls(String storedSql, Definition.Routine function) {
+    return storedSql.contains(CALL)
+        && Lexer.tokens(storedSql, Profile.JDBC).stream()
+            .anyMatch(token -> token.value().equals(function.signature()));
   }
 
   private boolean isAmong(String stored, Set<String> words) {

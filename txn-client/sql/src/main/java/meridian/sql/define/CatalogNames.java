@@ -185,6 +185,13 @@ public record CatalogNames(SearchPath path) implements StoredNames {
     return new RoutineCatalog(path.catalog()).withSignature(signature).map(this::described);
   }
 
+  @Override
+  public List<StoredNames.Function> functionsOfView(List<String> name) {
+    return path.catalog().named(relation(name)).orElse(null) instanceof ViewDefinition view
+        ? new RoutineCatalog(path.catalog()).calledBy(view).stream().map(this::described).toList()
+        : List.of();
+  }
+
   private StoredNames.Function described(Definition.Routine function) {
     return new StoredNames.Function(
         function.signature(),
