@@ -95,6 +95,10 @@ class ChangePausesTest {
   void keysThatASplitMovesWaitASecondAtMostAndOthersDoNot() {
     KeyRange moving = KeyRange.of(Key.utf8(MOVING), Key.utf8("m"));
     ShardId target = LAYOUT.map().nextId();
+    pauseMicros.clear();
+    cluster.run(SECONDS);
+    // A coordinator needs a round trip to learn the new map, in addition to the usual gaps.
+    long limitMicros = pauseMicros.get(STAYING) + 80_000;
     Map<String, Long> pauses =
         pausesAfter(
             new Input.Mapped(
@@ -102,7 +106,9 @@ class ChangePausesTest {
                 SERVERS));
     assertEquals(moving, replica(target).shard().range());
     assertTrue(pauses.get(MOVING) <= SECONDS, pauses::toString);
-    assertTrue(pauses.get(STAYING) <= 80_000, () -> "more than the shortest round trip: " + pauses);
+    assertTrue(
+        pauses.get(STAYING) <= limitMicros,
+        () -> "longer by more than the shortest round trip: " + pauses);
   }
 
   @Test
