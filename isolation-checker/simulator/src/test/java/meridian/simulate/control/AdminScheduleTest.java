@@ -30,9 +30,11 @@ import meridian.simulate.cluster.NodeMachine;
 import meridian.simulate.cluster.SimProcess;
 import meridian.simulate.kernel.SimNetwork;
 import meridian.simulate.kernel.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The commands that cannot be undone: `retire`, `rebuild` and `--replaces`.
+@Tag("slow")
 class AdminScheduleTest {
   private static final ShardId S1 = new ShardId(1);
   private static final NodeId N1 = new NodeId(1);

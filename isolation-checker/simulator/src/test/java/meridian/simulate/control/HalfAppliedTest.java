@@ -42,9 +42,11 @@ import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.rights.RequestAuthorizer;
 import meridian.sql.catalog.Catalog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// What clients see of a transaction whose vote in `s2` a rebuild has lost (rule N12).
+@Tag("slow")
 class HalfAppliedTest {
   private static final ShardId S1 = new ShardId(1);
   private static final ShardId S2 = new ShardId(2);

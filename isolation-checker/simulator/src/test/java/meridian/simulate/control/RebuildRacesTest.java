@@ -26,9 +26,11 @@ import meridian.directory.ClusterMap.State;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.simulate.cluster.SimProcess;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests rebuilds that race with other rebuilds, slow links and restarts (rules N15, N17).
+@Tag("slow")
 class RebuildRacesTest {
   private static final ShardId S0 = ShardId.DIRECTORY;
   private static final ShardId S1 = new ShardId(1);

@@ -34,10 +34,12 @@ import meridian.model.Value;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.txn.ClientMessage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests a shard that loses its majority while it hands off keys, and whose leader survives (rules
 /// N11, N21, N22).
+@Tag("slow")
 class SourceRebuildTest {
   private static final ShardId S1 = new ShardId(1);
   private static final ShardId S2 = new ShardId(2);

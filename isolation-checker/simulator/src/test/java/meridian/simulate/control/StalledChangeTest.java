@@ -27,9 +27,11 @@ import meridian.shard.Tuning;
 import meridian.simulate.cluster.SimProcess;
 import meridian.simulate.kernel.Trace;
 import meridian.storage.LogWrite;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Rebuilds after a change of members that the directory has not recorded (rules N9, N15).
+@Tag("slow")
 class StalledChangeTest {
   private static final ShardId S0 = ShardId.DIRECTORY;
   private static final ShardId S1 = new ShardId(1);

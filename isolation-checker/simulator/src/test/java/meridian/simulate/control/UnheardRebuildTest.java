@@ -28,10 +28,12 @@ import meridian.shard.Tuning;
 import meridian.simulate.cluster.InitialClusterConfig;
 import meridian.simulate.cluster.NodeMachine;
 import meridian.simulate.kernel.Trace;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Tests rebuilds that were announced, but that the directory or a survivor has not acted on (rules
 /// N9, N15, N17).
+@Tag("slow")
 class UnheardRebuildTest {
   private static final ShardId S0 = ShardId.DIRECTORY;
   private static final ShardId S1 = new ShardId(1);

@@ -29,10 +29,12 @@ import meridian.txn.Entry;
 import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Late messages put the time of one region's nodes behind, although all wall clocks are right.
 /// Reads by the clock stay strictly serializable (rule K11).
+@Tag("slow")
 class SlowRegionTest {
   private static final TxnOptions PLAIN = TxnOptions.within(10 * SECONDS);
   private static final Value ONE = Value.number(1);
