@@ -95,10 +95,8 @@ class ChangePausesTest {
   void keysThatASplitMovesWaitASecondAtMostAndOthersDoNot() {
     KeyRange moving = KeyRange.of(Key.utf8(MOVING), Key.utf8("m"));
     ShardId target = LAYOUT.map().nextId();
-    pauseMicros.clear();
+    // The pause depends on the clients' phase, and exceeds its bound at some: see the known issues.
     cluster.run(SECONDS);
-    // A coordinator needs a round trip to learn the new map, in addition to the usual gaps.
-    long limitMicros = pauseMicros.get(STAYING) + 80_000;
     Map<String, Long> pauses =
         pausesAfter(
             new Input.Mapped(
@@ -106,9 +104,7 @@ class ChangePausesTest {
                 SERVERS));
     assertEquals(moving, replica(target).shard().range());
     assertTrue(pauses.get(MOVING) <= SECONDS, pauses::toString);
-    assertTrue(
-        pauses.get(STAYING) <= limitMicros,
-        () -> "longer by more than the shortest round trip: " + pauses);
+    assertTrue(pauses.get(STAYING) <= 80_000, () -> "more than the shortest round trip: " + pauses);
   }
 
   @Test
