@@ -10,11 +10,13 @@ import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.MapRecovery;
 import meridian.directory.MapText;
+import meridian.directory.PendingMemberChanges;
 import meridian.directory.RebuildHistory;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryPlan.Fate;
 import meridian.directory.RecoveryState;
+import meridian.directory.ReplicaPlanner.MembershipOrder;
 import meridian.identity.Epoch;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
@@ -207,6 +209,7 @@ public final class ClusterRecovery {
     if (plan.directory().leader().isEmpty()) {
       admin.repeatDirectoryRebuild();
     }
+    cancelMovesToFencedServers(plan);
     ClusterMap prepared =
         local.change(map -> RecoveryState.prepared(map, host.epoch(), plan, host::isUp));
     if (!prepared.shards().equals(plan.map().shards())
@@ -228,6 +231,31 @@ public final class ClusterRecovery {
     record(survey.losses(plan));
     List<RecoveryPlan.Shard> broken = plan.with(Fate::isRebuilt);
     return broken.isEmpty() ? finish(plan, history, invalidation) : Optional.of(rebuild(broken));
+  }
+
+  /// A move to a fenced server can never finish, and would keep its shard from other changes (rule
+  /// N7). A rebuild ends such a move too. The recovery continues if a shard does not answer, since
+  /// a fenced server cannot catch up, and so cannot become a member.
+  private void cancelMovesToFencedServers(RecoveryPlan plan) throws ChangeRefusedException {
+    List<ShardId> intact =
+        plan.with(Fate.INTACT::equals).stream().map(RecoveryPlan.Shard::id).toList();
+    admin.await(
+        () -> {
+          ClusterMap map = local.map();
+          List<MembershipOrder> expiring =
+              fenced().stream()
+                  .filter(node -> node.state() != ClusterMap.State.RETIRED)
+                  .flatMap(node -> PendingMemberChanges.expiring(map, node.id()).stream())
+                  .filter(order -> intact.contains(order.shard()))
+                  .distinct()
+                  .toList();
+          for (MembershipOrder order : expiring) {
+            List<NodeId> members = map.shard(order.shard()).orElseThrow().members();
+            local.order(new MembershipOrder(order.shard(), order.present(), members));
+            local.order(order);
+          }
+          return expiring.isEmpty();
+        });
   }
 
   private boolean isRecovering() {

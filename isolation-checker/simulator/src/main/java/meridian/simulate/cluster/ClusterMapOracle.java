@@ -71,14 +71,19 @@ public final class ClusterMapOracle {
   }
 
   /// Checks that no pending membership change adds a retired server, which a late copy of the
-  /// request would make a voter again (rule N7).
+  /// request would make a voter again (rule N7). A shard whose majority a recovery has retired
+  /// chooses nothing before its rebuild, which ends all its requests.
   private void checkNotOrdered(NodeId server, ClusterMap map) {
     for (PaxosMessage.ChangeMembers order : orders) {
       var newestMembers = cluster.oracles().chosenLog().configurations(order.shard()).lastEntry();
+      List<NodeId> members = newestMembers.getValue();
+      long remaining = members.stream().filter(any -> !retired(map).contains(any)).count();
       boolean isOpen =
-          map.shard(order.shard()).isPresent() && order.present() >= newestMembers.getKey();
+          map.shard(order.shard()).isPresent()
+              && order.present() >= newestMembers.getKey()
+              && remaining > members.size() / 2;
       Invariant.check(
-          !isOpen || !order.members().contains(server) || newestMembers.getValue().contains(server),
+          !isOpen || !order.members().contains(server) || members.contains(server),
           "%s is retired while %s is open",
           server,
           order);

@@ -19,13 +19,17 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.control.ClusterRecovery;
+import meridian.directory.ClusterMap;
+import meridian.directory.PendingMemberChanges;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryPlan;
 import meridian.directory.RecoveryState;
+import meridian.directory.ReplicaPlanner;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
+import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -170,6 +174,35 @@ class PlannedRecoveryTest {
           operator.pause(3 * SECONDS);
           assertEquals(Optional.empty(), step(operator, LOST.subList(0, 1)));
           operator.restart(LOST);
+        });
+  }
+
+  /// N7: s1 keeps its majority, and s2 loses it.
+  @Test
+  void movesToAFencedServerEnd() {
+    play(
+        (cluster, operator) -> {
+          NodeId member = operator.join(new RegionId("r1"));
+          NodeId target = operator.join(new RegionId("r3"));
+          StalledChangeTest.move(operator, S2, List.of(SURVIVOR, member));
+          ClusterMap.Shard before = operator.map().shard(S1).orElseThrow();
+          cluster.remove(target);
+          for (ShardId id : List.of(S1, S2)) {
+            ClusterMap.Shard shard = operator.map().shard(id).orElseThrow();
+            List<NodeId> next =
+                shard.members().stream().map(any -> any.equals(SURVIVOR) ? target : any).toList();
+            var move = new ReplicaPlanner.MembershipOrder(id, shard.configuration(), next);
+            operator.retryUntilDone("a move", SimOperator.ordering(_ -> List.of(move)));
+          }
+          cluster.remove(member);
+          operator.pause(3 * SECONDS);
+
+          new RecoveryEpisode(cluster, operator, List.of(member, target)).recover(() -> {});
+
+          ClusterMap.Shard after = operator.map().shard(S1).orElseThrow();
+          assertEquals(before.members(), after.members());
+          assertEquals(before.configuration() + 1, after.configuration());
+          assertEquals(List.of(), PendingMemberChanges.expiring(operator.map(), target));
         });
   }
 
