@@ -49,5 +49,5 @@ def ratio(ours, theirs):
 
 
 def table(head, rows):
-    lines = ["| " + " | ".join(map(str, row)) + " |" for row in [head, *rows]]
+    lines = ["|" + "|".join(map(str, row)) + "|" for row in [head, *rows]]
     return "\n".join([lines[0], "|---" * len(head) + "|", *lines[1:]])

@@ -56,7 +56,7 @@ class BenchmarksScriptTest {
     checkout.run(0, ".ci/benchmarks large-data && .ci/benchmarks large-data");
     assertEquals(4, checkout.takeCalls().size());
     String page = Files.readString(checkout.root().resolve("docs/benchmarks.md"));
-    assertTrue(page.contains("| gets per second | 3,000 (1,000–4,000) |"), page);
+    assertTrue(page.contains("|gets per second|3,000 (1,000–4,000)|"), page);
     assertTrue(page.contains(checkout.run(0, "git rev-parse --short=9 HEAD").strip()), page);
 
     assertTrue(checkout.run(1, "touch code; .ci/benchmarks large-data").contains("uncommitted"));

@@ -153,7 +153,7 @@ class ConfigurationPageTest {
 
   private void check(String block, String descriptions) throws IOException {
     assertEquals(List.of(), complaints);
-    var table = new StringBuilder("| Key | Default | Description |\n|---|---|---|\n");
+    var table = new StringBuilder("|Key|Default|Description|\n|---|---|---|\n");
     for (String line : descriptions.lines().toList()) {
       String[] fields = line.split(" \\| ", -1);
       String value = defaults.remove(fields[0]);
@@ -161,7 +161,7 @@ class ConfigurationPageTest {
       if (List.of("", "[]", "none").contains(value)) {
         value = fields.length > 2 ? fields[2] : "";
       }
-      table.append("| `%s` | %s | %s |\n".formatted(fields[0], value, fields[1]));
+      table.append("|`%s`|%s|%s|\n".formatted(fields[0], value, fields[1]));
     }
     assertEquals(Map.of(), defaults, "describe these keys in this test");
     GeneratedPage.check("docs/reference/configuration.md", block, table.toString());
