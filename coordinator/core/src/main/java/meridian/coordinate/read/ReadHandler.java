@@ -61,6 +61,9 @@ public final class ReadHandler {
     NodeId to = NodeId.NONE;
     int tries;
 
+    /// The replicas that have refused their last copy of the request.
+    final TreeSet<NodeId> refusedBy = new TreeSet<>();
+
     /// The number of refusals so far, which determines the backoff.
     int refusals;
 
@@ -328,6 +331,7 @@ public final class ReadHandler {
     ask.to = target(ask, now);
     ask.tries++;
     ask.awaitsLeader = false;
+    ask.refusedBy.remove(ask.to);
     ask.position = largeReplies.nextPosition();
     InFlightRead.ShardReadRequest q = ask.question;
     callWitnesses(id, ask, now, out);
@@ -477,6 +481,11 @@ public final class ReadHandler {
   private void take(
       PendingShardRead ask, CoordinatorMessage.ReadReply reply, Now now, Effects out) {
     asked.remove(reply.id());
+    if (!ask.isSnapshot()) {
+      // Only now is it clear that these replicas were at fault. All refuse keys that are migrating,
+      // and the nearest must remain the first choice for other keys (rule S17).
+      ask.refusedBy.forEach(node -> router.refused(reply.shard(), node, now.monotonicMicros()));
+    }
     if (reply.turns().waitedMicros() > 0) {
       turnWaits++;
       turnWaitedMicros += reply.turns().waitedMicros();
@@ -539,8 +548,9 @@ public final class ReadHandler {
     PendingShardRead ask = asked.get(m.id());
     if (ask != null && ask.to.equals(from)) {
       if (m.shard().equals(ShardId.DIRECTORY)) {
-        router.refusedDirectory(from, now.monotonicMicros());
+        router.refused(m.shard(), from, now.monotonicMicros());
       }
+      ask.refusedBy.add(from);
       askLater(ask, TICK_MICROS, now);
       if (m.isDamage()) {
         onDamage(ask, from, m.isUnrepairable(), now, out);
@@ -672,7 +682,7 @@ public final class ReadHandler {
         ask(id, ask, now, out);
       } else if (!largeReplies.delays(ask.fetch, ask.to, ask.position)
           && now.monotonicMicros() >= ask.nextMicros) {
-        if (!ask.isSnapshot()) {
+        if (!ask.isSnapshot() && !ask.refusedBy.contains(ask.to)) {
           router.slow(ask.to, now.monotonicMicros() + ReplicaProber.AVOID_MICROS);
         }
         silent.probe(ask.question.shard().id(), ask.to, now, out);

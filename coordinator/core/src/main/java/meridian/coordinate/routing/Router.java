@@ -29,7 +29,7 @@ public final class Router {
 
   /// How long a node that refused a directory read is tried last. Exceeds the time to read the
   /// whole map.
-  private static final long REFUSED_MICROS = 10_000_000;
+  private static final long DIRECTORY_REFUSED_MICROS = 10_000_000;
 
   /// The cluster's initial layout. It supplies the quorum size of groups that have never changed
   /// their members.
@@ -71,9 +71,9 @@ public final class Router {
   /// Servers that have been silent for too long. Requests avoid them like those that are down.
   private Set<NodeId> unreachable = Collections.emptySortedSet();
 
-  /// For each node that refused a directory read, the time until which it is tried last for such
-  /// reads.
-  private final Map<NodeId, Long> refusedUntilMicros = new TreeMap<>();
+  /// For each node that refused a read of a shard, the time until which it is tried last for that
+  /// shard.
+  private final Map<ShardId, Map<NodeId, Long>> refusedUntilMicros = new TreeMap<>();
 
   /// @param distances the initially known round-trip times in microseconds; other nodes are tried
   ///   last until they have been measured
@@ -110,6 +110,7 @@ public final class Router {
     present = present.mergedWith(newer, directoryMembers);
     servers = Collections.emptySortedSet();
     byDistance.clear();
+    refusedUntilMicros.keySet().removeIf(shard -> replicas(shard).isEmpty());
   }
 
   /// Forgets all migrations if the directory was rebuilt since the last call, since they may be
@@ -271,7 +272,9 @@ public final class Router {
   /// that are down.
   public List<NodeId> nearest(ShardId shard, long nowMicros) {
     List<NodeId> near = byDistance.computeIfAbsent(shard, this::byDistance);
-    boolean hasRefusals = shard.equals(ShardId.DIRECTORY) && !refusedUntilMicros.isEmpty();
+    Map<NodeId, Long> refused =
+        refusedUntilMicros.getOrDefault(shard, Collections.emptySortedMap());
+    boolean hasRefusals = !refused.isEmpty();
     if (slowUntilMicros.isEmpty() && silentUntilMicros.isEmpty() && !hasRefusals && !isAnyDown()) {
       return near;
     }
@@ -279,8 +282,8 @@ public final class Router {
     order.sort(Comparator.comparing(node -> slowUntilMicros.getOrDefault(node, 0L) > nowMicros));
     order.sort(Comparator.comparing(node -> silentUntilMicros.getOrDefault(node, 0L) > nowMicros));
     if (hasRefusals) {
-      refusedUntilMicros.values().removeIf(until -> until <= nowMicros);
-      order.sort(Comparator.comparing(refusedUntilMicros::containsKey));
+      refused.values().removeIf(until -> until <= nowMicros);
+      order.sort(Comparator.comparing(refused::containsKey));
     }
     order.sort(Comparator.comparing(this::isDown));
     return order;
@@ -345,12 +348,16 @@ public final class Router {
     silentUntilMicros.put(node, untilMicros);
   }
 
-  /// Makes directory reads try a node last after it has refused one, since it may no longer be a
-  /// directory member. Only the cluster map can confirm that, and fetching the map itself takes
-  /// several directory reads. If each of those tried this node first, the fetch could time out
-  /// (rule C10).
-  public void refusedDirectory(NodeId node, long nowMicros) {
-    refusedUntilMicros.put(node, nowMicros + REFUSED_MICROS);
+  /// Makes a shard's reads try a node last after it has refused one. The node keeps its rank for
+  /// other shards.
+  ///
+  /// For the directory, the node may no longer be a member. Only the cluster map can confirm that,
+  /// and fetching the map itself takes several directory reads. If each of those tried this node
+  /// first, the fetch could time out (rule C10).
+  public void refused(ShardId shard, NodeId node, long nowMicros) {
+    long micros =
+        shard.equals(ShardId.DIRECTORY) ? DIRECTORY_REFUSED_MICROS : ReplicaProber.AVOID_MICROS;
+    refusedUntilMicros.computeIfAbsent(shard, _ -> new TreeMap<>()).put(node, nowMicros + micros);
   }
 
   public void answered(NodeId node) {

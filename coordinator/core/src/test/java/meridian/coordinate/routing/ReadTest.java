@@ -316,6 +316,34 @@ class ReadTest {
     assertEquals(before, router.nearest(LOW, 50));
   }
 
+  /// S17: all replicas refuse keys that are migrating, which must not send other reads far away.
+  @Test
+  void aReplicaThatRefusesIsAskedLastOnlyForItsShardAndOnceAnotherHasAnswered() {
+    NodeId nearest = firstAskedFor("b");
+    NodeId nearestOfOtherShard = firstAskedFor("k");
+    read(Reading.Mode.NEAREST, range("b", "c", 0, false));
+    var request = (ParticipantMessage.ReadRequest) requests().getFirst().message();
+    fixture.from(nearest, new CoordinatorMessage.ReadRefused(LOW, request.id(), "not yet"));
+    fixture.pass(40_000);
+    Effects.Send retry = requests().getFirst();
+    assertEquals(nearest, firstAskedFor("d"));
+
+    reply(retry, false);
+
+    assertNotEquals(nearest, firstAskedFor("d"));
+    assertEquals(nearestOfOtherShard, firstAskedFor("k"));
+    fixture.pass(ReplicaProber.AVOID_MICROS);
+    assertEquals(nearest, firstAskedFor("d"));
+  }
+
+  private NodeId firstAskedFor(String key) {
+    List<Reading.Range> ranges = List.of(range(key, key + "~", 0, false));
+    fixture.from(CLIENT, new ClientMessage.Read(2, ranges, Reading.Mode.NEAREST, 3_000_000));
+    Effects.Send first = requests().getFirst();
+    reply(first, false);
+    return first.to();
+  }
+
   /// A hundred values of 1 MiB exceed the message limit. However much the shards return, the client
   /// gets only the first values and requests the rest.
   @Test

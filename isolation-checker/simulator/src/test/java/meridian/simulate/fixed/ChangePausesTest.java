@@ -26,6 +26,8 @@ import meridian.txn.TxnEnd;
 import meridian.txn.TxnOptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How long clients wait for a split or a change of members, in simulated time: regions are 80 to
 /// 120 ms apart, and 64 clients each add to two keys of different shards. Coordinators hear nothing
@@ -40,6 +42,7 @@ class ChangePausesTest {
       new ThreeRegions(2, Tuning.DEFAULT.withFastPath(FastPathSettings.NEAREST), ClockBound.NONE);
   private final Map<String, Long> lastMicros = new TreeMap<>();
   private final Map<String, Long> pauseMicros = new TreeMap<>();
+  private final Map<String, Long> latencyMicros = new TreeMap<>();
   private int keys;
 
   ChangePausesTest() {
@@ -52,6 +55,7 @@ class ChangePausesTest {
 
   private void transfer(int place, String prefix) {
     int number = keys++;
+    long beganMicros = cluster.world.nowMicros();
     cluster.transact(
         place,
         TxnOptions.within(5 * SECONDS),
@@ -62,6 +66,7 @@ class ChangePausesTest {
                 left -> attempt.add(Key.utf8("z" + number), 1, right -> attempt.commit())),
         result -> {
           assertInstanceOf(TxnEnd.Committed.class, result.end());
+          latencyMicros.merge(prefix, cluster.world.nowMicros() - beganMicros, Math::max);
           note(prefix);
           transfer(place, prefix);
         });
@@ -77,6 +82,7 @@ class ChangePausesTest {
   /// key prefix.
   private Map<String, Long> pausesAfter(Input told) {
     pauseMicros.clear();
+    latencyMicros.clear();
     SERVERS.forEach(server -> cluster.world.machine(server).arrive(told));
     cluster.run(3 * SECONDS);
     List.of(STAYING, MOVING).forEach(this::note);
@@ -90,13 +96,13 @@ class ChangePausesTest {
         .orElseThrow();
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(longs = {0, SECONDS / 2, SECONDS})
   @Tag("slow")
-  void keysThatASplitMovesWaitASecondAtMostAndOthersDoNot() {
+  void keysThatASplitMovesWaitASecondAtMostAndOthersDoNot(long delayMicros) {
     KeyRange moving = KeyRange.of(Key.utf8(MOVING), Key.utf8("m"));
     ShardId target = LAYOUT.map().nextId();
-    // The pause depends on the clients' phase, and exceeds its bound at some: see the known issues.
-    cluster.run(SECONDS);
+    cluster.run(delayMicros); // The pause depends on the clients' phase.
     Map<String, Long> pauses =
         pausesAfter(
             new Input.Mapped(
@@ -105,6 +111,8 @@ class ChangePausesTest {
     assertEquals(moving, replica(target).shard().range());
     assertTrue(pauses.get(MOVING) <= SECONDS, pauses::toString);
     assertTrue(pauses.get(STAYING) <= 80_000, () -> "more than the shortest round trip: " + pauses);
+    assertTrue(
+        latencyMicros.get(STAYING) <= 150_000, () -> "a second round trip: " + latencyMicros);
   }
 
   @Test
