@@ -5,6 +5,12 @@ import os
 import subprocess
 from pathlib import Path
 
+import qualification
+
+_SOURCES = (".", f":!{qualification.FILE.parent}")
+# A change of the manual does not invalidate a qualification.
+_PRODUCT = (*_SOURCES, ":!docs", ":!README.md")
+
 
 def commit_count() -> int:
     count = _git("rev-list", "--count", "HEAD")
@@ -27,15 +33,25 @@ def changed_paths() -> list[str]:
 
 def fingerprint() -> str:
     """Identifies the sources, including uncommitted changes, and the allowed skips."""
-    tracked = _git("rev-parse", "HEAD^{tree}") + _git("diff", "--binary", "HEAD")
+    tracked = _git("ls-files", "-s", *_SOURCES) + _git("diff", "--binary", *_SOURCES)
     digest = hashlib.sha256(os.fsencode(tracked + os.environ.get("CI_MAY_SKIP", "")))
     for path in filter(os.path.isfile, _untracked()):
         digest.update(os.fsencode(path) + Path(path).read_bytes())
     return digest.hexdigest()[:16]
 
 
+def product_commit() -> str:
+    """The last commit that changed more than the manual and the qualification's record."""
+    return _git("log", "-1", "--format=%H", "--", *_PRODUCT)[:9]
+
+
+def has_changed_product() -> bool:
+    return bool(_git("status", "--porcelain", "--", *_PRODUCT))
+
+
 def _untracked() -> list[str]:
-    return _git("ls-files", "-z", "--others", "--exclude-standard").split("\0")[:-1]
+    listed = _git("ls-files", "-z", "--others", "--exclude-standard", *_SOURCES)
+    return listed.split("\0")[:-1]
 
 
 def _commit(name: str) -> str:

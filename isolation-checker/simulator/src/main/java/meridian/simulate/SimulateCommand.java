@@ -7,12 +7,16 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import meridian.entry.Period;
 import meridian.exit.ExitCode;
 import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
 import meridian.simulate.control.ControlSimulation;
+import meridian.simulate.fault.CoveragePoint;
+import meridian.simulate.fault.FeatureCoveragePoint;
+import meridian.simulate.federation.FederatedCoveragePoint;
 import meridian.simulate.federation.FederatedLatency;
 import meridian.simulate.federation.FederatedSimulation;
 import meridian.simulate.fixed.Simulation;
@@ -153,6 +157,11 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(names = "--trace", description = "Print every event (of one seed).")
   private boolean trace;
 
+  @Option(
+      names = "--coverage-points",
+      description = "Only list the counters of --json that a long campaign should reach.")
+  private boolean listsCoveragePoints;
+
   @Option(names = "--json", description = "Print one JSON object per run.")
   private boolean json;
 
@@ -193,6 +202,11 @@ public final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     check();
+    if (listsCoveragePoints) {
+      coveragePoints().forEach(spec.commandLine().getOut()::println);
+      spec.commandLine().getOut().flush();
+      return ExitCode.OK;
+    }
     if (isLarge) {
       return runLarge(spec.commandLine().getOut());
     }
@@ -206,6 +220,14 @@ public final class SimulateCommand implements Callable<Integer> {
       code = code == 0 ? run(range, sizes, out) : code;
     }
     return code;
+  }
+
+  private Stream<String> coveragePoints() {
+    return federation.isPresent()
+        ? Stream.of(FederatedCoveragePoint.values()).map(FederatedCoveragePoint::label)
+        : Stream.concat(
+            Stream.of(CoveragePoint.values()).map(CoveragePoint::label),
+            Stream.of(FeatureCoveragePoint.values()).map(FeatureCoveragePoint::label));
   }
 
   private int run(Seeds range, Optional<Simulation.Electors> sizes, PrintWriter out) {

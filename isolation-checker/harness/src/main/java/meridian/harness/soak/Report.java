@@ -90,7 +90,7 @@ record Report(
                   row.standing().word,
                   shortened(row.remark())));
     }
-    long all = commits.isEmpty() ? 0 : commits.getLast().count;
+    long all = commitCount();
     return text.append(
             String.format(
                 Locale.ROOT,
@@ -110,10 +110,15 @@ record Report(
     return remark.length() > REMARK_MAX ? remark.substring(0, REMARK_MAX) + " ..." : remark;
   }
 
+  private long commitCount() {
+    return commits.isEmpty() ? 0 : commits.getLast().count;
+  }
+
   private String json() {
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("seconds", seconds);
     json.put("stopped", isStopped);
+    json.put("commits", commitCount());
     json.put("standing", standing().name().toLowerCase(Locale.ROOT));
     json.put("rows", rows.stream().map(SoakCheckResult::asJson).toList());
     json.put(

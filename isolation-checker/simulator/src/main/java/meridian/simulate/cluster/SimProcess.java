@@ -65,6 +65,7 @@ import meridian.server.host.LeaseExpiryTask;
 import meridian.server.host.NodeView;
 import meridian.server.host.ReplacedServerResolver;
 import meridian.shard.RecoveredStores;
+import meridian.simulate.fault.FeatureCoveragePoint;
 import meridian.simulate.kernel.Machine;
 import meridian.simulate.kernel.SeededRandom;
 import meridian.simulate.oracle.ReplicaStateOracle;
@@ -623,7 +624,11 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
 
   /// Does the work of `admin finish-upgrade`.
   public void finishUpgrade() throws ChangeRefusedException {
+    boolean isUpgrading = !isInUse(Feature.NEWEST_VERSION);
     refuseIf(peer.ask(Gatekeeper::finishUpgrade));
+    if (isUpgrading && cluster.profile() == ClusterProfile.UPGRADING) {
+      cluster.world().tally().count(FeatureCoveragePoint.UPGRADE_FINISHED.label());
+    }
   }
 
   private static void refuseIf(Optional<String> complaint) throws ChangeRefusedException {

@@ -17,6 +17,7 @@ import meridian.simulate.cluster.ConvergenceChecks;
 import meridian.simulate.cluster.NodeMachine;
 import meridian.simulate.cluster.SimDataDirectory;
 import meridian.simulate.cluster.SimProcess;
+import meridian.simulate.fault.FeatureCoveragePoint;
 import meridian.simulate.kernel.SeededRandom;
 
 /// An operator's `admin recover --apply`. Each step goes to a random survivor. Between the steps,
@@ -90,6 +91,7 @@ final class RecoveryEpisode {
         });
     restartCoordinator();
     cluster.count("recovery");
+    cluster.world().tally().count(FeatureCoveragePoint.RECOVERY_FINISHED.label());
     return operator.retryUntilDone("the report", server -> on(server).report());
   }
 

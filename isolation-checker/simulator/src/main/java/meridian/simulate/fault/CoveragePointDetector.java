@@ -69,6 +69,13 @@ public final class CoveragePointDetector implements Observer {
 
   private void entriesSent(PaxosMessage.Accept m, NodeId leader) {
     m.entries().forEach(entry -> of(entry).ifPresent(mark -> reached(mark, leader)));
+    for (LogEntry entry : m.entries()) {
+      // Only a leader's own expiry has no coordinator.
+      if (entry.command() instanceof Command.Yes yes
+          && yes.part().coordinator().equals(NodeId.NONE)) {
+        world.tally().count(FeatureCoveragePoint.KEY_EXPIRED.label());
+      }
+    }
     LogWrite.Cut cut = cutsOf(leader).get(m.shard());
     long slot = m.slotPrev() + 1;
     if (cut != null

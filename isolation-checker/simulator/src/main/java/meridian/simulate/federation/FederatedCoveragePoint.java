@@ -44,7 +44,7 @@ public enum FederatedCoveragePoint {
 
   private final String label = name().toLowerCase(Locale.ROOT).replace('_', ' ');
 
-  String label() {
+  public String label() {
     return label;
   }
 

@@ -24,13 +24,13 @@ import meridian.model.Timestamp;
 import meridian.simulate.cluster.AdminCommandSender;
 import meridian.simulate.cluster.SimulatedCluster;
 import meridian.simulate.fault.DisruptionKind;
+import meridian.simulate.fault.FeatureCoveragePoint;
 import meridian.simulate.kernel.SeededRandom;
 
 /// Continuously backs up all keys through a change feed. The reader pauses for longer than shards
 /// normally retain history, so the feed must prevent its collection (rule W13). Restores to random
 /// times must match the logs.
 public final class ContinuousBackup {
-  static final String RESTORES = "restores checked";
   private static final String FEED = "backup";
   private static final long SECONDS = 1_000_000;
   private static final int RESTORES_PER_RUN = 3;
@@ -183,7 +183,7 @@ public final class ContinuousBackup {
       } catch (IOException failure) {
         throw new UncheckedIOException(failure);
       }
-      cluster.world().tally().count(RESTORES);
+      cluster.world().tally().count(FeatureCoveragePoint.FEED_RESTORED.label());
     }
   }
 

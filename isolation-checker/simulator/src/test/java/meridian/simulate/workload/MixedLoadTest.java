@@ -14,6 +14,7 @@ import meridian.simulate.cluster.SimStores;
 import meridian.simulate.control.ControlCluster;
 import meridian.simulate.control.ControlPlan;
 import meridian.simulate.control.SimOperator;
+import meridian.simulate.fault.FeatureCoveragePoint;
 import meridian.simulate.fixed.Simulation;
 import meridian.simulate.kernel.Trace;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,7 @@ class MixedLoadTest {
         1,
         _ -> Simulation.run(runs.next(), Optional.empty()),
         Seeds.reached(
-            ContinuousBackup.RESTORES,
+            FeatureCoveragePoint.FEED_RESTORED.label(),
             RepeatedRequests.ANSWERED,
             GatewayLocks.FENCED_WRITES,
             LeaseHolder.RENEWED,
