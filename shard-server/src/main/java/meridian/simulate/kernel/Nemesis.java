@@ -3,6 +3,7 @@ package meridian.simulate.kernel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.DiskSpaceLevel;
@@ -22,6 +23,7 @@ public final class Nemesis {
 
   private final World world;
   private final Consumer<Fault.Rot> rot;
+  private Predicate<Fault> isTolerable = _ -> true;
   private final List<Active> active = new ArrayList<>();
 
   /// Creates a fault injector for a simulation.
@@ -37,8 +39,16 @@ public final class Nemesis {
     plan.forEach(strike -> world.at(strike.atMicros(), () -> begin(strike.fault())));
   }
 
+  /// From now on, omits the faults that fail a test at their start.
+  public void restrictTo(Predicate<Fault> tolerable) {
+    isTolerable = tolerable;
+  }
+
   /// Begins a fault now.
   public void begin(Fault fault) {
+    if (!isTolerable.test(fault)) {
+      return;
+    }
     world.tally().count("fault: " + fault.kind());
     world
         .trace()

@@ -59,6 +59,7 @@ final class FaultScheduler {
     }
     this.backgroundNetworkFaults = faults.backgroundNetworkFaults(plan.everyone());
     this.nemesis = new Nemesis(world, cluster::rot);
+    nemesis.restrictTo(new LastCopyGuard(cluster));
     this.messageFaults = cluster.messageFaults();
     this.targetedFaults = new TargetedFaults(world, plan, nemesis, messageFaults);
     world.observe(new CoveragePointDetector(world, targetedFaults::reached));
