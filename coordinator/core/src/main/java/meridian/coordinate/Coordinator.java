@@ -30,6 +30,7 @@ import meridian.coordinate.read.SnapshotKeepAlive;
 import meridian.coordinate.read.TurnRouter;
 import meridian.coordinate.read.TurnStats;
 import meridian.coordinate.routing.CoordinatorLimits;
+import meridian.coordinate.routing.CrossingMeter;
 import meridian.coordinate.routing.DirectorySearch;
 import meridian.coordinate.routing.LoadReporter;
 import meridian.coordinate.routing.ReplicaProber;
@@ -80,6 +81,7 @@ public final class Coordinator implements Node {
   private final TurnRouter turns;
   private final Watches watches;
   private final LoadReporter load;
+  private final CrossingMeter crossings;
   private final CommitWait commitWait;
   private final SnapshotKeepAlive keeper;
   private final VoteRequester canvass;
@@ -113,6 +115,7 @@ public final class Coordinator implements Node {
     this.router = router;
     this.unreachable = new UnreachableShards(self, router);
     this.load = new LoadReporter(self, router);
+    this.crossings = new CrossingMeter(router);
     this.turns = new TurnRouter(router, !isFederated);
     this.keeper = new SnapshotKeepAlive(router);
     this.search = new DirectorySearch(self, router);
@@ -256,6 +259,7 @@ public final class Coordinator implements Node {
           i,
           withoutLostSnapshot(
               withEpochOfOutcome(withoutUnprovenAbort(withHolderAlias(replies.get(i))))));
+      replies.set(i, crossings.measured(replies.get(i), now));
       shedder.sent(replies.get(i), now);
       batcher.sent(replies.get(i), now);
     }
@@ -326,6 +330,7 @@ public final class Coordinator implements Node {
         programs.tick(now, out);
         contention.tick(now);
         shedder.tick(now);
+        crossings.tick(now);
         collector.tick(now, out);
         fetches.tick(now, out);
         watches.tick(now, out);
@@ -433,6 +438,7 @@ public final class Coordinator implements Node {
       out.send(client, ClientMessage.Refused.of(request.id(), refusal.get(), 0, clock));
       return;
     }
+    crossings.onRequest(request, client, now);
     switch (request) {
       case ClientMessage.Hello m ->
           out.send(

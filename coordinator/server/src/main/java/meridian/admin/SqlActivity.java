@@ -50,7 +50,8 @@ public record SqlActivity(
       long errors,
       long rows,
       long totalMicros,
-      long maxMicros) {
+      long maxMicros,
+      long wideAreaRoundTrips) {
     public String identity() {
       return fingerprint + user;
     }
@@ -64,7 +65,8 @@ public record SqlActivity(
           errors + other.errors,
           rows + other.rows,
           totalMicros + other.totalMicros,
-          Math.max(maxMicros, other.maxMicros));
+          Math.max(maxMicros, other.maxMicros),
+          wideAreaRoundTrips + other.wideAreaRoundTrips);
     }
   }
 

@@ -31,6 +31,7 @@ import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
 import meridian.txn.NoEffectDetector;
 import meridian.txn.ReadBudget;
+import meridian.txn.RoundTrips;
 import meridian.txn.Session;
 import meridian.txn.TxnOptions;
 import meridian.txn.TxnOptions.Reads;
@@ -78,6 +79,11 @@ public final class Database implements AutoCloseable {
   /// connection instead. Otherwise it stays open until it is garbage collected.
   public Database with(Options other) {
     return new Database(driver, memory, other, recording, true);
+  }
+
+  /// Returns a view whose transactions add their wide-area round trips to a counter.
+  public Database counting(RoundTrips counter) {
+    return new Database(driver, memory.counting(counter), options, recording, true);
   }
 
   /// Returns a new session on this connection. The session is ordered only after its own reads and

@@ -603,10 +603,30 @@ public sealed interface ClientMessage extends Message {
       Timestamp revealed,
       boolean isQuiet,
       Turns.Answer turns,
-      long epochId)
+      long epochId,
+      Optional<Crossing> crossing)
       implements Reply {
     public ReadDone {
       results = List.copyOf(results);
+    }
+
+    /// Creates the reply to a read that has stayed in its region.
+    public ReadDone(
+        long id,
+        List<RangeResult> results,
+        boolean strong,
+        Timestamp clock,
+        Timestamp at,
+        Timestamp revealed,
+        boolean isQuiet,
+        Turns.Answer turns,
+        long epochId) {
+      this(id, results, strong, clock, at, revealed, isQuiet, turns, epochId, Optional.empty());
+    }
+
+    public ReadDone after(Crossing trips) {
+      return new ReadDone(
+          id, results, strong, clock, at, revealed, isQuiet, turns, epochId, Optional.of(trips));
     }
 
     /// Creates a reply that names no epoch.
@@ -624,7 +644,8 @@ public sealed interface ClientMessage extends Message {
 
     /// Returns this reply with the id of an epoch.
     public ReadDone inEpoch(long epoch) {
-      return new ReadDone(id, results, strong, clock, at, revealed, isQuiet, turns, epoch);
+      return new ReadDone(
+          id, results, strong, clock, at, revealed, isQuiet, turns, epoch, crossing);
     }
 
     /// Creates the reply to a read without a claim.
@@ -671,10 +692,28 @@ public sealed interface ClientMessage extends Message {
       List<ShardId> participants,
       Timestamp clock,
       Optional<Executed> executed,
-      long epochId)
+      long epochId,
+      Optional<Crossing> crossing)
       implements Reply {
     public Ended {
       participants = List.copyOf(participants);
+    }
+
+    /// Creates the reply to a request that has stayed in its region.
+    public Ended(
+        long id,
+        TxnId txn,
+        Outcome outcome,
+        List<ShardId> participants,
+        Timestamp clock,
+        Optional<Executed> executed,
+        long epochId) {
+      this(id, txn, outcome, participants, clock, executed, epochId, Optional.empty());
+    }
+
+    public Ended after(Crossing trips) {
+      return new Ended(
+          id, txn, outcome, participants, clock, executed, epochId, Optional.of(trips));
     }
 
     /// Creates a reply that names no epoch.
@@ -694,7 +733,7 @@ public sealed interface ClientMessage extends Message {
     }
 
     public Ended inEpoch(long epoch) {
-      return new Ended(id, txn, outcome, participants, clock, executed, epoch);
+      return new Ended(id, txn, outcome, participants, clock, executed, epoch, crossing);
     }
 
     /// Returns this reply with an unknown outcome. Its token has no participants, so the client

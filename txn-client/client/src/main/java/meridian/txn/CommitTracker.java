@@ -31,6 +31,9 @@ final class CommitTracker {
     /// Called with a program's result, before its outcome.
     default void onExecuted(ClientMessage.Executed executed) {}
 
+    /// Called before the outcome if its reply has waited for another region.
+    default void onCrossing(Crossing crossing) {}
+
     void onOutcome(Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn);
 
     /// Called when the commit was rejected: it had no effect, and another attempt would be rejected
@@ -212,6 +215,7 @@ final class CommitTracker {
       return;
     }
     Optional<RegionId> region = requests.endpoints().region(endpoint);
+    ended.crossing().ifPresent(listener::onCrossing);
     ended.executed().ifPresent(listener::onExecuted);
     boolean isUntold =
         content instanceof Content.Run

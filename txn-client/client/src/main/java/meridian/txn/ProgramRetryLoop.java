@@ -172,6 +172,11 @@ final class ProgramRetryLoop implements OperationHandle {
     }
 
     @Override
+    public void onCrossing(Crossing crossing) {
+      memory.count(RoundTrips.Request.PROGRAM, crossing, nowMicros());
+    }
+
+    @Override
     public void onOutcome(
         Outcome outcome, List<ShardId> participants, Optional<RegionId> answeredIn) {
       shards.addAll(participants);

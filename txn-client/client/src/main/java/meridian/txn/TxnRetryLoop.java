@@ -246,6 +246,7 @@ final class TxnRetryLoop implements OperationHandle {
   void onRead(int endpoint, ClientMessage.ReadDone done) {
     requests.endpoints().region(endpoint).ifPresent(regions::add);
     memory.saw(Timestamp.max(done.at(), done.revealed()));
+    done.crossing().ifPresent(trips -> memory.count(RoundTrips.Request.READ, trips, nowMicros()));
     claim();
   }
 
@@ -442,6 +443,11 @@ final class TxnRetryLoop implements OperationHandle {
       this.attempt = attempt;
       this.writes = writes;
       this.error = error;
+    }
+
+    @Override
+    public void onCrossing(Crossing crossing) {
+      memory.count(RoundTrips.Request.COMMIT, crossing, nowMicros());
     }
 
     @Override

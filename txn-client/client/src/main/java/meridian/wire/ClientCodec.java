@@ -32,6 +32,7 @@ import meridian.txn.ClientMessage.Resolve;
 import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.ShardRead;
 import meridian.txn.ClientMessage.Welcome;
+import meridian.txn.Crossing;
 import meridian.txn.LegacyErrorMessages;
 
 /// Encodes and decodes the messages of `client.proto`.
@@ -291,6 +292,7 @@ public final class ClientCodec {
     out.flag(7, done.isQuiet());
     TurnCodec.answer(out, 8, done.turns());
     out.fixed(15, done.epochId());
+    out.optional(16, done.crossing(), ClientCodec::crossing);
   }
 
   private static ReadDone readDone(WireReader in) throws BadMessage {
@@ -303,7 +305,18 @@ public final class ClientCodec {
         ModelCodec.ts(in, 6),
         in.flag(7),
         TurnCodec.answer(in, 8),
-        in.fixed(15));
+        in.fixed(15),
+        in.optional(16, ClientCodec::crossing));
+  }
+
+  private static void crossing(WireWriter out, Crossing crossing) {
+    out.number(1, crossing.trips());
+    out.bytes(2, crossing.key().unsafeBytes());
+    out.number(3, crossing.micros());
+  }
+
+  private static Crossing crossing(WireReader in) throws BadMessage {
+    return new Crossing(in.smallNatural(1), ModelCodec.key(in, 2), in.natural(3));
   }
 
   private static void rangeResult(WireWriter out, RangeResult result) {
@@ -323,6 +336,7 @@ public final class ClientCodec {
     ModelCodec.ts(out, 5, ended.clock());
     out.optional(6, ended.executed(), ClientCodec::executed);
     out.fixed(15, ended.epochId());
+    out.optional(16, ended.crossing(), ClientCodec::crossing);
   }
 
   public static Ended ended(WireReader in) throws BadMessage {
@@ -333,7 +347,8 @@ public final class ClientCodec {
         ModelCodec.shards(in, 4),
         ModelCodec.ts(in, 5),
         in.optional(6, ClientCodec::executed),
-        in.fixed(15));
+        in.fixed(15),
+        in.optional(16, ClientCodec::crossing));
   }
 
   private static void executed(WireWriter out, Executed executed) {

@@ -133,12 +133,14 @@ record ControlStatements(
     return new Privileges(session.database(), session.searchPath().in(session.catalog()));
   }
 
-  String explained(ClassifiedStatement plan) throws SQLException {
+  String explained(ClassifiedStatement plan, RoundTripReport roundTrips) throws SQLException {
     String keywords = ((Statement.Explain) plan.text().parsed().statement()).keywords();
     if (keywords.equals("EXPLAIN ANALYZE")) {
       StatementStats cost = dispatcher.cost();
       return "%d run(s), %d request(s) for %d keys and ranges, %d attempt(s), shards %s"
-          .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards());
+              .formatted(cost.runs(), cost.rounds(), cost.ranges(), cost.attempts(), cost.shards())
+          + "\n-- "
+          + roundTrips.describe(known.catalog());
     }
     if (!dispatcher.reads().isStrict() && !transaction.isOpen()) {
       return "reads according to SET READS: " + dispatcher.reads().text();

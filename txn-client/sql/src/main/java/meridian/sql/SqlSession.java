@@ -56,6 +56,7 @@ public final class SqlSession implements AutoCloseable {
   private final StreamingQuery openQuery;
   private final TableMaintenance upkeep;
   private final LockSettings locking = new LockSettings();
+  private final RoundTripReport roundTrips = new RoundTripReport();
   private Optional<List<Type.Member>> resultColumns = Optional.empty();
   private OptionalLong requiredSchema = OptionalLong.empty();
   private Runnable executionListener = () -> {};
@@ -81,9 +82,10 @@ public final class SqlSession implements AutoCloseable {
     // Require serializability: at a weaker level, commits would not validate table definition
     // versions, unique keys or foreign keys.
     this.kv =
-        database.options().isolation() == Isolation.SERIALIZABLE
-            ? database
-            : database.at(Isolation.STRICT_SERIALIZABLE);
+        (database.options().isolation() == Isolation.SERIALIZABLE
+                ? database
+                : database.at(Isolation.STRICT_SERIALIZABLE))
+            .counting(roundTrips.counter());
     this.engine = new Engine();
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     engine.setOwnDatabase(new DatabaseQualifiers(kv, engine, id));
@@ -390,6 +392,7 @@ public final class SqlSession implements AutoCloseable {
       throws SQLException {
     executionListener.run();
     openQuery.displace();
+    roundTrips.beginStatement();
     return dispatcher.execute(plan, timeout, work);
   }
 
@@ -444,10 +447,15 @@ public final class SqlSession implements AutoCloseable {
     return dispatcher.cost();
   }
 
+  /// Returns how many wide-area round trips the session has waited for so far.
+  public long wideAreaRoundTrips() {
+    return roundTrips.counter().total();
+  }
+
   /// Returns the line that EXPLAIN adds to H2's plan: how the statement reads the store or, with
   /// ANALYZE, the requests that it made.
   public String explained(ClassifiedStatement plan) throws SQLException {
-    return controls.explained(plan);
+    return controls.explained(plan, roundTrips);
   }
 
   // --- explicit transactions ---

@@ -94,6 +94,7 @@ final class SqlCommands {
               "max ms",
               "rows",
               "errors",
+              "wide-area trips",
               "user",
               "fingerprint",
               "statement"),
@@ -105,6 +106,7 @@ final class SqlCommands {
                   thousands(one.maxMicros()),
                   one.rows(),
                   one.errors(),
+                  one.wideAreaRoundTrips(),
                   one.user(),
                   one.fingerprint(),
                   one.query()));

@@ -78,6 +78,7 @@ public final class GatewayActivity {
       boolean isNewCall,
       long micros,
       long rows,
+      long roundTrips,
       Optional<String> error) {
     if (isNewCall) {
       durations.record(micros);
@@ -92,7 +93,8 @@ public final class GatewayActivity {
             error.isPresent() ? 1 : 0,
             rows,
             micros,
-            micros));
+            micros,
+            roundTrips));
     if (micros >= slowMicros) {
       LOG.log(
           Level.WARNING,

@@ -2,6 +2,7 @@ package meridian.gateway.activity;
 
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import meridian.admin.SqlActivity;
 
@@ -49,6 +50,11 @@ public final class SessionActivity implements AutoCloseable {
   private Optional<Long> transactionStartedMillis = Optional.empty();
   private Optional<Long> queryStartedMillis = Optional.empty();
   private long rows;
+  private LongSupplier roundTrips = () -> 0;
+
+  /// The round trips that have been recorded. Those of preparing count for the next execution.
+  private long roundTripsRecorded;
+
   private Fingerprint identified = Fingerprint.NONE;
   private boolean isAccepted = true;
 
@@ -64,6 +70,12 @@ public final class SessionActivity implements AutoCloseable {
 
   Control control() {
     return control;
+  }
+
+  /// Sets the source of the session's total of wide-area round trips.
+  public void countRoundTrips(LongSupplier total) {
+    roundTrips = total;
+    roundTripsRecorded = total.getAsLong();
   }
 
   /// Runs a statement, and records it.
@@ -117,12 +129,15 @@ public final class SessionActivity implements AutoCloseable {
       }
       accept();
       if (phase != Phase.PREPARE || error.isPresent()) {
+        long before = roundTripsRecorded;
+        roundTripsRecorded = roundTrips.getAsLong();
         gateway.record(
             owner,
             identified,
             phase != Phase.FETCH,
             (System.nanoTime() - startNanos) / 1_000,
             rows,
+            roundTripsRecorded - before,
             error);
       }
     }

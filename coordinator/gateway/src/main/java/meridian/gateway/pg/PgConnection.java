@@ -106,6 +106,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
                 view,
                 activity::accept)) {
       jdbc.unwrap(SqlSession.class).shareSequences(SharedSequences.of(lease.database()));
+      activity.countRoundTrips(jdbc.unwrap(SqlSession.class)::wideAreaRoundTrips);
       channel.send(new BackendMessage.AuthenticationOk());
       channel.send(new BackendMessage.KeyData(key));
       var protocol = new QueryProtocol(channel, session, settings, canceller, activity);

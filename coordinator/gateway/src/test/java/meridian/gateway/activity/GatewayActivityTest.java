@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.admin.SqlRequest;
 import org.junit.jupiter.api.Test;
 
@@ -50,12 +52,39 @@ class GatewayActivityTest {
   }
 
   @Test
+  void theRoundTripsOfPreparingCountForTheExecution() throws SQLException {
+    var activity = new GatewayActivity(Long.MAX_VALUE);
+    var control =
+        new SessionActivity.Control() {
+          @Override
+          public void cancel() {}
+
+          @Override
+          public void terminate() {}
+
+          @Override
+          public String sqlState(SQLException failure) {
+            return failure.getSQLState();
+          }
+        };
+    var total = new AtomicLong(7);
+    try (var session = activity.open(new SessionActivity.Owner(1, "ada", "shop", ""), control)) {
+      session.countRoundTrips(total::get);
+      session.prepare("table t", () -> total.addAndGet(1));
+      session.execute("table t", Fingerprint.of("table t"), () -> total.addAndGet(2));
+      session.execute("table t", Fingerprint.of("table t"), () -> total.addAndGet(2));
+    }
+    var question = new SqlRequest.Question(Optional.empty(), true, Optional.empty());
+    assertEquals(5, activity.answer(question).statements().getFirst().wideAreaRoundTrips());
+  }
+
+  @Test
   void aFloodOfCheapStatementsDoesNotEvictACostlyOne() {
     var activity = new GatewayActivity(Long.MAX_VALUE);
     var owner = new SessionActivity.Owner(1, "ada", "shop", "127.0.0.1");
     for (int i = 0; i < 3 * GatewayActivity.ROWS_MAX; i++) {
       activity.record(
-          owner, Fingerprint.of("table t" + i), true, i == 0 ? 1_000 : 1, 0, Optional.empty());
+          owner, Fingerprint.of("table t" + i), true, i == 0 ? 1_000 : 1, 0, 0, Optional.empty());
     }
     var kept =
         activity

@@ -17,13 +17,14 @@ const sessionRow = ({ pid, state, stateMillis, user, client, gateway, query }) =
 ];
 
 /** @param {SqlStatement} statement */
-const statementRow = ({ totalMicros, calls, maxMicros, rows, errors, user, query }) => [
+const statementRow = ({ totalMicros, calls, maxMicros, rows, errors, wideAreaRoundTrips, user, query }) => [
   duration(totalMicros),
   number(calls),
   duration(totalMicros / calls),
   duration(maxMicros),
   number(rows),
   number(errors),
+  number(wideAreaRoundTrips),
   user,
   code(query),
 ];
@@ -38,7 +39,7 @@ function show({ sessions, statements, warnings }) {
     html("p", "muted", hint, code("meridian admin cancel-statement PID --at HOST:PORT")),
     ...warnings.map((warning) => html("p", "problem degraded", warning)),
   );
-  const titles = ["Total", "Calls", "Mean", "Max", "Rows", "Errors", "User", "Statement"];
+  const titles = ["Total", "Calls", "Mean", "Max", "Rows", "Errors", "Wide-area trips", "User", "Statement"];
   const rows = statements.slice(0, ROWS_MAX).map(statementRow);
   update(byId("statement-list"), table(titles, rows, "None yet. Statements appear if they pass through a gateway."));
 }

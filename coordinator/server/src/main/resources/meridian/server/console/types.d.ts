@@ -71,6 +71,7 @@ interface SqlStatement {
   rows: number;
   totalMicros: number;
   maxMicros: number;
+  wideAreaRoundTrips: number;
 }
 
 interface TableInfo {

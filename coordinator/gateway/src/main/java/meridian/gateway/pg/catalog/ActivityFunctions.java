@@ -71,6 +71,7 @@ public final class ActivityFunctions {
                     .set("query", one.query())
                     .set("calls", one.calls())
                     .set("errors", one.errors())
+                    .set("wide_area_round_trips", one.wideAreaRoundTrips())
                     .set("rows", one.rows())
                     .set("total_exec_time", one.totalMicros() / 1e3)
                     .set("max_exec_time", one.maxMicros() / 1e3)

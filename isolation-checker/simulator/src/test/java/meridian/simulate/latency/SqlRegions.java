@@ -1,0 +1,235 @@
+package meridian.simulate.latency;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import meridian.assembly.NodeAssembly;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.jdbc.MeridianDriver;
+import meridian.latency.LatencyPlan;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.RegionId;
+import meridian.model.ShardId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.node.ClockBound;
+import meridian.node.Effects;
+import meridian.node.Input;
+import meridian.node.Node;
+import meridian.node.Now;
+import meridian.paxos.RoundTripMatrix;
+import meridian.shard.ShardLayout;
+import meridian.shard.Tuning;
+import meridian.shard.placement.PlacementPolicy;
+import meridian.simulate.cluster.ApplicationThread;
+import meridian.simulate.cluster.CheckedMessageCodec;
+import meridian.simulate.cluster.NodeAssemblyFactory;
+import meridian.simulate.cluster.SimStores;
+import meridian.simulate.kernel.Machine;
+import meridian.simulate.kernel.SimClock;
+import meridian.simulate.kernel.SimDisk;
+import meridian.simulate.kernel.Trace;
+import meridian.simulate.kernel.World;
+import meridian.sql.SqlSession;
+import meridian.txn.ClientMessage;
+import meridian.txn.Session;
+import meridian.txn.SessionConfig;
+import meridian.txn.SessionOutput;
+
+/// Three regions in virtual time, all equally far apart. Each has three servers, a coordinator and
+/// a SQL connection. Oregon leads the shard that spans the regions.
+final class SqlRegions {
+  static final List<String> NAMES = List.of("oregon", "belgium", "taiwan");
+  static final long ROUND_TRIP_MICROS = 200_000;
+  private static final long SECONDS = 1_000_000;
+  private static final int SERVERS_EACH = 3;
+
+  /// What some statements have cost.
+  ///
+  /// @param elapsed their virtual time, in whole round trips
+  /// @param reported the round trips that the session has counted
+  /// @param rows the first column of all their rows
+  record Cost(long elapsed, long reported, List<String> rows) {}
+
+  private final World world;
+  private final ShardLayout layout = layout();
+  private final Tuning tuning;
+  private final List<Application> applications = new ArrayList<>();
+
+  SqlRegions() {
+    List<NodeId> servers =
+        IntStream.range(0, NAMES.size()).boxed().flatMap(i -> servers(i).stream()).toList();
+    var distances = RoundTripMatrix.between(servers, (from, to) -> 2 * oneWayMicros(from, to));
+    tuning =
+        Tuning.DEFAULT
+            .withFastPath(Tuning.DEFAULT.fastPath().withDistances(distances))
+            .withPlacement(PlacementPolicy.withDefaults(false, distances, new TreeMap<>()));
+    world = new World(1, new CheckedMessageCodec(), SqlRegions::oneWayMicros, Trace.silent());
+    world.network().keepOrder();
+    for (NodeId server : servers) {
+      add(server, boot -> NodeAssemblyFactory.shards(assembly(server, servers), boot));
+    }
+    for (int region = 0; region < NAMES.size(); region++) {
+      NodeId coordinator = LatencyPlan.coordinator(region);
+      add(coordinator, _ -> assembly(coordinator, servers).standalone(servers.size()));
+      add(
+          LatencyPlan.client(region),
+          boot -> {
+            var session = new Session(SessionConfig.of(1), boot.id().number(), boot.chance());
+            applications.add(new Application(session, coordinator));
+            return applications.getLast();
+          });
+    }
+    world.machines().forEach(Machine::boot);
+    pause(8 * SECONDS);
+  }
+
+  private static ShardLayout layout() {
+    List<NodeId> everywhere =
+        IntStream.range(0, NAMES.size()).mapToObj(region -> servers(region).getFirst()).toList();
+    return new ShardLayout(
+        new ShardMap(1, List.of(new ShardMap.Shard(new ShardId(1), KeyRange.ALL, 1, everywhere))),
+        everywhere);
+  }
+
+  private static List<NodeId> servers(int region) {
+    return IntStream.rangeClosed(1, SERVERS_EACH)
+        .mapToObj(i -> new NodeId((long) region * SERVERS_EACH + i))
+        .toList();
+  }
+
+  private static int region(NodeId node) {
+    return (int) (node.isServer() ? (node.number() - 1) / SERVERS_EACH : node.number() % 10);
+  }
+
+  private static long oneWayMicros(NodeId from, NodeId to) {
+    return region(from) == region(to) ? 50 : ROUND_TRIP_MICROS / 2;
+  }
+
+  private void add(NodeId id, Machine.Program program) {
+    world.add(id, new SimClock(0, 0), new SimDisk(new SimStores(true)), program);
+  }
+
+  private NodeAssembly assembly(NodeId id, List<NodeId> servers) {
+    SortedMap<NodeId, Long> distances = new TreeMap<>();
+    servers.forEach(server -> distances.put(server, 2 * oneWayMicros(id, server)));
+    return NodeAssemblyFactory.assembly(
+        id, new RegionId(NAMES.get(region(id))), layout, tuning, distances, ClockBound.NONE);
+  }
+
+  void pause(long micros) {
+    world.runUntil(world.nowMicros() + micros);
+  }
+
+  /// Runs statements on a region's connection.
+  Cost run(String region, String... statements) throws SQLException {
+    Application application = applications.get(NAMES.indexOf(region));
+    application.next = List.of(statements);
+    application.cost = Optional.empty();
+    application.failure = Optional.empty();
+    long limit = world.nowMicros() + 120 * SECONDS;
+    while (application.cost.isEmpty() && application.failure.isEmpty()) {
+      assertTrue(world.nowMicros() < limit, "still running " + List.of(statements));
+      pause(1_000);
+    }
+    if (application.failure.isPresent()) {
+      throw application.failure.get();
+    }
+    return application.cost.get();
+  }
+
+  private final class Application implements Node {
+    private final Session session;
+    private final NodeId coordinator;
+    private final ApplicationThread thread;
+    private Optional<Connection> connection = Optional.empty();
+    private List<String> next = List.of();
+    private Optional<Cost> cost = Optional.empty();
+    private Optional<SQLException> failure = Optional.empty();
+
+    Application(Session session, NodeId coordinator) {
+      this.session = session;
+      this.coordinator = coordinator;
+      this.thread = new ApplicationThread(session);
+    }
+
+    @Override
+    public void step(Input input, Now now, Effects out) {
+      session.tick(now.monotonicMicros());
+      if (input instanceof Input.Deliver deliver
+          && deliver.message() instanceof ClientMessage.Reply reply) {
+        session.onReply(0, reply);
+      }
+      thread.proceed();
+      if (!next.isEmpty()) {
+        List<String> statements = next;
+        next = List.of();
+        thread.start(() -> execute(statements));
+      }
+    }
+
+    private void execute(List<String> statements) {
+      try (Statement statement = connection().createStatement()) {
+        SqlSession sql = connection().unwrap(SqlSession.class);
+        long startMicros = world.nowMicros();
+        long before = sql.wideAreaRoundTrips();
+        var rows = new ArrayList<String>();
+        // A gateway does the same for this level.
+        boolean isSerializable = statements.getFirst().endsWith("serializable");
+        sql.locking().requestStrongerLevel(isSerializable);
+        sql.setReadOnly(isSerializable);
+        for (String text : statements) {
+          if (statement.execute(text)) {
+            for (ResultSet result = statement.getResultSet(); result.next(); ) {
+              rows.add(result.getString(1));
+            }
+          }
+        }
+        long elapsed = Math.round((double) (world.nowMicros() - startMicros) / ROUND_TRIP_MICROS);
+        cost = Optional.of(new Cost(elapsed, sql.wideAreaRoundTrips() - before, rows));
+      } catch (SQLException failed) {
+        failure = Optional.of(failed);
+      }
+    }
+
+    private Connection connection() throws SQLException {
+      if (connection.isEmpty()) {
+        Database database = Meridian.over(thread, Options.defaults());
+        connection = Optional.of(MeridianDriver.connect(database));
+      }
+      return connection.get();
+    }
+
+    @Override
+    public Timestamp clock(Now now) {
+      return Timestamp.ZERO;
+    }
+
+    @Override
+    public void finish(Now now, Effects out) {
+      for (List<SessionOutput> outputs = session.takeOutputs();
+          !outputs.isEmpty();
+          outputs = session.takeOutputs()) {
+        for (SessionOutput output : outputs) {
+          if (output instanceof SessionOutput.Open open) {
+            session.onUp(open.endpoint());
+          } else if (output instanceof SessionOutput.Send send) {
+            out.send(coordinator, send.request());
+          }
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package meridian.simulate.latency;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Measures the wide-area round trips of SQL in virtual time, and compares them with the manual's.
+@Tag("slow")
+class SqlRoundTripsTest {
+  private static final Path MANUAL = Path.of("../../docs/sql/regions.md");
+
+  /// @param statements each `#` stands for a number that no earlier run has used
+  private record Operation(String name, String... statements) {}
+
+  private static final String BY_KEY = "select name from users where id = #";
+  private static final String UPDATE = "update users set spent = spent + 1 where id = #";
+  private static final String INSERT = "insert into orders values (1000 + #, #, #)";
+
+  private static final List<Operation> OPERATIONS =
+      List.of(
+          new Operation("select by key", BY_KEY),
+          new Operation("select by index", "select name from users where email = 'user#'"),
+          new Operation(
+              "join",
+              "select p.name from orders o join products p on p.id = o.product where o.buyer = #"),
+          new Operation("update by key", UPDATE),
+          new Operation("insert", "insert into events(note) values ('#')"),
+          new Operation("insert with foreign keys", INSERT),
+          new Operation("select, insert, update", "begin", BY_KEY, INSERT, UPDATE, "commit"),
+          new Operation(
+              "the same, `SERIALIZABLE`",
+              "begin isolation level serializable",
+              BY_KEY,
+              INSERT,
+              UPDATE,
+              "commit"));
+
+  private final SqlRegions regions = new SqlRegions();
+  private int used;
+
+  @BeforeEach
+  void createShop() throws SQLException {
+    regions.run(
+        "oregon",
+        "create table products(id int primary key, name text)",
+        "create table users(id int primary key, email text unique, name text, spent int)",
+        "create table orders(id int primary key, buyer int references users, product int references products)",
+        "create table events(id uuid primary key default gen_random_uuid(), note text)",
+        "insert into products select x, 'product' from system_range(1, 400)",
+        "insert into users select x, 'user' || x, 'name', 0 from system_range(1, 400)",
+        "insert into orders select x, x, x from system_range(1, 400)");
+  }
+
+  /// Runs an operation until the session has its definitions, and returns the last cost.
+  private long trips(String region, boolean isReadCommitted, Operation operation)
+      throws SQLException {
+    regions.run(region, "set meridian.read_committed = " + (isReadCommitted ? "on" : "off"));
+    var costs = new ArrayList<SqlRegions.Cost>();
+    while (costs.size() < 3) {
+      String number = String.valueOf(++used);
+      regions.pause(3 * SqlRegions.ROUND_TRIP_MICROS);
+      costs.add(
+          regions.run(
+              region,
+              Stream.of(operation.statements())
+                  .map(text -> text.replace("#", number))
+                  .toArray(String[]::new)));
+    }
+    SqlRegions.Cost cost = costs.getLast();
+    assertEquals(cost.elapsed(), cost.reported(), "the count of " + operation.name());
+    return cost.elapsed();
+  }
+
+  @Test
+  void theManualHasTheMeasuredCounts() throws SQLException, IOException {
+    var table = new StringBuilder();
+    for (Operation operation : OPERATIONS) {
+      table.append("|").append(operation.name()).append("|");
+      for (String region : List.of("oregon", "belgium")) {
+        table.append(
+            "%d/%d|".formatted(trips(region, false, operation), trips(region, true, operation)));
+      }
+      table.append('\n');
+    }
+    assertTrue(Files.readString(MANUAL).contains(table), "measured:\n" + table);
+  }
+
+  @Test
+  void explainAnalyzeNamesTheCauses() throws SQLException {
+    regions.run(
+        "taiwan", "select * from users where id = 400", "select * from orders where id = 1");
+    assertEquals(
+        "-- wide-area round trips: 1 (commit of users)",
+        explained("select * from users where id = 400"));
+    assertEquals(
+        "-- wide-area round trips: 1 (commit of orders)",
+        explained("delete from orders where id = 400"));
+    regions.run("taiwan", "begin");
+    assertEquals("-- wide-area round trips: 0", explained("select * from users where id = 400"));
+    regions.run("taiwan", "commit", "set meridian.read_committed = on", "begin");
+    assertEquals(
+        "-- wide-area round trips: 1 (read of users)",
+        explained("select * from users where id = 399"));
+  }
+
+  private String explained(String statement) throws SQLException {
+    return regions
+        .run("taiwan", "explain analyze " + statement)
+        .rows()
+        .getFirst()
+        .lines()
+        .toList()
+        .getLast();
+  }
+}
