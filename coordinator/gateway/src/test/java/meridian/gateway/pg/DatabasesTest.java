@@ -143,7 +143,7 @@ class DatabasesTest {
         "create function one() returns int language sql as 'select 1'");
     for (String rows :
         new String[] {
-          "select g, f() from generate_series(1, 2) g order by g desc",
+          "select g, f() from generate_series(1, 2) g order by -g",
           "select g, f() from generate_series(1, 2) g limit 2",
           "select g, f() from generate_series(1, 2) g group by g",
           "select row_number() over (order by g), f() from generate_series(1, 2) g",
@@ -151,15 +151,15 @@ class DatabasesTest {
           "select * from outermost",
           "with s as (select g, f() from generate_series(1, 2) g) select * from s",
           "select generate_series(1, 2), f()",
-          "select 1, f() union all select 2, f()",
-          "select g, f() from generate_series(1, 2) g on conflict do nothing"
+          "select 1, f() union all select 2, f()"
         }) {
       assertEquals("0A000", ask(admin, "insert into t " + rows), rows);
     }
     run(
         admin,
         "insert into t select g, one() from generate_series(1, 1) g order by g",
-        "insert into t values (2, f()), (3, f())",
+        "insert into t select g, f() from generate_series(1, 2) g on conflict do nothing",
+        "insert into t values (3, f())",
         "insert into t values (4, f()), (5, f()) on conflict (id) do update set n = 0",
         "insert into t select g, f() from (select g from generate_series(6, 7) g order by g) s");
     assertEquals("1 2 3 4 5 6 7", ask(admin, "select n from t order by id"));

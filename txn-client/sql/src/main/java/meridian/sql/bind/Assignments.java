@@ -23,6 +23,9 @@ final class Assignments {
   private final List<String> tableName;
   private final Scope target;
 
+  /// See [meridian.sql.lower.Write#isDirect].
+  boolean isDirect;
+
   Assignments(Binder binder, List<String> tableName, FromBinder.Item table) {
     this.binder = binder;
     this.tableName = tableName;
@@ -82,13 +85,12 @@ final class Assignments {
                   (i, field) ->
                       field.with(binder.coercion.assigned(field.value(), columns.get(i).type())))
               .sql();
-      // DIRECT inserts each row before it computes the next, but cannot skip duplicates.
-      boolean isDirect = key.isEmpty() && insert.conflict().isEmpty();
-      if (binder.volatileCalls.exist()) {
-        binder.volatileCalls.checkInsert(
-            binder.environment.names().relation(tableName), insert.source().get(), query, isDirect);
-      }
-      if (binder.volatileCalls.exist() && isDirect) {
+      // DIRECT inserts each row before it computes the next. A trigger notices that only if the
+      // rows come from a change within WITH.
+      if (key.isEmpty()
+          && (binder.callsVolatileFunction
+              || (binder.readsAfterWriting && binder.environment.names().hasTriggers(tableName)))) {
+        isDirect = true;
         rows = Sql.of("DIRECT #", rows);
         binder.readsAfterWriting = true;
       }

@@ -88,7 +88,7 @@ public final class Binder {
   boolean changesRows;
   boolean locksRows;
   boolean readsAfterWriting;
-  final VolatileCalls volatileCalls = new VolatileCalls();
+  boolean callsVolatileFunction;
   private long work;
 
   private Binder(
@@ -144,7 +144,7 @@ public final class Binder {
             changesRows,
             locksRows,
             readsAfterWriting,
-            volatileCalls.exist(),
+            callsVolatileFunction,
             parameters.assumed(),
             parameters.expected(),
             definition);
@@ -177,6 +177,12 @@ public final class Binder {
   void spend(long steps) {
     work += steps;
     lowering.checkSize(work);
+  }
+
+  /// Whether H2 may read a volatile query under FROM itself. Only an operator can tell the engine
+  /// that its calls are for a single row.
+  boolean leavesToH2(Scope scope) {
+    return scope.mayBeVolatile && !(changesRows && callsVolatileFunction);
   }
 
   boolean isIn(Place place) {

@@ -58,7 +58,6 @@ final class Calls {
       return Typed.of(Type.JSON, name + "(" + call.layout().get() + ")", arguments.toArray());
     }
     if (SetCalls.NAMES.contains(name)) {
-      binder.volatileCalls.noteSetCall();
       return scope
           .sets
           .orElseThrow(

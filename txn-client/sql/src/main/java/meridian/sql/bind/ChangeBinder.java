@@ -50,8 +50,7 @@ final class ChangeBinder {
     this.change = change;
     this.table = binder.tables.lookUp(change.target());
     this.source = binder.tables.source(change.target());
-    this.outer =
-        binder.volatileCalls.inQuery(() -> new WithBinder(binder, scope).bind(change.with()));
+    this.outer = new WithBinder(binder, scope).bind(change.with());
     this.target = FromBinder.stored(change.target(), table, source);
     this.assignments = new Assignments(binder, change.target().name(), target);
   }
@@ -88,7 +87,10 @@ final class ChangeBinder {
           case Statement.Merge merge -> merge(merge);
         };
     binder.lowering.checkSize(bare.size());
-    var write = Optional.of(new Write(H2Text.of(bare), !change.returning().isEmpty(), conflict));
+    var write =
+        Optional.of(
+            new Write(
+                H2Text.of(bare), !change.returning().isEmpty(), assignments.isDirect, conflict));
     if (change.returning().isEmpty()) {
       return new Binder.Bound(bare, Optional.empty(), write);
     }

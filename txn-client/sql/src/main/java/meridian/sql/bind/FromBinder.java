@@ -210,11 +210,8 @@ final class FromBinder {
             .table(table.name())
             .orElseThrow(() -> Scope.noTable(table.name()).at(table.at()));
     binder.storedTables.put(table.at(), found.sql());
-    if (binder.isIn(Place.STATEMENT)) {
-      binder.environment.names().functionsOfView(table.name()).stream()
-          .filter(function -> function.source().isVolatile())
-          .forEach(binder.volatileCalls::addNested);
-    }
+    binder.callsVolatileFunction |=
+        binder.isIn(Place.STATEMENT) && binder.environment.names().callsVolatile(table.name());
     return found;
   }
 
@@ -275,7 +272,7 @@ final class FromBinder {
     return item(
         derived.at(),
         "",
-        binder.lowering.derive(query, source, scope.mayBeVolatile),
+        binder.lowering.derive(query, source, binder.leavesToH2(scope)),
         derived.alias(),
         List.of());
   }

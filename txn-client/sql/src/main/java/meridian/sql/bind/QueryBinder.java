@@ -26,10 +26,6 @@ final class QueryBinder {
 
   /// Binds a query whose untyped columns may still get a type from its context.
   BoundQuery bind(Query query, Scope scope) {
-    return binder.volatileCalls.inQuery(() -> bindByKind(query, scope));
-  }
-
-  private BoundQuery bindByKind(Query query, Scope scope) {
     BoundQuery bound =
         switch (query) {
           case Query.Select select ->
@@ -154,7 +150,7 @@ final class QueryBinder {
                         "ROW(#)", columns.stream().map(column -> column.values().get(i)).toList()))
             .toList();
     return binder.lowering.values(
-        lists, FromBinder.renamed(fields, names), source, scope.mayBeVolatile);
+        lists, FromBinder.renamed(fields, names), source, binder.leavesToH2(scope));
   }
 
   /// Binds `a UNION b UNION c ...` without recursion.

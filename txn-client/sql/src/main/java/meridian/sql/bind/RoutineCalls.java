@@ -180,9 +180,7 @@ record RoutineCalls(Binder binder) {
     }
     binder.changesRows |= function.mayWrite() && binder.isIn(Place.STATEMENT);
     binder.readsAfterWriting |= !source.isVolatile();
-    if (source.isVolatile()) {
-      binder.volatileCalls.add(function);
-    }
+    binder.callsVolatileFunction |= source.isVolatile();
     Type type = binder.casts.resolve(typeName(source.result()));
     Typed call = Typed.of(type, "MERIDIAN_ROUTINE(#)", values);
     call = type.isMixedInterval() ? binder.library("interval", type, call) : call.cast(type);

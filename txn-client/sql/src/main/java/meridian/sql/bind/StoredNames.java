@@ -62,13 +62,12 @@ public interface StoredNames {
   /// A user's function.
   ///
   /// @param mayWrite whether a call may change rows or the schema
-  ///
-  /// @param mayUse tests the stored name of a table
-  record Function(
-      String signature, FunctionSource source, boolean mayWrite, Predicate<String> mayUse) {}
+  record Function(String signature, FunctionSource source, boolean mayWrite) {}
 
-  /// Returns the users' functions that reading a relation calls.
-  List<Function> functionsOfView(List<String> name);
+  /// Whether a view, or a default or a check of a table, calls a user's volatile function.
+  boolean callsVolatile(List<String> relation);
+
+  boolean hasTriggers(List<String> table);
 
   /// Returns the functions that a name can mean.
   List<Function> functions(List<String> name);

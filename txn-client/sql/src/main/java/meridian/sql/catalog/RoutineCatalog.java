@@ -1,6 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
@@ -88,12 +88,8 @@ public record RoutineCatalog(Catalog catalog) {
 
   /// Returns a table or a view whose stored SQL calls a function.
   public Optional<Definition.Named> caller(Definition.Routine function) {
-    Predicate<String> calls = sql -> calls(sql, function);
     return catalog.all(Definition.Named.class).stream()
-        .filter(
-            one ->
-                (one instanceof TableDefinition table && table.expressions().anyMatch(calls))
-                    || (one instanceof ViewDefinition view && calls.test(view.query())))
+        .filter(one -> calls(one, function))
         .findFirst();
   }
 
@@ -139,55 +135,26 @@ public record RoutineCatalog(Catalog catalog) {
             .anyMatch(other -> reaches(other, words, visited));
   }
 
-  /// Whether a call may use a table, or what its BEFORE triggers write: directly, or through
-  /// functions, views or triggers.
-  public boolean mayUse(Definition.Routine function, String table) {
-    Set<String> words = new HashSet<>(names(function.source().body()));
-    for (int known = 0; known < words.size(); ) {
-      known = words.size();
-      for (Definition one : catalog.definitions().values()) {
-        if (one instanceof Definition.Routine other && isAmong(other.name(), words)) {
-          words.addAll(names(other.source().body()));
-        } else if (one instanceof ViewDefinition view && isAmong(view.name(), words)) {
-          words.addAll(names(view.query()));
-        } else if (one instanceof Definition.Trigger trigger && isAmong(trigger.table(), words)) {
-          words.addAll(
-              names(((Definition.Routine) catalog.get(trigger.function())).source().body()));
-        }
-      }
-    }
-    return words.contains("EXECUTE")
-        || isAmong(table, words)
-        || (words.contains("FROM")
-            && triggersOf(table).stream()
-                .filter(trigger -> trigger.isEnabled() && trigger.source().isBefore())
-                .anyMatch(
-                    trigger -> mayWrite((Definition.Routine) catalog.get(trigger.function()))));
+  /// Whether a relation's stored SQL calls a volatile function, also through views.
+  public boolean callsVolatile(Definition.Named relation) {
+    List<Definition.Routine> all = functions();
+    return all.stream().anyMatch(one -> one.source().isVolatile() && calls(relation, one))
+        || (!all.isEmpty()
+            && relation instanceof ViewDefinition view
+            && catalog.viewsReadBy(view).stream().anyMatch(this::callsVolatile));
   }
 
-  /// Returns the functions that a view calls, also through other views.
-  public List<Definition.Routine> calledBy(ViewDefinition view) {
-    List<Definition.Routine> functions = functions();
-    List<ViewDefinition> views = new ArrayList<>(List.of(view));
-    for (int i = 0; i < views.size() && !functions.isEmpty(); i++) {
-      catalog.viewsReadBy(views.get(i)).stream()
-          .filter(read -> !views.contains(read))
-          .forEach(views::add);
-    }
-    return functions.stream()
-        .filter(function -> views.stream().anyMatch(one -> calls(one.query(), function)))
-        .toList();
-  }
-
-  private static boolean calls(String storedSql, Definition.Routine function) {
-    return storedSql.contains(CALL)
-        && Lexer.tokens(storedSql, Profile.JDBC).stream()
-            .anyMatch(token -> token.value().equals(function.signature()));
-  }
-
-  private boolean isAmong(String stored, Set<String> words) {
-    return words.contains(stored.toUpperCase(Locale.ROOT))
-        || words.contains(catalog.qualified(stored).name().toUpperCase(Locale.ROOT));
+  private static boolean calls(Definition.Named relation, Definition.Routine function) {
+    Stream<String> stored =
+        switch (relation) {
+          case TableDefinition table -> table.expressions();
+          case ViewDefinition view -> Stream.of(view.query());
+          default -> Stream.empty();
+        };
+    return stored
+        .filter(sql -> sql.contains(CALL))
+        .flatMap(sql -> Lexer.tokens(sql, Profile.JDBC).stream())
+        .anyMatch(token -> token.value().equals(function.signature()));
   }
 
   private static Set<String> names(String sql) {

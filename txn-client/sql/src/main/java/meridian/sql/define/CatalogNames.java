@@ -186,17 +186,20 @@ public record CatalogNames(SearchPath path) implements StoredNames {
   }
 
   @Override
-  public List<StoredNames.Function> functionsOfView(List<String> name) {
-    return path.catalog().named(relation(name)).orElse(null) instanceof ViewDefinition view
-        ? new RoutineCatalog(path.catalog()).calledBy(view).stream().map(this::described).toList()
-        : List.of();
+  public boolean callsVolatile(List<String> name) {
+    var all = new RoutineCatalog(path.catalog());
+    return path.catalog().named(relation(name)).filter(all::callsVolatile).isPresent();
+  }
+
+  @Override
+  public boolean hasTriggers(List<String> table) {
+    return !new RoutineCatalog(path.catalog()).triggersOf(relation(table)).isEmpty();
   }
 
   private StoredNames.Function described(Definition.Routine function) {
     return new StoredNames.Function(
         function.signature(),
         function.source(),
-        new RoutineCatalog(path.catalog()).mayWrite(function),
-        table -> new RoutineCatalog(path.catalog()).mayUse(function, table));
+        new RoutineCatalog(path.catalog()).mayWrite(function));
   }
 }

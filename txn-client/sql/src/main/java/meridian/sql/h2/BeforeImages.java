@@ -85,10 +85,13 @@ final class BeforeImages {
     return writtenWithin.contains(key);
   }
 
-  /// Lets the statement see what its functions and triggers have written so far.
-  void revealWrittenWithin() {
-    writtenWithin.forEach(images::remove);
-    writtenWithin.clear();
+  /// Lets the statement see what its functions and triggers have written so far, if they have
+  /// written one of some keys.
+  void revealWrittenWithin(Supplier<List<Key>> keys) {
+    if (!writtenWithin.isEmpty() && keys.get().stream().anyMatch(writtenWithin::contains)) {
+      writtenWithin.forEach(images::remove);
+      writtenWithin.clear();
+    }
   }
 
   /// Whether a foreign key is being checked, or is cascading.

@@ -114,6 +114,7 @@ public final class Engine implements AutoCloseable {
   private final List<Runnable> afterRun = new ArrayList<>();
   private WriteStrategy writes = WriteStrategy.DIRECT;
   private BeforeImages beforeImages = new BeforeImages();
+  private RowOrder order = new RowOrder(beforeImages, Optional.empty(), true);
   private final Routines routines = new Routines(this);
   private TriggerQueue triggers = new TriggerQueue();
   private boolean isAltering;
@@ -533,6 +534,10 @@ public final class Engine implements AutoCloseable {
     triggers.begin(plan);
     operators.willExecute(plan.operators(), parameters);
     beforeImages.begin(plan.translation().readsAfterWriting());
+    order.end();
+    if (plan.translation().changesRows() && routines.exist()) {
+      order.begin(plan.translation());
+    }
     hasReadCatalog |= plan.readsCatalog();
     if (plan.kind() == ClassifiedStatement.Kind.DEFINITION) {
       try {
@@ -582,6 +587,7 @@ public final class Engine implements AutoCloseable {
     } catch (RuntimeException failed) {
       throw DbException.toSQLException(failed);
     }
+    order.end();
     routines.endExecution();
   }
 
@@ -683,10 +689,12 @@ public final class Engine implements AutoCloseable {
     long outerRows = rowsAdded;
     WriteStrategy outerWrites = writes;
     BeforeImages outerImages = beforeImages;
+    RowOrder outerOrder = order;
     TriggerQueue outerTriggers = triggers;
     H2Environment outerEnvironment = environment;
     Runnable resumeOperators = operators.suspend();
     beforeImages = outerImages.nested(seesWrites);
+    order = new RowOrder(beforeImages, Optional.of(outerOrder), seesWrites);
     triggers = new TriggerQueue();
     return () -> {
       resumeOperators.run();
@@ -694,6 +702,7 @@ public final class Engine implements AutoCloseable {
       rowsAdded = outerRows;
       writes = outerWrites;
       beforeImages = outerImages;
+      order = outerOrder;
       triggers = outerTriggers;
       environment = outerEnvironment;
     };
@@ -738,6 +747,7 @@ public final class Engine implements AutoCloseable {
     definition = Optional.empty();
     writes = WriteStrategy.DIRECT;
     beforeImages.begin(false);
+    order.end();
     triggers = new TriggerQueue();
   }
 
@@ -760,6 +770,10 @@ public final class Engine implements AutoCloseable {
 
   BeforeImages beforeImages() {
     return beforeImages;
+  }
+
+  RowOrder order() {
+    return order;
   }
 
   WriteStrategy writes() {

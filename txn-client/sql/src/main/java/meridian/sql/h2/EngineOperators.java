@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import meridian.sql.h2.operator.JoinMemoryBudget;
 import meridian.sql.h2.operator.OperatorHost;
 import meridian.sql.h2.operator.OperatorRows;
@@ -97,7 +98,9 @@ final class EngineOperators implements OperatorHost {
       for (Step step : pending) {
         step.writes.begin(parameters);
         engine.setWrites(step.writes);
+        engine.order().beginStep(Optional.of(step.table.getName()));
         step.table.materialize();
+        engine.order().beginStep(Optional.empty());
       }
     } finally {
       pending.clear();
@@ -109,6 +112,16 @@ final class EngineOperators implements OperatorHost {
   @Override
   public long executionId() {
     return engine.executionId();
+  }
+
+  @Override
+  public Runnable scanning(String operator) {
+    return engine.order().scanning(operator);
+  }
+
+  @Override
+  public <T> T singleRow(Supplier<T> query) {
+    return engine.order().compute(query);
   }
 
   @Override

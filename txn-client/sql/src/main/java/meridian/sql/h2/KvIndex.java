@@ -181,7 +181,7 @@ final class KvIndex extends Index {
       kv.deferred().add(new Violation.Duplicate(constraint, key, Violation.copy(row)));
       key = spare(key, suffix);
     }
-    kv.beforeImages().record(key, Optional::empty);
+    kv.willWrite(key, Optional::empty);
     kv.run().put(key, Value.wrap(suffix));
   }
 
@@ -199,7 +199,7 @@ final class KvIndex extends Index {
     // Until a unique index is filled, duplicates may exist, and the entry may belong to another
     // row.
     if (isFilled || !isUniqueFor(row) || isEntryOf(key, suffix)) {
-      kv.beforeImages().record(key, () -> Optional.of(Value.wrap(suffix)));
+      kv.willWrite(key, () -> Optional.of(Value.wrap(suffix)));
       kv.run().delete(key);
     }
   }
@@ -448,6 +448,7 @@ final class KvIndex extends Index {
                 ? new KeyRange(left.start(), Optional.of(last))
                 : new KeyRange(last.next(), left.end());
       }
+      kv.order().read(kv, covered, true);
       kv.observe(seen, isUnbounded && waits && left.isEmpty());
       RowFormat format = kv.format();
       // The only row of a search is usually read whole.
@@ -465,6 +466,9 @@ final class KvIndex extends Index {
       }
       List<Key> keys =
           entries.stream().map(one -> kv.format().key(one.value().unsafeBytes())).toList();
+      if (kv.order().isNested()) {
+        keys.forEach(key -> kv.order().read(kv, KeyRange.point(key), true));
+      }
       List<Entry> current =
           kv.isNew()
               ? keys.stream().flatMap(key -> kv.run().own(Wanted.key(key)).rows().stream()).toList()

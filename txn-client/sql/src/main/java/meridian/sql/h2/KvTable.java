@@ -4,9 +4,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.client.Wanted;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.correct.CancellableRangeOffset;
@@ -203,6 +206,16 @@ final class KvTable extends TableBase {
     return engine.beforeImages();
   }
 
+  RowOrder order() {
+    return engine.order();
+  }
+
+  /// Notes the present value of a key that is about to be written.
+  void willWrite(Key key, Supplier<Optional<Value>> value) {
+    order().write(this, key);
+    beforeImages().record(key, value);
+  }
+
   /// Returns whether the table appears empty, because a copy is taking over its rows.
   boolean isHidden() {
     return isHidden;
@@ -216,6 +229,9 @@ final class KvTable extends TableBase {
 
   /// Returns whether a key exists. Optimized for keys that are expected to be absent.
   boolean isTaken(KvIndex index, Key key) {
+    if (order().isNested()) {
+      order().read(this, KeyRange.point(key), false);
+    }
     return isNew() ? !run().own(Wanted.key(key)).rows().isEmpty() : run().isTaken(index, key);
   }
 
@@ -321,6 +337,7 @@ final class KvTable extends TableBase {
 
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
+    order().received();
     TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     engine.declaredTypes().prepare(this, row);
     engine.sequences().supply(getColumns(), row);
@@ -379,6 +396,9 @@ final class KvTable extends TableBase {
   @Override
   public void fireAfterRow(
       SessionLocal session, @Nullable Row oldRow, @Nullable Row newRow, boolean rollback) {
+    if (engine.writes().hasSkipped(newRow)) {
+      return;
+    }
     ownTriggers.afterRow(oldRow, newRow);
     for (Constraint constraint : getConstraints()) {
       if (!constraint.isBefore()

@@ -21,7 +21,6 @@ import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.routine.Host;
 import meridian.sql.routine.Report;
 import meridian.sql.syntax.Fragment;
-import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
@@ -75,9 +74,9 @@ final class NestedStatements implements Host {
     return depth > 0;
   }
 
-  <T> T within(FunctionSource function, Call<T> call) throws SQLException {
+  <T> T within(boolean isVolatileCall, Call<T> call) throws SQLException {
     boolean was = isVolatile;
-    isVolatile = function.isVolatile();
+    isVolatile = isVolatileCall;
     // A call for each of many rows is no endless loop, and must not use up the speculative runs.
     rounds = isRunning() ? rounds : 0;
     try {

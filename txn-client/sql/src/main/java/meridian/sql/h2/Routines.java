@@ -99,17 +99,32 @@ public final class Routines {
 
   /// The SQL function MERIDIAN_ROUTINE.
   public static Value routine(Connection h2, String signature, Value... arguments) {
-    Routines routines = DeclaredTypes.engine(h2).routines();
+    Engine engine = DeclaredTypes.engine(h2);
+    Routines routines = engine.routines();
+    return signature.equals("pg_trigger_depth")
+        ? ValueInteger.get(routines.stack.triggerDepth())
+        : engine
+            .order()
+            .compute(
+                () ->
+                    unchecked(
+                        () -> routines.call(routines.function(signature), List.of(arguments))));
+  }
+
+  /// H2 would take some errors of a function or a trigger for its own, such as a duplicate key.
+  static <T> T unchecked(NestedStatements.Call<T> work) {
     try {
-      return signature.equals("pg_trigger_depth")
-          ? ValueInteger.get(routines.stack.triggerDepth())
-          : routines.call(routines.function(signature), List.of(arguments));
+      return work.run();
     } catch (SQLException failed) {
       throw new PassThroughException(failed);
     }
   }
 
-  private Definition.Routine function(String signature) throws SQLException {
+  boolean exist() {
+    return !bySignature().isEmpty();
+  }
+
+  private Map<String, Definition.Routine> bySignature() {
     if (definitions != engine.database().getModificationMetaId()) {
       definitions = engine.database().getModificationMetaId();
       bySignature.clear();
@@ -118,7 +133,11 @@ public final class Routines {
           .all(Definition.Routine.class)
           .forEach(one -> bySignature.put(one.signature(), one));
     }
-    return Optional.ofNullable(bySignature.get(signature))
+    return bySignature;
+  }
+
+  private Definition.Routine function(String signature) throws SQLException {
+    return Optional.ofNullable(bySignature().get(signature))
         .orElseThrow(() -> new SQLException("function " + signature + " does not exist", "42883"));
   }
 
@@ -132,7 +151,8 @@ public final class Routines {
       throw new SessionCall(
           function, arguments, plan.get().translation().columns().orElseThrow().getFirst().name());
     }
-    return statements.within(function.source(), () -> stack.call(statements, function, arguments));
+    return statements.within(
+        function.source().isVolatile(), () -> stack.call(statements, function, arguments));
   }
 
   private static boolean isSoleCall(ClassifiedStatement plan) throws SQLException {
@@ -149,12 +169,12 @@ public final class Routines {
   }
 
   boolean holds(Firing firing) throws SQLException {
-    return stack.holds(statements, firing);
+    return statements.within(false, () -> stack.holds(statements, firing));
   }
 
   Optional<List<Value>> fire(Firing firing) throws SQLException {
     var function = (Definition.Routine) engine.catalog().get(firing.trigger().function());
-    return statements.within(function.source(), () -> stack.fire(statements, firing));
+    return statements.within(function.source().isVolatile(), () -> stack.fire(statements, firing));
   }
 
   // --- notices ---

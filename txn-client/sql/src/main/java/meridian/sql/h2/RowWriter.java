@@ -64,8 +64,9 @@ final class RowWriter {
       entered.forEach(index -> index.remove(engine.session(), row));
       throw duplicate;
     }
-    table.beforeImages().record(key, Optional::empty);
+    table.willWrite(key, Optional::empty);
     table.run().put(key, encoded);
+    table.order().countRows(1);
   }
 
   /// Keeps the before image of a row that is about to be changed or deleted.
@@ -83,7 +84,7 @@ final class RowWriter {
           "a statement cannot change a row of %s after a cascade or a WITH query has: change the row only once in each statement"
               .formatted(table.getName()));
     }
-    table.beforeImages().record(key, () -> Optional.of(format.encode(old)));
+    table.willWrite(key, () -> Optional.of(format.encode(old)));
   }
 
   /// Writing a row that the statement read before a trigger changed it would undo that change, and
@@ -107,6 +108,7 @@ final class RowWriter {
       }
     }
     table.run().delete(format.key(format.suffix(row)));
+    table.order().countRows(1);
   }
 
   /// Updates rows. All old keys and index entries are deleted before any are added, since one row
@@ -116,6 +118,7 @@ final class RowWriter {
     if (rows.size() > 1) {
       table.getConstraints().forEach(constraint -> refuseChainedCascade(constraint, rows));
     }
+    table.order().countRows(rows.size() - 1); // all these writes count as those of the last row
     rows.forEach(row -> willChange(row.old()));
     for (boolean isAdding : new boolean[] {false, true}) {
       for (Update update : rows) {
@@ -127,7 +130,7 @@ final class RowWriter {
           if (isMoved && table.isTaken(table.scan(), key)) {
             throw table.primary().orElseThrow().duplicate(changed);
           }
-          table.beforeImages().record(key, Optional::empty);
+          table.willWrite(key, Optional::empty);
           table.run().put(key, format.encode(changed));
         } else if (isMoved) {
           table.run().delete(format.key(format.suffix(old)));
@@ -144,6 +147,7 @@ final class RowWriter {
       }
       cancellationCheck.run();
     }
+    table.order().countRows(1);
   }
 
   /// Rejects an update with ON UPDATE CASCADE in which one parent row takes the old key of a later

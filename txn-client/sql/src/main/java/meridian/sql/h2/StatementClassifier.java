@@ -106,7 +106,7 @@ final class StatementClassifier {
       return new MergeWrites();
     }
     return write.conflict().isPresent()
-        ? new Upsert(engine, write.conflict().get())
+        ? new Upsert(engine, write.conflict().get(), write.isDirect())
         : WriteStrategy.DIRECT;
   }
 

@@ -16,7 +16,6 @@ import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.internals.H2Internals;
-import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.h2.internals.SupplierCursor;
 import meridian.sql.routine.Firing;
 import meridian.sql.syntax.TriggerSource.Event;
@@ -136,7 +135,7 @@ final class TableTriggers {
       return false;
     }
     engine.beforeImages().keep();
-    if (!unchecked(() -> withAllForeignKeys(event, old, next))) {
+    if (!Routines.unchecked(() -> withAllForeignKeys(event, old, next))) {
       if (isCascading()) {
         throw DbException.fromUser(
             "27000",
@@ -218,10 +217,6 @@ final class TableTriggers {
     }
   }
 
-  boolean takeSkipped(Value[] row) {
-    return engine.triggers().takeSkipped(row);
-  }
-
   void noteUpserted(Row proposed) {
     if (exist()) {
       upserted.add(proposed);
@@ -232,13 +227,17 @@ final class TableTriggers {
   void afterRow(@Nullable Row old, @Nullable Row next) {
     boolean isUpserted = upserted.remove(next);
     Event event = event(old, next);
-    for (Definition.Trigger trigger :
-        isUpserted ? List.<Definition.Trigger>of() : of(event, false)) {
-      Firing firing = firing(trigger, event, old, next);
-      if (unchecked(() -> engine.routines().holds(firing))) {
-        engine.triggers().addRow(firing, isCascading());
-      }
+    if (isUpserted || !exist()) {
+      return;
     }
+    engine
+        .order()
+        .afterRow(
+            () ->
+                of(event, false).stream()
+                    .map(trigger -> firing(trigger, event, old, next))
+                    .filter(firing -> Routines.unchecked(() -> engine.routines().holds(firing)))
+                    .forEach(firing -> engine.triggers().addRow(firing, isCascading())));
   }
 
   private boolean isCascading() {
@@ -263,20 +262,10 @@ final class TableTriggers {
                     .toList());
   }
 
-  /// H2 would take some errors of a trigger for its own, such as a duplicate key.
-  private static <T> T unchecked(NestedStatements.Call<T> work) {
-    try {
-      return work.run();
-    } catch (SQLException failed) {
-      throw new PassThroughException(failed);
-    }
-  }
-
-  /// Keeps the rows that triggers skip out of RETURNING.
+  /// Keeps skipped rows out of RETURNING, and counts the others.
   static void hideSkippedRows(TableFilter returned, Engine engine) {
     Index rows = returned.getIndex();
-    if (rows instanceof TransientIndex
-        || engine.catalog().all(Definition.Trigger.class).isEmpty()) {
+    if (rows instanceof TransientIndex || !engine.routines().exist()) {
       return;
     }
     returned.setIndex(
@@ -287,9 +276,17 @@ final class TableTriggers {
               @Nullable SearchRow first,
               @Nullable SearchRow last,
               boolean reverse) {
+            Cursor changed = rows.find(session, first, last, reverse);
+            Runnable count = engine.order().returning();
             return SupplierCursor.filter(
-                rows.find(session, first, last, reverse),
-                row -> !engine.triggers().takeSkipped(row.getValueList()));
+                changed,
+                row -> {
+                  if (engine.triggers().takeSkipped(row.getValueList())) {
+                    return false;
+                  }
+                  count.run();
+                  return true;
+                });
           }
         },
         false);

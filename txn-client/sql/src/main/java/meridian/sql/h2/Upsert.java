@@ -27,10 +27,12 @@ import org.h2.table.Column;
 import org.h2.table.DataChangeDeltaTable.ResultOption;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
+import org.jspecify.annotations.Nullable;
 
 /// The writes of `INSERT ... ON CONFLICT`: each proposed row is inserted, skipped, or turned into
 /// an UPDATE of the row that it conflicts with.
 final class Upsert extends WriteStrategy {
+  private final Engine engine;
   private final KvTable target;
 
   /// The unique indexes whose conflicts the ON CONFLICT clause handles.
@@ -45,7 +47,14 @@ final class Upsert extends WriteStrategy {
   private IntFunction<Value> parameters = number -> ValueNull.INSTANCE;
   private final Optional<DataChangeStatement> prepared;
 
-  Upsert(Engine engine, Write.OnConflict conflict) throws SQLException {
+  /// Whether H2 inserts rows as its query returns them. It then fails on a duplicate key.
+  private final boolean isDirect;
+
+  private Optional<Row> skipped = Optional.empty();
+
+  Upsert(Engine engine, Write.OnConflict conflict, boolean isDirect) throws SQLException {
+    this.engine = engine;
+    this.isDirect = isDirect;
     this.target =
         engine
             .table(conflict.table())
@@ -152,14 +161,29 @@ final class Upsert extends WriteStrategy {
     for (KvIndex index : arbiters) {
       if (index.isUniqueFor(row) && table.isTaken(index, entry(index, row))) {
         if (update.isEmpty() || !update(index, row)) {
-          throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 skips the row
+          skip(row);
+        } else {
+          table.triggers().noteUpserted(row);
         }
-        table.triggers().noteUpserted(row);
         return;
       }
     }
     failOnDuplicate(() -> table.writer().add(row));
     remember(row);
+  }
+
+  private void skip(Row row) {
+    if (!isDirect) {
+      throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 skips the row
+    }
+    engine.triggers().skip(row.getValueList());
+    skipped = Optional.of(row);
+  }
+
+  @Override
+  @SuppressWarnings("ReferenceEquality") // another row may have the same values
+  boolean hasSkipped(@Nullable Row row) {
+    return skipped.isPresent() && skipped.get() == row;
   }
 
   /// Updates the conflicting row, and copies its new values into `proposed` for RETURNING.
@@ -174,7 +198,7 @@ final class Upsert extends WriteStrategy {
     }
     H2Text text = update.orElseThrow();
     Optional<Row> sameKey =
-        index.terms().isEmpty() ? Optional.of(proposed) : storedRow(entry(index, proposed));
+        index.terms().isEmpty() ? Optional.of(proposed) : storedRow(index, entry(index, proposed));
     if (sameKey.isEmpty()) {
       return false; // this run's reads are speculative or outdated, so it will be repeated
     }
@@ -190,37 +214,37 @@ final class Upsert extends WriteStrategy {
       parameter.setValue(values.apply(text.parameters().get(parameter.getIndex())));
     }
     var changed = new ChangedRow();
-    target.beforeImages().revealWrittenWithin(); // a trigger may have written the conflicting row
+    // A trigger may have written the conflicting row.
+    target.beforeImages().revealWrittenWithin(() -> rowKeys(index, entry(index, proposed)));
+    int before = engine.triggers().rowsSkipped();
     failOnDuplicate(() -> statement.update(changed, ResultOption.FINAL));
-    changed.row = changed.row.filter(row -> !target.triggers().takeSkipped(row));
+    if (engine.triggers().rowsSkipped() > before) {
+      changed.row = changed.row.filter(row -> !engine.triggers().takeSkipped(row));
+    }
     changed.row.ifPresent(
         row -> {
           System.arraycopy(row, 0, proposed.getValueList(), 0, row.length);
           remember(proposed);
         });
     if (changed.row.isEmpty()) {
-      lockConflictingRow(index, entry(index, proposed));
+      // The WHERE condition has rejected the row, but its holder may be about to change that.
+      List<Key> rows = rowKeys(index, entry(index, proposed));
+      target.footprint().ifPresent(run -> run.changedRows.addAll(rows));
     }
     return changed.row.isPresent();
   }
 
-  private Optional<Row> storedRow(Key entry) {
-    List<Key> keys =
-        target.run().getAll(List.of(entry), false).stream()
-            .map(found -> target.format().key(found.value().unsafeBytes()))
-            .toList();
-    return target.run().getAll(keys, false).stream()
+  private Optional<Row> storedRow(KvIndex index, Key entry) {
+    return target.run().getAll(rowKeys(index, entry), false).stream()
         .findFirst()
         .map(found -> target.format().decode(found.value()));
   }
 
-  /// Locks a row that the WHERE condition has rejected, since its holder may be about to change
-  /// that.
-  private void lockConflictingRow(KvIndex index, Key entry) {
-    for (var found : target.run().getAll(List.of(entry), false)) {
-      Key row = index.isRows() ? entry : target.format().key(found.value().unsafeBytes());
-      target.footprint().ifPresent(run -> run.changedRows.add(row));
-    }
+  /// Returns the key of the row that has an entry, if any.
+  private List<Key> rowKeys(KvIndex index, Key entry) {
+    return target.run().getAll(List.of(entry), false).stream()
+        .map(found -> index.isRows() ? entry : target.format().key(found.value().unsafeBytes()))
+        .toList();
   }
 
   private void remember(Row row) {

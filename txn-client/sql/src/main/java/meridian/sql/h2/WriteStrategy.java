@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import org.h2.result.Row;
 import org.h2.value.Value;
+import org.jspecify.annotations.Nullable;
 
 /// Determines how the rows that H2 passes to a table during a statement are written. By default
 /// they are written immediately.
@@ -27,6 +28,11 @@ public sealed class WriteStrategy permits Upsert, MergeWrites {
 
   void replace(KvTable table, List<RowWriter.Update> rows, Runnable cancellationCheck) {
     table.writer().replaceAll(rows, cancellationCheck);
+  }
+
+  /// Whether a row that H2 takes for inserted was not.
+  boolean hasSkipped(@Nullable Row row) {
+    return false;
   }
 
   /// Checks the foreign keys of a written row, and cascades.

@@ -7,7 +7,9 @@ import java.util.function.Function;
 /// What the engine must know of a change in order to write its rows.
 ///
 /// @param bare the change without RETURNING
-public record Write(H2Text bare, boolean returnsRows, Optional<OnConflict> conflict) {
+/// @param isDirect whether an INSERT asks H2 to write each row as its query returns it
+public record Write(
+    H2Text bare, boolean returnsRows, boolean isDirect, Optional<OnConflict> conflict) {
   /// ON CONFLICT. H2 runs the INSERT without it, and the table applies it to each row; so the rows
   /// get exactly the conversions, defaults and checks of a plain INSERT.
   ///

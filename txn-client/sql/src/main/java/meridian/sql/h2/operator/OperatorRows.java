@@ -1,5 +1,6 @@
 package meridian.sql.h2.operator;
 
+import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -15,13 +16,17 @@ import java.util.stream.Stream;
 import meridian.sql.h2.function.Arguments;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.SetFunctions;
+import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Operator;
 import org.h2.command.Prepared;
 import org.h2.command.query.Query;
+import org.h2.command.query.Select;
+import org.h2.command.query.TableValueConstructor;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
 import org.h2.result.ResultInterface;
+import org.h2.table.DualTable;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueBigint;
@@ -31,6 +36,8 @@ import org.h2.value.ValueRow;
 
 /// Computes the rows of an [Operator].
 public final class OperatorRows {
+  private static final Field ROWS = H2Internals.field(TableValueConstructor.class, "rows");
+
   private final SessionLocal session;
   private final OperatorHost host;
   private final Operator operator;
@@ -92,10 +99,20 @@ public final class OperatorRows {
     }
     query.setNeverLazy(true);
     var rows = new ArrayList<List<Value>>();
-    for (ResultInterface result = query.query(0); result.next(); ) {
+    for (ResultInterface result =
+            hasOneRow(query) ? host.singleRow(() -> query.query(0)) : query.query(0);
+        result.next(); ) {
       rows.add(Arrays.asList(result.currentRow()));
     }
     return rows;
+  }
+
+  private static boolean hasOneRow(Query query) {
+    return query instanceof Select select
+        ? select.getTopTableFilter().getTable() instanceof DualTable
+            && select.getTopTableFilter().getJoin() == null
+        : query instanceof TableValueConstructor
+            && H2Internals.<List<?>>read(ROWS, query).orElseThrow().size() == 1;
   }
 
   private List<List<Value>> kept(List<List<Value>> rows) {

@@ -187,11 +187,13 @@ public final class OperatorTable extends VirtualTable {
               .map(row -> row.getValue(column))
               .filter(value -> last != null && value.equals(last.getValue(column)));
       Iterator<List<Value>> found = read(session, column, key).iterator();
+      Runnable count = host.scanning(operator.name());
       return new SupplierCursor(
           () -> {
             if (!found.hasNext()) {
               return Optional.empty();
             }
+            count.run();
             Value[] values = found.next().toArray(new Value[operator.columns().size() + 1]);
             values[values.length - 1] = key.orElse(ValueNull.INSTANCE);
             return Optional.of(Row.get(values, 1));
