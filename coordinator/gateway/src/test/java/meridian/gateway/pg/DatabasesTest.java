@@ -143,20 +143,24 @@ class DatabasesTest {
         "create function one() returns int language sql as 'select 1'");
     for (String rows :
         new String[] {
-          "select g, f() from generate_series(1, 2) g order by -g",
           "select g, f() from generate_series(1, 2) g limit 2",
           "select g, f() from generate_series(1, 2) g group by g",
           "select row_number() over (order by g), f() from generate_series(1, 2) g",
           "select * from (select g, f() from generate_series(1, 2) g) s",
           "select * from outermost",
           "with s as (select g, f() from generate_series(1, 2) g) select * from s",
-          "select generate_series(1, 2), f()",
           "select 1, f() union all select 2, f()"
         }) {
       assertEquals("0A000", ask(admin, "insert into t " + rows), rows);
     }
+    String sorted = "insert into t select g, f() from generate_series(1, 2) g order by -g";
+    assertEquals("", ask(admin, sorted));
+    assertEquals("2 1", ask(admin, "select n from t order by id"));
+    run(admin, "delete from t", "insert into t select generate_series(1, 2), f()");
+    assertEquals("1 2", ask(admin, "select n from t order by id"));
     run(
         admin,
+        "delete from t",
         "insert into t select g, one() from generate_series(1, 1) g order by g",
         "insert into t select g, f() from generate_series(1, 2) g on conflict do nothing",
         "insert into t values (3, f())",

@@ -136,7 +136,7 @@ class RowOrderTest {
     try (Statement statement = connection.createStatement()) {
       statement.execute("begin; " + one.trigger.text);
       var result = new StringBuilder();
-      for (String sql : one.sql().split("; ")) {
+      for (String sql : one.sql().split("; ", -1)) {
         result.append(
             statement.execute(sql) ? sorted(statement.getResultSet()) : statement.getUpdateCount());
       }
