@@ -148,19 +148,21 @@ class DatabasesTest {
           "select row_number() over (order by g), f() from generate_series(1, 2) g",
           "select * from (select g, f() from generate_series(1, 2) g) s",
           "select * from outermost",
-          "with s as (select g, f() from generate_series(1, 2) g) select * from s",
-          "select 1, f() union all select 2, f()"
+          "with s as (select g, f() from generate_series(1, 2) g) select * from s"
         }) {
       assertEquals("0A000", ask(admin, "insert into t " + rows), rows);
     }
-    String sorted = "insert into t select g, f() from generate_series(1, 2) g order by -g";
-    assertEquals("", ask(admin, sorted));
-    assertEquals("2 1", ask(admin, "select n from t order by id"));
-    run(admin, "delete from t", "insert into t select generate_series(1, 2), f()");
-    assertEquals("1 2", ask(admin, "select n from t order by id"));
+    for (String rows :
+        List.of(
+            "select 3 - g, f() from generate_series(1, 2) g order by -g",
+            "select generate_series(1, 2), f()",
+            "select 1, f() union all select 2, f()")) {
+      run(admin, "insert into t " + rows);
+      assertEquals("1 2", ask(admin, "select n from t order by id"), rows);
+      run(admin, "delete from t");
+    }
     run(
         admin,
-        "delete from t",
         "insert into t select g, one() from generate_series(1, 1) g order by g",
         "insert into t select g, f() from generate_series(1, 2) g on conflict do nothing",
         "insert into t values (3, f())",
