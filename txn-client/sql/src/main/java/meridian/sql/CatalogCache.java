@@ -13,6 +13,7 @@ import meridian.model.TxnId;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.CatalogIndex;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -35,6 +36,11 @@ final class CatalogCache {
 
   /// The attempt that read the catalog, while the catalog is unconfirmed.
   private Optional<TxnId> unconfirmedBy = Optional.empty();
+
+  /// The name under which the connection has opened the default database.
+  private Optional<String> openedAs = Optional.empty();
+
+  private boolean isDisplaced;
 
   CatalogCache(Database kv, Engine engine) {
     this.kv = kv;
@@ -125,6 +131,7 @@ final class CatalogCache {
   /// Installs a catalog that an attempt has read.
   void install(ReadTransaction tx, Catalog read) throws SQLException {
     requireDatabase(read);
+    checkName(tx);
     Catalog before = catalog();
     try {
       if (!read.equals(before)) {
@@ -142,6 +149,37 @@ final class CatalogCache {
       throw unfit; // the client retries if inconsistent reads caused this error
     }
     unconfirmedBy = Optional.of(tx.id());
+  }
+
+  void setOpenedAs(String name) throws SQLException {
+    if (catalog().database().isDefault() && !name.equals(Databases.DEFAULT_NAME)) {
+      openedAs = Optional.of(name);
+      try {
+        kv.read(ReadOptions.STRICT, this::checkName);
+      } catch (MeridianException failed) {
+        throw translated(failed);
+      }
+    }
+  }
+
+  /// Naming a database makes every connection to the default one reload its catalog.
+  private boolean checkName(ReadTransaction tx) throws SQLException {
+    isDisplaced |=
+        openedAs
+            .flatMap(name -> Databases.find(tx, name))
+            .filter(id -> !id.isDefault())
+            .isPresent();
+    requireName();
+    return true;
+  }
+
+  void requireName() throws SQLException {
+    if (isDisplaced) {
+      throw new SQLException(
+          "this session has opened the default database as \"%s\", which now names another: connect again"
+              .formatted(openedAs.orElseThrow()),
+          "57P01");
+    }
   }
 
   static void requireDatabase(Catalog read) throws SQLException {

@@ -25,7 +25,7 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
       kv.<Optional<String>, SQLException>transact(
               tx -> {
                 Optional<String> warning = apply(statement, tx);
-                DatabaseGuard.update(tx, kv.epoch());
+                DatabaseGuard.update(tx, kv.epoch(), !(statement instanceof Control.DropDatabase));
                 return warning;
               })
           .ifPresent(warnings);

@@ -280,13 +280,20 @@ public final class SqlSession implements AutoCloseable {
     engine.usePostgresDefaults(textCast);
   }
 
+  /// Makes the session fail once a created database takes the name by which it was opened.
+  public void setOpenedAs(String name) throws SQLException {
+    known.setOpenedAs(name);
+  }
+
+  /// Throws if the session must end, because it has lost its locks or its database's name.
+  public void requireAlive() throws SQLException {
+    known.requireName();
+    advisoryLocks().requireAlive();
+  }
+
   /// Refuses a name, given as its dotted parts, that is qualified with another database.
   public void requireLocal(List<String> name) throws SQLException {
-    try {
-      engine.searchPath().requireLocal(name);
-    } catch (SqlError foreign) {
-      throw new SQLException(foreign.getMessage(), foreign.state(), foreign);
-    }
+    SqlError.checked("", () -> searchPath().searched(name));
   }
 
   /// Sets the consistency of queries outside a transaction, like SET READS.
@@ -432,7 +439,11 @@ public final class SqlSession implements AutoCloseable {
   public Optional<String> control(ClassifiedStatement plan) throws SQLException {
     executionListener.run();
     dispatcher.resetCost();
-    return controls.run(plan);
+    try {
+      return controls.run(plan);
+    } catch (SqlError invalid) { // in a name
+      throw invalid.in("");
+    }
   }
 
   /// PostgreSQL's `setval`.

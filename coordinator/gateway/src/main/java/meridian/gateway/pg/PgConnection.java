@@ -107,6 +107,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
                 activity::accept)) {
       jdbc.unwrap(SqlSession.class).shareSequences(SharedSequences.of(lease.database()));
       activity.countRoundTrips(jdbc.unwrap(SqlSession.class)::wideAreaRoundTrips);
+      jdbc.unwrap(SqlSession.class).setOpenedAs(settings.database());
       channel.send(new BackendMessage.AuthenticationOk());
       channel.send(new BackendMessage.KeyData(key));
       var protocol = new QueryProtocol(channel, session, settings, canceller, activity);

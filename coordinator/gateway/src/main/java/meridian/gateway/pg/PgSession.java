@@ -113,7 +113,7 @@ final class PgSession implements AutoCloseable {
 
   /// Throws if the session must end, because others may have taken its advisory locks.
   void requireLocks() throws SQLException {
-    sql.advisoryLocks().requireAlive();
+    sql.requireAlive();
   }
 
   ZoneId zone() {

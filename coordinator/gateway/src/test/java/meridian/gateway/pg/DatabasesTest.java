@@ -1,10 +1,13 @@
 package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.StringReader;
+import java.io.StringWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -30,6 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.PGConnection;
+import org.postgresql.copy.CopyManager;
 
 /// What separates databases and sessions from each other, on a real server.
 @Tag("slow")
@@ -86,6 +90,7 @@ class DatabasesTest {
   @Test
   void aNameOfAnotherDatabaseDoesNotReachThisOne() throws Exception {
     run(admin, "create database test", "create table t(a int)", "insert into t values (1)");
+    run(admin, "create sequence s", "create type mood as enum ('a')");
     for (String sql :
         new String[] {
           "select * from test.public.t",
@@ -94,6 +99,12 @@ class DatabasesTest {
           "select test.public.f()",
           "select 'test.public.t'::regclass",
           "select pg_get_serial_sequence('test.public.t', 'a')",
+          "select nextval('test.public.' || 's')",
+          "select ('test.public.' || 't')::regclass",
+          "select 'a'::test.public.mood",
+          "select cast(1 as test.pg_catalog.int8)",
+          "analyze test.public.t",
+          "reindex table test.public.t",
           "truncate test.public.t",
           "alter table test.public.t add b int",
           "create table test.public.u(a int)",
@@ -104,6 +115,49 @@ class DatabasesTest {
       assertEquals("0A000", ask(admin, sql), sql);
     }
     assertEquals("1", ask(admin, "select * from postgres.public.t"));
+    assertEquals("1", ask(admin, "select nextval('postgres.public.' || 's')"));
+    assertEquals("a", ask(admin, "select 'a'::postgres.public.mood"));
+    assertEquals("", ask(admin, "analyze postgres.public.t"));
+    CopyManager copy = admin.unwrap(PGConnection.class).getCopyAPI();
+    assertEquals(1, copy.copyIn("copy postgres.public.t from stdin", new StringReader("2\n")));
+    assertEquals(2, copy.copyOut("copy postgres.public.t to stdout", new StringWriter()));
+    var foreign =
+        assertThrows(
+            SQLException.class,
+            () -> copy.copyIn("copy test.public.t from stdin", new StringReader("")));
+    assertTrue(foreign.getMessage().contains("cross-database"), foreign.getMessage());
+    try (Connection jdbc = DriverManager.getConnection("jdbc:" + server.uri())) {
+      assertEquals("TRUE", ask(jdbc, "select nextval('s' || '') > 1"));
+      for (String sql :
+          List.of(
+              "select nextval('test.public.' || 's')",
+              "analyze test.public.t",
+              "reindex table test.public.t",
+              "select 'a'::test.public.mood")) {
+        assertEquals("0A000", ask(jdbc, sql), sql);
+      }
+      assertEquals("42S02", ask(jdbc, "select ('test.main.' || 't')::regclass"));
+    }
+  }
+
+  @Test
+  void aSessionEndsWhenAnotherDatabaseTakesTheNameThatItOpened() throws Exception {
+    run(admin, "create table t(a int)", "insert into t values (1)");
+    try (Connection shop = open("shop");
+        Connection blog = open("blog");
+        Connection writing = open("shop")) {
+      run(admin, "create database other");
+      assertEquals("1", ask(shop, "table t"));
+      run(writing, "begin", "insert into t values (2)");
+      run(admin, "create database shop");
+      assertEquals("57P01", ask(shop, "delete from t"));
+      assertFalse(shop.isValid(5));
+      assertNotEquals("", ask(writing, "commit"));
+      assertEquals("1", ask(blog, "table t"));
+      run(admin, "alter database other rename to blog");
+      assertEquals("57P01", ask(blog, "drop table t"));
+    }
+    assertEquals("1", ask(admin, "table t"));
   }
 
   @Test

@@ -291,3 +291,23 @@ insert into invoice values (30, next_num()), (31, next_num()) returning num
 insert into invoice values (30, next_num()), (32, next_num()), (33, next_num()) on conflict (id) do update set num = excluded.num returning num
 insert into invoice select g, next_num() from (select g from generate_series(40, 43) g order by g desc limit 3) s returning id, num
 insert into invoice select a * 100 + b, next_num() from (values (5), (6)) v(a) left join (values (1), (2)) w(b) on true returning num
+
+-- A column of WHEN keeps its type
+create table watched(id int primary key, n int, m int)
+insert into watched values (1, 1, 1)
+create function unchanged() returns trigger language plpgsql as 'begin return new; end'
+create trigger w before update on watched for each row when (new.n > 0) execute function unchanged()
+alter table watched alter n type bigint
+alter table watched alter n type text
+alter table watched alter n type text using n + 1 || ''
+alter table watched alter m type text
+update watched set n = n + 1 returning *
+
+-- TRUNCATE does not discard a pending violation
+create table keeper(id int primary key)
+create table owned(id int references keeper deferrable initially deferred, n int unique deferrable initially deferred)
+do $$ begin insert into owned values (1, 1); truncate owned; end $$
+do $$ begin insert into owned values (null, 1), (null, 1); truncate owned; end $$
+do $$ begin insert into owned values (1, 1); truncate keeper, owned; end $$
+do $$ begin insert into owned values (1, 1); truncate watched; insert into keeper values (1); end $$
+select * from owned

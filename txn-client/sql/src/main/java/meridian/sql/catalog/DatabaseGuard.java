@@ -24,16 +24,16 @@ public final class DatabaseGuard {
   private DatabaseGuard() {}
 
   /// Sets or lifts the guard to match the list of databases.
-  public static void update(Transaction tx, ClusterEpoch epoch) {
-    boolean isNeeded = Databases.all(tx).size() > 1;
-    if (isNeeded == tx.get(EXPLAINED).isPresent()) {
-      return;
-    }
-    if (isNeeded) {
+  ///
+  /// @param mayAddName whether sessions must check the name by which they opened the default one
+  public static void update(Transaction tx, ClusterEpoch epoch, boolean mayAddName) {
+    if (Databases.all(tx).size() > 1) {
       tx.put(EXPLAINED, emptyTable());
       tx.put(
           OF_FIRST_FORMAT, Value.wrap(new TupleWriter().integer(1).text("").integer(0).toBytes()));
-      CatalogFence.forceReload(tx, epoch);
+      if (mayAddName) {
+        CatalogFence.forceReload(tx, epoch);
+      }
     } else {
       tx.delete(EXPLAINED);
       tx.delete(OF_FIRST_FORMAT);

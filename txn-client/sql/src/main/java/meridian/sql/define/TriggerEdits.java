@@ -147,6 +147,16 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
         FunctionEdits.requireCascade(cascades, described(trigger), "column " + column);
         return true;
       }
+      String type = table.columnNamed(column).orElseThrow().type();
+      if (change
+          .before()
+          .table(trigger.table())
+          .flatMap(old -> old.columnNamed(column))
+          .filter(old -> !old.type().equals(type))
+          .isPresent()) {
+        throw SqlError.unsupported(
+            "changing the type of a column in a WHEN", "drop " + described(trigger));
+      }
     }
     return false;
   }

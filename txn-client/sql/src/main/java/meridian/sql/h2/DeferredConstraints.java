@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -107,15 +108,23 @@ public final class DeferredConstraints {
   }
 
   /// Refuses a schema change after which a violation could not be checked again.
-  void refuseChange(Catalog next) throws SQLException {
+  void refuseChange(Catalog next) {
+    refuseChange(
+        table ->
+            !next.table(table.number())
+                .map(now -> now.stamped(table.stamp()))
+                .equals(Optional.of(table)));
+  }
+
+  void refuseChange(Predicate<TableDefinition> isChanged) {
     for (Violation violation : violations()) {
       for (long number : violation.tables(engine)) {
         TableDefinition table = engine.catalog().table(number).orElseThrow();
-        if (!next.table(number).map(now -> now.stamped(table.stamp())).equals(Optional.of(table))) {
-          throw new SQLException(
+        if (isChanged.test(table)) {
+          throw DbException.fromUser(
+              "55006",
               "cannot change table %s while its rows violate a deferred constraint: correct them first"
-                  .formatted(table.name()),
-              "55006");
+                  .formatted(table.name()));
         }
       }
     }

@@ -21,8 +21,9 @@ import org.h2.value.ValueNull;
 final class ReferencingRowChecks {
   private ReferencingRowChecks() {}
 
-  /// @throws DbException if another table that has rows references this one
+  /// @throws DbException if another table that has rows references this one, or a check is pending
   static void checkEmpty(KvTable table) {
+    table.deferred().refuseChange(other -> other.number() == table.layout().number());
     for (Constraint constraint : table.getConstraints()) {
       if (constraint.getTable() instanceof KvTable child
           && !child.equals(table)

@@ -17,7 +17,9 @@ import meridian.sql.routine.Host;
 import meridian.sql.routine.Report;
 import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import org.h2.value.Value;
 import org.h2.value.ValueInteger;
@@ -101,14 +103,30 @@ public final class Routines {
   public static Value routine(Connection h2, String signature, Value... arguments) {
     Engine engine = DeclaredTypes.engine(h2);
     Routines routines = engine.routines();
-    return signature.equals("pg_trigger_depth")
-        ? ValueInteger.get(routines.stack.triggerDepth())
-        : engine
-            .order()
-            .compute(
-                () ->
-                    unchecked(
-                        () -> routines.call(routines.function(signature), List.of(arguments))));
+    return switch (signature) {
+      case "pg_trigger_depth" -> ValueInteger.get(routines.stack.triggerDepth());
+      case "local_name" -> unchecked(() -> routines.local(arguments[0]));
+      default ->
+          engine
+              .order()
+              .compute(
+                  () ->
+                      unchecked(
+                          () -> routines.call(routines.function(signature), List.of(arguments))));
+    };
+  }
+
+  private Value local(Value name) throws SQLException {
+    String text = name.getString();
+    if (text != null && text.indexOf('.') < text.lastIndexOf('.')) {
+      SqlError.checked(
+          "",
+          () ->
+              engine
+                  .searchPath()
+                  .relation(Identifiers.parts(text, engine.environment().profile())));
+    }
+    return name;
   }
 
   /// H2 would take some errors of a function or a trigger for its own, such as a duplicate key.

@@ -178,10 +178,14 @@ final class Tokens {
     return parts;
   }
 
-  /// Reads a name with an optional schema, in a position where even reserved words are names.
+  /// Reads a name with an optional database and schema, in a position where even reserved words are
+  /// names.
   List<String> relation() {
-    String first = label();
-    return take(".") ? List.of(first, label()) : List.of(first);
+    var parts = new ArrayList<>(List.of(label()));
+    while (parts.size() < 3 && take(".")) {
+      parts.add(label());
+    }
+    return parts;
   }
 
   /// Reads the remaining tokens, and returns their text.

@@ -32,7 +32,7 @@ public record TypeName(String name, String element, int dimensions, List<String>
 
   static TypeName parse(Tokens in) {
     var parts = new ArrayList<String>();
-    if (in.peek(1).is(".")) {
+    while (parts.size() < 2 && in.peek(1).is(".")) {
       parts.add(in.name());
       in.next();
     }

@@ -215,8 +215,10 @@ public final class PgCommandParser {
       in.expect("to");
       return new Command.CopyQuery(query, CopyOptions.parse(in));
     }
-    String first = in.name();
-    List<String> table = in.accept(".") ? List.of(first, in.name()) : List.of(first);
+    var table = new ArrayList<>(List.of(in.name()));
+    while (table.size() < 3 && in.accept(".")) {
+      table.add(in.name());
+    }
     var columns = new ArrayList<String>();
     for (List<Node> column : SqlTree.split(in.group(), ",")) {
       var name = new CommandTokenReader(column);
