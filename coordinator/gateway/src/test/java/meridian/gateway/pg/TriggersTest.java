@@ -191,6 +191,18 @@ class TriggersTest {
   }
 
   @Test
+  void anUnrelatedFunctionLetsAMergeByKeySeeItsOwnRows() throws Exception {
+    Local.each(
+        driver,
+        "create function one() returns int language sql as 'select 1'",
+        "create table pair(k int primary key, v int)",
+        "merge into pair key (k) values (1, 1), (1, 2)");
+    try (Statement statement = driver.createStatement()) {
+      assertEquals(List.of("1 2"), Local.rows(statement.executeQuery("table pair")));
+    }
+  }
+
+  @Test
   void aTriggerCannotBreakAForeignKey() throws Exception {
     Local.each(
         driver,

@@ -210,8 +210,10 @@ final class FromBinder {
             .table(table.name())
             .orElseThrow(() -> Scope.noTable(table.name()).at(table.at()));
     binder.storedTables.put(table.at(), found.sql());
-    binder.callsVolatileFunction |=
-        binder.isIn(Place.STATEMENT) && binder.environment.names().callsVolatile(table.name());
+    if (binder.isIn(Place.STATEMENT)) {
+      binder.callsVolatileFunction |= binder.environment.names().calls(table.name(), true);
+      binder.readsAfterWriting |= binder.environment.names().calls(table.name(), false);
+    }
     return found;
   }
 

@@ -64,8 +64,9 @@ public interface StoredNames {
   /// @param mayWrite whether a call may change rows or the schema
   record Function(String signature, FunctionSource source, boolean mayWrite) {}
 
-  /// Whether a view, or a default or a check of a table, calls a user's volatile function.
-  boolean callsVolatile(List<String> relation);
+  /// Whether a view, or a default or a check of a table, calls a user's function that is, or is
+  /// not, volatile.
+  boolean calls(List<String> relation, boolean isVolatile);
 
   boolean hasTriggers(List<String> table);
 

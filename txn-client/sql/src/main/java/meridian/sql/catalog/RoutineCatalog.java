@@ -135,13 +135,15 @@ public record RoutineCatalog(Catalog catalog) {
             .anyMatch(other -> reaches(other, words, visited));
   }
 
-  /// Whether a relation's stored SQL calls a volatile function, also through views.
-  public boolean callsVolatile(Definition.Named relation) {
+  /// Whether a relation's stored SQL calls a function that is, or is not, volatile; also through
+  /// views.
+  public boolean calls(Definition.Named relation, boolean isVolatile) {
     List<Definition.Routine> all = functions();
-    return all.stream().anyMatch(one -> one.source().isVolatile() && calls(relation, one))
+    return all.stream()
+            .anyMatch(one -> one.source().isVolatile() == isVolatile && calls(relation, one))
         || (!all.isEmpty()
             && relation instanceof ViewDefinition view
-            && catalog.viewsReadBy(view).stream().anyMatch(this::callsVolatile));
+            && catalog.viewsReadBy(view).stream().anyMatch(read -> calls(read, isVolatile)));
   }
 
   private static boolean calls(Definition.Named relation, Definition.Routine function) {

@@ -186,9 +186,12 @@ public record CatalogNames(SearchPath path) implements StoredNames {
   }
 
   @Override
-  public boolean callsVolatile(List<String> name) {
+  public boolean calls(List<String> name, boolean isVolatile) {
     var all = new RoutineCatalog(path.catalog());
-    return path.catalog().named(relation(name)).filter(all::callsVolatile).isPresent();
+    return path.catalog()
+        .named(relation(name))
+        .filter(one -> all.calls(one, isVolatile))
+        .isPresent();
   }
 
   @Override

@@ -69,7 +69,6 @@ final class RowOrder {
     writesEachRow = statement.callsVolatileFunction();
     change = new Work(Long.MAX_VALUE);
     parts.put(MAIN, change);
-    images.keep(); // a STABLE function may read the snapshot at any time
   }
 
   /// Ends an execution. Its AFTER triggers follow all rows, as in PostgreSQL.

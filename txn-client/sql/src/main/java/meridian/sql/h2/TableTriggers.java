@@ -4,13 +4,10 @@ import java.lang.reflect.Field;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Definition;
@@ -42,14 +39,12 @@ final class TableTriggers {
   private final KvTable table;
   private final Engine engine;
 
-  /// H2's schema modification ID for which the next two fields hold.
+  /// H2's schema modification ID for which the next three fields hold.
   private long definitions = -1;
 
   private List<Definition.Trigger> enabled = List.of();
   private List<Type.Member> columns = List.of();
-
-  /// The row that an upsert has turned into an update, although H2 takes it for inserted.
-  private final Set<Row> upserted = Collections.newSetFromMap(new IdentityHashMap<>(1));
+  private boolean callsInCondition;
 
   TableTriggers(KvTable table, Engine engine) {
     this.table = table;
@@ -62,9 +57,12 @@ final class TableTriggers {
     }
     if (definitions != engine.database().getModificationMetaId()) {
       definitions = engine.database().getModificationMetaId();
+      var all = new RoutineCatalog(engine.catalog());
       enabled =
-          new RoutineCatalog(engine.catalog())
-              .triggersOf(table.getName()).stream().filter(Definition.Trigger::isEnabled).toList();
+          all.triggersOf(table.getName()).stream().filter(Definition.Trigger::isEnabled).toList();
+      callsInCondition =
+          enabled.stream()
+              .anyMatch(one -> all.isAnyNamedIn(one.source().condition().orElse(""), any -> true));
       columns =
           enabled.isEmpty()
               ? List.of()
@@ -130,6 +128,9 @@ final class TableTriggers {
   /// @param checks the CHECK constraints, which apply to the final row
   boolean beforeRow(@Nullable Row old, @Nullable Row next, Runnable checks) {
     Event event = event(old, next);
+    if (exist() && callsInCondition) {
+      engine.beforeImages().keep(); // a STABLE function reads the statement's snapshot
+    }
     if (!precede(event)) {
       checks.run();
       return false;
@@ -217,27 +218,20 @@ final class TableTriggers {
     }
   }
 
-  void noteUpserted(Row proposed) {
+  /// Queues the AFTER triggers of a row for the end of the statement.
+  void afterRow(@Nullable Row old, @Nullable Row next) {
+    Event event = event(old, next);
     if (exist()) {
-      upserted.add(proposed);
+      engine
+          .order()
+          .afterRow(() -> of(event, false).forEach(one -> queue(firing(one, event, old, next))));
     }
   }
 
-  /// Queues the AFTER triggers of a row for the end of the statement.
-  void afterRow(@Nullable Row old, @Nullable Row next) {
-    boolean isUpserted = upserted.remove(next);
-    Event event = event(old, next);
-    if (isUpserted || !exist()) {
-      return;
+  private void queue(Firing firing) {
+    if (Routines.unchecked(() -> engine.routines().holds(firing))) {
+      engine.triggers().addRow(firing, isCascading());
     }
-    engine
-        .order()
-        .afterRow(
-            () ->
-                of(event, false).stream()
-                    .map(trigger -> firing(trigger, event, old, next))
-                    .filter(firing -> Routines.unchecked(() -> engine.routines().holds(firing)))
-                    .forEach(firing -> engine.triggers().addRow(firing, isCascading())));
   }
 
   private boolean isCascading() {

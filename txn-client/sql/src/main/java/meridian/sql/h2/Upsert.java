@@ -161,23 +161,17 @@ final class Upsert extends WriteStrategy {
     for (KvIndex index : arbiters) {
       if (index.isUniqueFor(row) && table.isTaken(index, entry(index, row))) {
         if (update.isEmpty() || !update(index, row)) {
-          skip(row);
-        } else {
-          table.triggers().noteUpserted(row);
+          if (!isDirect) {
+            throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 skips the row
+          }
+          engine.triggers().skip(row.getValueList());
         }
+        skipped = Optional.of(row);
         return;
       }
     }
     failOnDuplicate(() -> table.writer().add(row));
     remember(row);
-  }
-
-  private void skip(Row row) {
-    if (!isDirect) {
-      throw DbException.get(ErrorCode.DUPLICATE_KEY_1, ""); // H2 skips the row
-    }
-    engine.triggers().skip(row.getValueList());
-    skipped = Optional.of(row);
   }
 
   @Override

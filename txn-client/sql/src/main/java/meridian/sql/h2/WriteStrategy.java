@@ -30,7 +30,7 @@ public sealed class WriteStrategy permits Upsert, MergeWrites {
     table.writer().replaceAll(rows, cancellationCheck);
   }
 
-  /// Whether a row that H2 takes for inserted was not.
+  /// Whether a row that H2 takes for inserted was skipped, or turned into an update.
   boolean hasSkipped(@Nullable Row row) {
     return false;
   }
