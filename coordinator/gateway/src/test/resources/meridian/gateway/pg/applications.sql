@@ -194,3 +194,9 @@ drop index zone_id
 drop index zone_id cascade
 insert into record values (77)
 insert into zone(id) values (1)
+
+-- A generated column may qualify the columns of its table
+create table confirmed(a int, b int, least_of int generated always as (least(confirmed.a, confirmed.b)) stored)
+alter table confirmed add column if not exists twice int generated always as (confirmed.a * 2) stored
+insert into confirmed(a, b) values (2, 1)
+select * from confirmed

@@ -386,7 +386,13 @@ final class UtilityBinder {
             Token.quoted(binder.relationIn(literal.token().value())));
       }
     }
-    Typed value = binder.expressions.bind(stored.value(), scope);
+    Scope own = scope;
+    if (stored.isGenerated()) { // H2 cannot resolve a qualified column there
+      own = Scope.outermost().repeated();
+      own.columns.addAll(scope.columns);
+      own.ranges.add(new Range(-1, statement.subject().getLast(), scope.columns, List.of()));
+    }
+    Typed value = binder.expressions.bind(stored.value(), own);
     Type type =
         stored
             .column()
