@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 
 /// Cancels a running call from another thread: on request, at its timeout, or before it exhausts
@@ -179,7 +180,7 @@ final class Cancellation {
           && !session.isInTransaction()) {
         return Optional.of(Reason.TIMEOUT);
       }
-      return reason().filter(unused -> CANCELLED.equals(error.getSQLState()));
+      return reason().filter(unused -> SqlErrorTranslator.mayComeFromCancellation(error));
     }
   }
 }

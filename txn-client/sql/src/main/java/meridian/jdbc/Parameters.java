@@ -3,6 +3,7 @@ package meridian.jdbc;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
+import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.sql.Blob;
@@ -17,7 +18,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.TimeZone;
 import meridian.model.Limits;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Kind;
+import meridian.sql.types.NumberRange;
 import meridian.sql.types.Type;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
@@ -137,6 +140,8 @@ final class Parameters {
           "parameter " + number + " cannot be read: " + e.getMessage(), "58030", e);
     } catch (DbException e) {
       throw DbException.toSQLException(e);
+    } catch (SqlError e) {
+      throw e.in("");
     }
   }
 
@@ -149,6 +154,9 @@ final class Parameters {
         content(given[1], length < 0 ? LENGTH_MAX : (int) Math.min(length, LENGTH_MAX));
     if (method.equals("setAsciiStream") && content instanceof byte[] ascii) {
       content = new String(ascii, StandardCharsets.US_ASCII);
+    }
+    if (content instanceof BigDecimal number) {
+      NumberRange.check(number);
     }
     Value value =
         content instanceof Date time

@@ -128,6 +128,29 @@ final class CatalogCache {
     }
   }
 
+  /// Forgets the definitions beyond an extent, unless that would keep most of them. An open
+  /// transaction must have changed the schema, since others may be replayed without new plans.
+  void narrow(Extent kept, Optional<Transaction> open) throws SQLException {
+    try {
+      if (open.isEmpty()) {
+        confirm(kv.<TxnId, SQLException>read(ReadOptions.SESSION, tx -> narrow(kept, tx)));
+      } else if (hasChanged()) {
+        narrow(kept, open.get());
+      }
+    } catch (MeridianException failed) {
+      throw translated(failed);
+    }
+  }
+
+  private TxnId narrow(Extent kept, ReadTransaction tx) throws SQLException {
+    reloadUnconfirmed(tx);
+    Catalog part = CatalogIndex.read(tx, catalog().database(), kept);
+    if (2 * part.definitions().size() < catalog().definitions().size()) {
+      install(tx, part);
+    }
+    return tx.id();
+  }
+
   /// Installs a catalog that an attempt has read.
   void install(ReadTransaction tx, Catalog read) throws SQLException {
     requireDatabase(read);

@@ -14,6 +14,7 @@ import meridian.client.RetriableException;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.h2.correct.LoopBreaker;
 import meridian.sql.routine.Report;
 import meridian.txn.LegacyErrorMessages;
 import org.h2.jdbc.JdbcException;
@@ -166,6 +167,11 @@ public final class SqlErrorTranslator {
     return error instanceof Report.Raised
         || Stream.of("08", "0A", "25", "28", "40", "42", "53", "54", "55", "57")
             .noneMatch(String.valueOf(error.getSQLState())::startsWith);
+  }
+
+  /// Whether an error of a statement that has been cancelled is the effect of that cancellation.
+  public static boolean mayComeFromCancellation(SQLException error) {
+    return "57014".equals(error.getSQLState()) || LoopBreaker.STATE.equals(error.getSQLState());
   }
 
   /// Returns the error for a write in a read-only transaction.

@@ -94,7 +94,7 @@ public final class SqlSession implements AutoCloseable {
     this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
     this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);
     this.openQuery = new StreamingQuery(kv, engine, known);
-    this.planner = new StatementPlanner(engine, transaction, openQuery);
+    this.planner = new StatementPlanner(engine, known, transaction, openQuery);
     this.upkeep = new TableMaintenance(kv, engine);
     try {
       Catalog common = kv.read(ReadOptions.SESSION, tx -> CatalogIndex.read(tx, id, Extent.COMMON));

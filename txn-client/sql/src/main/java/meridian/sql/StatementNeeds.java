@@ -49,8 +49,7 @@ final class StatementNeeds {
       case Statement.Explain explain -> named(tokens, path);
       case Statement.Expiry expiry -> Extent.WHOLE;
       case Statement.Utility utility -> {
-        if (!text.verb().equals("SET")
-            && LOCAL_CHANGES.stream().noneMatch(words -> startsWith(tokens, words))) {
+        if (!text.verb().equals("SET") && !isLocalChange(text)) {
           yield Extent.WHOLE;
         }
         Extent named = named(tokens, path);
@@ -60,6 +59,11 @@ final class StatementNeeds {
             : named;
       }
     };
+  }
+
+  static boolean isLocalChange(StatementText text) throws SQLException {
+    List<Token> tokens = text.tokens();
+    return LOCAL_CHANGES.stream().anyMatch(words -> startsWith(tokens, words));
   }
 
   private static boolean startsWith(List<Token> tokens, List<String> words) {

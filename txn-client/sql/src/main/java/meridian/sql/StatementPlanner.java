@@ -5,10 +5,35 @@ import java.util.function.IntFunction;
 import meridian.sql.catalog.Extent;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
+import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementText;
 
 /// Plans a session's statements, with a newer or wider catalog if the cached one does not suffice.
-record StatementPlanner(Engine engine, UserTransaction transaction, StreamingQuery openQuery) {
+final class StatementPlanner {
+
+  /// A schema change takes time for each loaded definition. This many changes take about as long as
+  /// loading all definitions again, so they justify forgetting those that they do not need.
+  private static final int CHANGES_PER_NARROWING = 32;
+
+  /// So many definitions add little to a schema change.
+  private static final int DEFINITIONS_FEW = 128;
+
+  private final Engine engine;
+  private final CatalogCache known;
+  private final UserTransaction transaction;
+  private final StreamingQuery openQuery;
+
+  /// The schema changes since the catalog was narrowed, or a statement needed all of it.
+  private int changes;
+
+  StatementPlanner(
+      Engine engine, CatalogCache known, UserTransaction transaction, StreamingQuery openQuery) {
+    this.engine = engine;
+    this.known = known;
+    this.transaction = transaction;
+    this.openQuery = openQuery;
+  }
+
   ClassifiedStatement plan(StatementText sql, IntFunction<org.h2.value.Value> parameters)
       throws SQLException {
 
@@ -16,6 +41,7 @@ record StatementPlanner(Engine engine, UserTransaction transaction, StreamingQue
       engine.adoptStatistics();
     }
     try {
+      narrowFor(sql);
       return planWithNewest(sql, parameters);
     } catch (SQLException refused) {
       throw SqlErrorTranslator.about(sql.sql(), refused);
@@ -45,6 +71,30 @@ record StatementPlanner(Engine engine, UserTransaction transaction, StreamingQue
     }
   }
 
+  private void narrowFor(StatementText sql) throws SQLException {
+    if (engine.catalog().definitions().size() <= DEFINITIONS_FEW || engine.routines().isNested()) {
+      return;
+    }
+    if (sql.parsed().statement() instanceof Statement.Utility
+        && StatementNeeds.isLocalChange(sql)
+        && ++changes >= CHANGES_PER_NARROWING
+        && !engine.deferred().hasViolations()) {
+      changes = 0;
+      Extent kept =
+          StatementNeeds.of(sql, engine.searchPath()).plus(Extent.ofNames(engine.sequencesInUse()));
+      if (!kept.isWhole()) {
+        openQuery.displace();
+        transaction
+            .waits()
+            .during(
+                () -> {
+                  known.narrow(kept, transaction.open());
+                  return true;
+                });
+      }
+    }
+  }
+
   /// Loads the definitions that a statement may use. Some can show that it needs others.
   void loadFor(StatementText sql) throws SQLException {
     boolean mayNeedMore = true;
@@ -55,6 +105,7 @@ record StatementPlanner(Engine engine, UserTransaction transaction, StreamingQue
 
   /// Extends the catalog, and returns whether that was necessary.
   boolean load(Extent needed) throws SQLException {
+    changes = needed.isWhole() ? 0 : changes;
     if (engine.catalog().extent().covers(needed)) {
       return false;
     }

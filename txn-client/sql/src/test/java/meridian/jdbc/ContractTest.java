@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.ObjectOutputStream;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,9 +28,15 @@ import java.util.function.Function;
 import meridian.model.Isolation;
 import meridian.sql.Cases;
 import meridian.sql.Local;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
+import meridian.sql.h2.ClassifiedStatement;
+import org.h2.engine.SessionLocal;
+import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests statements and result sets against the JDBC specification.
 class ContractTest extends Cases {
@@ -235,6 +242,71 @@ class ContractTest extends Cases {
             "sum(x) over (range between unbounded preceding and unbounded following exclude current row)",
             "last_value(x) over (order by x / 1000000)")) {
       timesOut("select " + call + " from system_range(1, 200000)");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aTimeoutEndsRangeFramesAndPatternsThatAlwaysMatch() throws SQLException {
+    String pattern = "'" + "%a".repeat(61) + "'";
+    run(
+        "create table t(s text, checked text check (checked not like " + pattern + "))",
+        "insert into t(s) values (repeat('a', 60))");
+    c.setNetworkTimeout(Runnable::run, 500);
+    timesOut("select sum(x) over (order by x range 99999 preceding) from system_range(1, 100000)");
+    timesOut("select s like " + pattern + " from t");
+    timesOut("update t set checked = s");
+    c.setNetworkTimeout(Runnable::run, 0);
+    run("update t set s = s || 'a'");
+    gives("TRUE", "select s like " + pattern + " from t");
+  }
+
+  /// Clearing H2's own flag stands for a cancellation that arrives after the last row was read.
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select x from t order by -x",
+        "select x from t union all select 4 order by 1 desc",
+        "select array_agg(x order by -x) from t",
+        "select rank() over (order by -x) from t"
+      })
+  void aCancellationEndsASortOfNumbersAndLeavesItsPlanIntact(String query) throws SQLException {
+    run("create table t as select x from system_range(1, 3)");
+    SqlSession session = c.unwrap(SqlSession.class);
+    ClassifiedStatement plan = session.plan(query);
+    try (PreparedStatement s = session.h2().prepareStatement(plan.h2Sql())) {
+      SqlSession.Work<List<String>> rows = () -> Local.rows(s.executeQuery());
+      List<String> expected = session.execute(plan, rows);
+      session.cancel();
+      ((SessionLocal) ((JdbcConnection) session.h2()).getSession()).setQueryTimeout(0);
+      SQLException ended = assertThrows(SQLException.class, () -> session.execute(plan, rows));
+      assertTrue(SqlErrorTranslator.mayComeFromCancellation(ended), ended.toString());
+      session.clearCancellation();
+      assertEquals(expected, session.execute(plan, rows));
+    }
+  }
+
+  @Test
+  void aNumberThatWouldTakeMinutesIsRefused() throws SQLException {
+    run("create table t(n numeric(10, 2), s text)", "insert into t(s) values ('1e-99999999')");
+    for (String sql :
+        List.of(
+            "select 1e99999999 + 1",
+            "select '1e99999999'::numeric(10, 2)",
+            "select ('1e' || 99999999)::numeric + 1",
+            "select repeat('9', 5000000)::numeric",
+            "select 1e99999" + " * 1e99999".repeat(50) + " + 1",
+            "select '1e-99999999'::jsonb::int",
+            "select s::numeric + 1 from t",
+            "update t set n = s",
+            "with recursive r(n, x) as (select 1, 1e10 union all select n + 1, x * x from r"
+                + " where n < 24) select x + 1 from r where n = 24")) {
+      assertEquals("22003", Local.state(c, sql), sql);
+    }
+    try (PreparedStatement s = c.prepareStatement("select ? + 1")) {
+      var huge = new BigDecimal("1e99999999");
+      assertEquals(
+          "22003", assertThrows(SQLException.class, () -> s.setBigDecimal(1, huge)).getSQLState());
     }
   }
 

@@ -8,18 +8,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -130,6 +134,85 @@ class LargeSchemaTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSeriesOfChangesDoesNotPayForTheDefinitionsThatWereLoaded(boolean isTransaction)
+      throws SQLException {
+    long small = bytesOfChanges(LARGE, isTransaction);
+    long large = bytesOfChanges(1_500, isTransaction);
+    assertTrue(large < small * 3 / 2, small + " and " + large + " bytes");
+  }
+
+  /// Returns what the later half of a series allocates.
+  private static long bytesOfChanges(int tables, boolean isTransaction) throws SQLException {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    try (Local local = withTables(tables);
+        Connection c = local.connect()) {
+      c.unwrap(SqlSession.class).refresh();
+      c.setAutoCommit(!isTransaction);
+      long before = 0;
+      for (int i = 1; i <= 80; i++) {
+        before = i == 40 ? threads.getCurrentThreadAllocatedBytes() : before;
+        each(c, "alter table filler" + i + " add column more int");
+      }
+      return threads.getCurrentThreadAllocatedBytes() - before;
+    }
+  }
+
+  @Test
+  void forgettingDefinitionsKeepsSequencesSavepointsAndPreparedStatements() throws SQLException {
+    try (Local local = withTables(2 * LARGE);
+        Connection c = local.connect();
+        Connection other = local.connect();
+        PreparedStatement insert = c.prepareStatement("insert into filler200 values (?, 'a')")) {
+      insert.setInt(1, 1);
+      insert.execute();
+      each(c, "begin", "create table counted(id serial, n int)", "create sequence s");
+      each(c, "insert into counted(n) values (1), (2)", "select nextval('s')", "savepoint early");
+      for (String end : List.of("rollback to savepoint early", "commit")) {
+        for (int i = 1; i <= 40; i++) {
+          each(c, "alter table filler" + i + " add column more int");
+        }
+        assertTrue(isPartial(c));
+        assertEquals("1 1", Local.rows(c, "select lastval(), currval('s')"));
+        each(c, end);
+      }
+      insert.setInt(1, 2);
+      insert.execute();
+      each(other, "insert into counted(n) values (3)");
+      assertEquals("3", Local.rows(other, "select count(distinct id) from counted"));
+      assertEquals(
+          "2 0",
+          Local.rows(other, "select count(*), (select count(more) from filler1) from filler200"));
+    }
+  }
+
+  @Test
+  void aSessionThatForgetsDefinitionsHasTheSameEffectsAsOneWithAll() throws SQLException {
+    var random = new Random(4);
+    try (Local parts = withTables(LARGE);
+        Local whole = withTables(LARGE);
+        Connection c = parts.connect();
+        Connection all = whole.connect()) {
+      for (int round = 0; round < 12; round++) {
+        var script = new ArrayList<>(List.of("create schema if not exists other"));
+        script.add(round % 3 == 0 ? "select 1" : "begin");
+        script.add("create table round" + round + "(id serial)");
+        script.addAll(Collections.nCopies(33, "create table if not exists filler1(id int)"));
+        int forgotten = script.size();
+        Stream.generate(() -> statement(random)).limit(12).forEach(script::add);
+        script.add(round % 3 == 1 ? "rollback" : "commit");
+        c.unwrap(SqlSession.class).refresh();
+        for (int i = 0; i < script.size(); i++) {
+          assertTrue(i != forgotten || isPartial(c), "round " + round);
+          assertEquals(outcome(all, script.get(i)), outcome(c, script.get(i)), script.get(i));
+          all.unwrap(SqlSession.class).refresh();
+        }
+        assertEquals(meaning(whole), meaning(parts), "round " + round);
+      }
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void statementsHaveTheSameEffectsAsWithAllDefinitions(int seed) throws SQLException {
     var random = new Random(seed);
@@ -143,6 +226,7 @@ class LargeSchemaTest {
       int partial = 0;
       for (int round = 0; round < 100; round++) {
         try (Connection c = parts.connect()) {
+          all.unwrap(SqlSession.class).refresh(); // keeps it from forgetting definitions
           String path = "set search_path to " + (random.nextBoolean() ? "public" : "other, public");
           boolean isTransaction = random.nextInt(3) == 0;
           for (int step = 0; step < 5; step++) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.gateway.access.HeapWatchdog;
+import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 
 /// Stops a connection's running statement: on request, at its timeout, or when the heap is full.
@@ -51,7 +52,7 @@ final class StatementCanceller {
           isAutocommit && deadline.hasPassed() && "40001".equals(failure.getSQLState());
       // Rethrow other errors unchanged: an interrupted commit must still report its unknown
       // outcome.
-      if (!isLate && !(isCancelled() && CANCELLED.equals(failure.getSQLState()))) {
+      if (!isLate && !(isCancelled() && SqlErrorTranslator.mayComeFromCancellation(failure))) {
         throw failure;
       }
       SQLException explained = error();

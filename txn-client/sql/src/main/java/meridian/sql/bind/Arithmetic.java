@@ -9,6 +9,7 @@ import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
 import meridian.sql.types.CommonType;
 import meridian.sql.types.Kind;
+import meridian.sql.types.NumberRange;
 import meridian.sql.types.Type;
 
 /// Arithmetic and functions on numbers.
@@ -48,6 +49,10 @@ final class Arithmetic {
       }
     }
     Type common = CommonType.ofNumbers(left.type(), right.type());
+    if ("*/".contains(operator)) {
+      left = left.stored() == Kind.DECFLOAT ? inRange(binder, left) : left;
+      right = right.stored() == Kind.DECFLOAT ? inRange(binder, right) : right;
+    }
     if (operator.equals("%")) {
       // H2 rounds a remainder to the type of the divisor.
       boolean isExact =
@@ -64,6 +69,15 @@ final class Arithmetic {
     return common.stored().isFloat() && binder.overridesFor(Convention.FLOAT_RANGE, left, right)
         ? binder.library("float" + operator, result.type(), left, right)
         : result;
+  }
+
+  /// Checks a constant text or decimal against the [NumberRange]. H2 computes with constants while
+  /// it plans, before the plan gets its own checks.
+  static Typed inRange(Binder binder, Typed value) {
+    value.literal().ifPresent(NumberRange::check);
+    return value.literal().isEmpty() && value.sql().isConstant() && binder.isIn(Place.STATEMENT)
+        ? binder.library("in_range", value.kind().isNumber() ? value.type() : Type.TEXT, value)
+        : value;
   }
 
   private Typed number(Typed value, Type type) {

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.lower.BoundQuery;
@@ -79,6 +80,10 @@ public final class Binder {
   /// apply in every session.
   boolean definesDomain;
 
+  /// Whether the statement has the [StatementText#STORED_MARK] of a dump. Its expressions then
+  /// already have the guards that give them their meaning, and must not get more with each reload.
+  boolean hasGuards;
+
   final SequenceReads sequenceReads = new SequenceReads(this);
 
   /// H2's names of the stored tables in FROM clauses, by their offsets.
@@ -113,11 +118,16 @@ public final class Binder {
         text.sql(),
         () -> {
           var marked = new HashSet<Integer>();
-          Translation first = new Binder(environment, given, budget, marked).translation(parsed);
+          Supplier<Translation> once =
+              () -> {
+                var binder = new Binder(environment, given, budget, marked);
+                binder.hasGuards =
+                    parsed.statement() instanceof Statement.Utility && text.hasStoredMark();
+                return binder.translation(parsed);
+              };
+          Translation first = once.get();
           // Only the select list shows which FROM items need a marker, and it is bound after them.
-          return marked.isEmpty()
-              ? first
-              : new Binder(environment, given, budget, marked).translation(parsed);
+          return marked.isEmpty() ? first : once.get();
         });
   }
 

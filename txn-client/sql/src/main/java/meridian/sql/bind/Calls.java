@@ -29,6 +29,9 @@ final class Calls {
 
   private static final Pattern PLAIN_NAME = Pattern.compile("\\w+");
 
+  /// The functions that a definition stores together with a guard.
+  private static final Set<String> GUARDED = Token.words("nullif concat_ws left right");
+
   private final Binder binder;
 
   Calls(Binder binder) {
@@ -67,7 +70,10 @@ final class Calls {
                       "call it in FROM or in the select list"))
           .add(name, arguments);
     }
-    return new RoutineCalls(binder).call(call, arguments, () -> scalar(name, arguments));
+    Typed result = new RoutineCalls(binder).call(call, arguments, () -> scalar(name, arguments));
+    return binder.hasGuards && GUARDED.contains(name)
+        ? Typed.of(result.type(), template(name, arguments.size()), arguments.toArray())
+        : result;
   }
 
   private static Expr withoutRegclass(Expr value) {

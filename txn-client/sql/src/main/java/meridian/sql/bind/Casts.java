@@ -253,6 +253,9 @@ final class Casts {
       Typed read = Constants.read(value.literal().get(), type);
       return name.equals(read.type().sql()) && !to.hasDate() ? read : read.cast(type, name);
     }
+    if (to.isNumber() && !to.isInteger() && !to.isFloat()) {
+      return Arithmetic.inRange(binder, value).cast(type, name);
+    }
     String template =
         switch (to) {
           case BYTEA -> "MERIDIAN_BYTEA(#)";

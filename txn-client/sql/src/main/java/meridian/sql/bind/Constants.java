@@ -13,6 +13,7 @@ import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.sql.types.IntervalValue;
 import meridian.sql.types.Kind;
+import meridian.sql.types.NumberRange;
 import meridian.sql.types.PostgresTimeZones;
 import meridian.sql.types.Type;
 
@@ -23,7 +24,6 @@ final class Constants {
   private static final Pattern TIME_OF_DAY = Pattern.compile("(?<=\\d)[ T](\\d\\d?:|[+-]\\d)[^B]*");
   private static final Pattern OFFSET =
       Pattern.compile("(?<=:\\d\\d|\\.\\d{1,9})\\s*(Z|UTC|[+-][\\d:]+)$");
-  private static final int DIGITS_MAX = 100_000;
 
   private Constants() {}
 
@@ -41,10 +41,14 @@ final class Constants {
   }
 
   static Typed number(String written) {
+    NumberRange.check(written.matches("(?is)-?0x.*") ? "" : written.replace("_", ""));
+    return comparedNumber(written);
+  }
+
+  /// Reads a number with any exponent, which a comparison does not expand.
+  static Typed comparedNumber(String written) {
     String digits = written.replace("_", "").replace("L", "").toLowerCase(Locale.ROOT);
-    if (digits.length() > DIGITS_MAX) {
-      throw new SqlError("22003", "a number has more than " + DIGITS_MAX + " digits");
-    }
+    NumberRange.checkLength(digits);
     int radix =
         digits.contains("x") ? 16 : digits.contains("o") ? 8 : digits.contains("b") ? 2 : 10;
     BigDecimal value;

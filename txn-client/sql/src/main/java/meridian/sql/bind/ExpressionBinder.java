@@ -3,6 +3,7 @@ package meridian.sql.bind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.lower.BoundQuery;
@@ -18,6 +19,8 @@ import meridian.sql.types.Type;
 
 /// Binds expressions: resolves their names, and passes their operands to the rules for their types.
 final class ExpressionBinder {
+
+  private static final Pattern LONG_EXPONENT = Pattern.compile("[\\d.]++[eE][+-]?\\d{6,}");
   private final Binder binder;
 
   ExpressionBinder(Binder binder) {
@@ -120,10 +123,11 @@ final class ExpressionBinder {
       operations.add(infix);
       first = infix.left();
     }
-    Typed result = bind(first, scope);
+    Typed result = operand(operations.getLast(), first, scope);
     for (Expr.Infix infix : operations.reversed()) {
       try {
-        result = binder.operators.infix(infix.operator(), result, bind(infix.right(), scope));
+        result =
+            binder.operators.infix(infix.operator(), result, operand(infix, infix.right(), scope));
         binder.lowering.checkSize(result.sql().size());
         binder.observer.accept(infix, result.type());
       } catch (SqlError invalid) {
@@ -131,6 +135,19 @@ final class ExpressionBinder {
       }
     }
     return result;
+  }
+
+  private Typed operand(Expr.Infix infix, Expr operand, Scope scope) {
+    Expr unsigned =
+        operand instanceof Expr.Prefix prefix && prefix.operator().equals("-")
+            ? prefix.operand()
+            : operand;
+    return unsigned instanceof Expr.Literal(int at, Token token)
+            && token.category() == Token.Category.NUMBER
+            && LONG_EXPONENT.matcher(token.value()).matches()
+            && infix.operator().matches("[<>!]?=|<>?|>")
+        ? Constants.comparedNumber((unsigned.equals(operand) ? "" : "-") + token.value())
+        : bind(operand, scope);
   }
 
   private Typed extension(Expr.Extension extension, Scope scope) {
@@ -266,11 +283,13 @@ final class ExpressionBinder {
             && results.values().stream()
                 .allMatch(one -> one.stored() == results.type().stored() && !one.isNull());
     if (results.type().isArray()
+        && !binder.hasGuards
         && !binder.isIn(Place.TABLE)
         && results.values().stream().allMatch(one -> one.sql().isConstant())) {
       return whole.cast(results.type()); // H2 makes it a text if all results are NULL
     }
     return isUniform
+            || binder.hasGuards
             || (binder.isIn(Place.TABLE) && operand.orElse(tests.getFirst()).has(Sql.Trait.COLUMN))
         ? whole
         : Coercion.widened(whole, results.type());

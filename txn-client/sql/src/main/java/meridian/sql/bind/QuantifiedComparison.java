@@ -166,6 +166,9 @@ final class QuantifiedComparison {
           !types.getFirst().stored().isInteger() && types.getFirst().stored() != value.stored());
     }
     Typed row = Typed.row(List.of(), sought);
+    if (binder.hasGuards) {
+      return compared(row, query.subquery(), false);
+    }
     if (!operator.equals(written.isAll() ? "<>" : "=")) {
       return Typed.of(
           Type.BOOL,

@@ -239,18 +239,7 @@ final class TextCalls {
     }
     // H2 turns ILIKE without a wildcard into a comparison with a type that no definition can
     // contain.
-    boolean needsWildcard =
-        ignoresCase
-            && !(arguments.size() == 2
-                && H2Text.of(pattern.sql()).sql().matches("(?s).*[^\\\\][%_]'\\)")
-                && pattern.sql().trait() == Sql.Trait.CONCATENATION)
-            && pattern
-                .literal()
-                .filter(
-                    known ->
-                        arguments.size() == 2 && known.matches("(?s)([^\\\\]*|.*[^\\\\])[%_].*"))
-                .isEmpty();
-    return needsWildcard
+    return ignoresCase && !hasWildcard(pattern, escape)
         ? Typed.of(
             Type.BOOL,
             "(# || '.' ILIKE # || ##)",
@@ -260,5 +249,21 @@ final class TextCalls {
             clause)
         : Typed.of(
             Type.BOOL, "(# # ##)", text, ignoresCase ? "ILIKE" : "LIKE", pattern.bare(), clause);
+  }
+
+  /// Also recognizes the wildcard that a dumped definition has got from [#like].
+  private static boolean hasWildcard(Typed pattern, Typed escape) {
+    String mark = escape.literal().orElse("");
+    if (pattern.literal().isPresent() && escape.literal().isPresent()) {
+      String unescaped =
+          mark.isEmpty()
+              ? pattern.literal().get()
+              : pattern.literal().get().replaceAll("(?s)" + Pattern.quote(mark) + ".", "");
+      return unescaped.contains("%") || unescaped.contains("_");
+    }
+    return pattern.sql().trait() == Sql.Trait.CONCATENATION
+        && H2Text.of(pattern.sql())
+            .sql()
+            .matches(mark.equals("\\") ? "(?s).*[^\\\\][%_]'\\)" : "(?s).*'(_|\\.%)'\\)");
   }
 }

@@ -15,6 +15,7 @@ import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.stats.TableStatistics;
+import org.h2.expression.ExpressionVisitor;
 import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.table.Column;
@@ -48,6 +49,7 @@ final class AccessPlanner {
   private final Map<TableFilter, Map<Situation, Choice>> choices = new WeakHashMap<>();
 
   private final Map<TableFilter, Double> filterShares = new WeakHashMap<>();
+  private final Map<TableFilter, Boolean> hasKeyExpression = new WeakHashMap<>();
 
   /// @param cost in H2's unit
   private record Prefix(double rows, double cost) {}
@@ -77,6 +79,11 @@ final class AccessPlanner {
         position > 0 && order.length > SMALL_JOIN_TABLES
             ? recall(filter, order, position, before)
             : choose(filter, order, position, before);
+    if (position > 0 && isJoinedByExpression(filter)) {
+      // It is searched about once, and each outer row is assumed to match one of its rows.
+      Path once = choose(filter, order, position, new Prefix(1, before.cost())).path();
+      best = new Choice(new Path(once.index(), once.cost() + before.rows(), 1), 1);
+    }
     double cost = H2_UNITS * best.path().cost();
     prefixes.put(
         filter,
@@ -85,6 +92,19 @@ final class AccessPlanner {
             before.cost() + cost));
     // H2 computes `total += total * cost`. Dividing by the total turns that into a sum.
     return item(best.path().index(), cost / before.cost());
+  }
+
+  /// Whether the table will get an [ExpressionLookup] after the tables that precede it.
+  private boolean isJoinedByExpression(TableFilter filter) {
+    return hasKeyExpression.computeIfAbsent(
+            filter, any -> !ExpressionLookup.soughtValues(filter).isEmpty())
+        && IndexConditions.lookedUp(filter).isEmpty()
+        && ComputedIndexSearch.of(
+                filter, filter.getSelect() == null ? null : filter.getSelect().getCondition())
+            .isEmpty()
+        && Loops.any(
+            ExpressionLookup.soughtValues(filter),
+            sought -> sought.isEverything(ExpressionVisitor.EVALUATABLE_VISITOR));
   }
 
   private Choice recall(TableFilter filter, TableFilter[] order, int position, Prefix before) {

@@ -241,7 +241,7 @@ final class ComputedIndexSearch extends TransientIndex {
         : Optional.empty();
   }
 
-  private static boolean isExact(int type) {
+  static boolean isExact(int type) {
     return DataType.isNumericType(type) && type != Value.REAL && type != Value.DOUBLE;
   }
 }

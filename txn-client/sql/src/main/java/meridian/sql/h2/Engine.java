@@ -609,11 +609,13 @@ public final class Engine implements AutoCloseable {
   /// Cancels H2's current or next computation. May be called from any thread.
   public void cancel() {
     h2.session().cancel();
+    corrections.loops().breakAll();
   }
 
   /// Withdraws a cancellation that came too late.
   public void clearCancellation() {
     h2.session().setQueryTimeout(h2.session().getQueryTimeout());
+    corrections.loops().restore();
   }
 
   /// Ends the current run and resets its state.
@@ -643,6 +645,16 @@ public final class Engine implements AutoCloseable {
 
   public Sequences sequences() {
     return sequences;
+  }
+
+  /// The names of the sequences whose `currval` or uncommitted counter only this engine has.
+  public List<String> sequencesInUse() {
+    Set<Long> drawn = new LastSequenceValues(this).sequences();
+    return catalog.all(Definition.Sequence.class).stream()
+        .filter(
+            one -> drawn.contains(one.number()) || sequences.uncommittedCount(one).orElse(0L) > 0)
+        .map(Definition.Sequence::name)
+        .toList();
   }
 
   /// Returns the locks of the session to which this engine belongs.

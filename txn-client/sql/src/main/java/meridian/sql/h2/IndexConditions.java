@@ -87,7 +87,7 @@ final class IndexConditions {
   /// Returns a column that must equal a value which changes from one scan of the table to the next.
   /// That value is a column of another table, or the parameter with which H2 pushes a join
   /// condition into a subquery or a view.
-  private static Optional<Column> lookedUp(TableFilter filter) {
+  static Optional<Column> lookedUp(TableFilter filter) {
     return conditions(filter).stream()
         .filter(one -> !one.isCompoundColumns() && varies(one) && one.isEvaluatable())
         .map(IndexCondition::getColumn)

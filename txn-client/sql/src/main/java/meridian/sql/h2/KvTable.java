@@ -12,7 +12,6 @@ import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.correct.CancellableRangeOffset;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
 import meridian.sql.syntax.TriggerSource.Event;
@@ -467,10 +466,6 @@ final class KvTable extends TableBase {
       @Nullable SortOrder sortOrder,
       AllColumnsForPlan allColumnsSet,
       boolean isSelectCommand) {
-
-    if (filters != null && filters[filter].getSelect() != null) {
-      filters[filter].getSelect().getExpressions().forEach(CancellableRangeOffset::install);
-    }
     // There are no masks if a condition is always false.
     PlanItem best =
         masks == null ? AccessPlanner.item(scan(), 1) : engine.planner().plan(filters, filter);

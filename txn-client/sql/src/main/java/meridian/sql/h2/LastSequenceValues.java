@@ -4,6 +4,7 @@ import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.WeakHashMap;
 import meridian.sql.catalog.Definition;
 import meridian.sql.h2.internals.H2Internals;
@@ -51,6 +52,11 @@ public final class LastSequenceValues {
 
   private Optional<Long> numberOf(Sequence sequence) {
     return engine.sequences().definition(sequence).map(Definition.Sequence::number);
+  }
+
+  /// The numbers of the sequences for which `currval` has a result.
+  Set<Long> sequences() {
+    return saved.keySet();
   }
 
   /// Sets the result of `currval`, and that of `lastval` if the last value came from this sequence.

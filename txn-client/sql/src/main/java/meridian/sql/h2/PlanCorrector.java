@@ -17,10 +17,12 @@ import meridian.sql.h2.correct.ConstraintOrder;
 import meridian.sql.h2.correct.CorrelatedColumnsCondition;
 import meridian.sql.h2.correct.DateArithmeticChecks;
 import meridian.sql.h2.correct.FilteredAggregates;
+import meridian.sql.h2.correct.LoopBreaker;
 import meridian.sql.h2.correct.PostgresImplicitConversions;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.correct.ValuesAndFunctionTables;
 import meridian.sql.h2.correct.WindowCancellation;
+import meridian.sql.h2.function.DecimalChecks;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.JsonOrder;
 import meridian.sql.h2.internals.H2Internals;
@@ -40,6 +42,7 @@ import org.h2.command.query.Query;
 import org.h2.command.query.Select;
 import org.h2.command.query.SelectUnion;
 import org.h2.command.query.TableValueConstructor;
+import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
 import org.h2.expression.OperationN;
@@ -98,6 +101,7 @@ final class PlanCorrector implements DatabaseEventListener {
 
   private final Set<Object> corrected = Collections.newSetFromMap(new WeakHashMap<>());
 
+  private final LoopBreaker loops = new LoopBreaker();
   private final RecursiveQueryTracker recursions = new RecursiveQueryTracker();
 
   /// For each distinct JSON value, the first textual form seen in this run, which represents all
@@ -110,6 +114,10 @@ final class PlanCorrector implements DatabaseEventListener {
 
   PlanCorrector(Engine engine) {
     this.engine = engine;
+  }
+
+  LoopBreaker loops() {
+    return loops;
   }
 
   Optional<TablePieces> pieces() {
@@ -140,6 +148,7 @@ final class PlanCorrector implements DatabaseEventListener {
             if (explain.getCommand() instanceof Select select && corrected.add(select)) {
               IndexOrder.apply(select);
             }
+            installLookups(PlanTree.parts(explain.getCommand(), any -> List.of()));
           }
           case CreateTable table -> {
             ConstraintOrder.apply(table);
@@ -181,7 +190,8 @@ final class PlanCorrector implements DatabaseEventListener {
     var sources = new HashSet<Query>();
     var dateSums = new HashSet<IntervalOperation>();
     var searches = new ArrayList<ConditionInQuery>();
-    for (Object part : PlanTree.parts(statement, table -> source(table, recursive))) {
+    List<Object> parts = PlanTree.parts(statement, table -> source(table, recursive));
+    for (Object part : parts) {
       ComputedIndexSearch.apply(part);
       if (part instanceof Expression expression) {
         ArrayElementTypeCorrector.widen(expression, hasParameters);
@@ -199,11 +209,17 @@ final class PlanCorrector implements DatabaseEventListener {
         }
         case TableFilter table -> ValuesAndFunctionTables.refuseUntyped(table, statement);
         case Query query when corrected.add(query) -> correct(query);
-        case DataChangeStatement change -> IndexUnion.apply(change);
+        case DataChangeStatement change -> {
+          IndexUnion.apply(change);
+          PlanTree.ofDefinition(change.getTable()).forEach(loops::add);
+        }
+        case BinaryOperation operation when corrected.add(operation) ->
+            DecimalChecks.install(operation);
         case CastSpecification cast when corrected.add(cast) -> {
           ArrayElementTypeCorrector.readTexts(cast, engine.session());
           ConcatOperandFormatter.correct(cast);
           TextCoercion.checkOperand(cast, engine.isConverting());
+          DecimalChecks.install(cast);
         }
         case IntervalOperation sum when DateArithmeticChecks.dropsFraction(sum) ->
             dateSums.add(sum);
@@ -222,6 +238,8 @@ final class PlanCorrector implements DatabaseEventListener {
       }
     }
     searches.forEach(this::searchJsonValues);
+    installLookups(parts);
+    parts.forEach(loops::add);
     if (!dateSums.isEmpty()) {
       // Reject date arithmetic that H2 would truncate, except inside views. A view created by an
       // earlier release may contain such arithmetic, and must stay readable.
@@ -236,6 +254,15 @@ final class PlanCorrector implements DatabaseEventListener {
       }
     }
     statements.add(statement);
+  }
+
+  /// This comes last, because the other corrections look for the stored index of a table.
+  private void installLookups(List<Object> parts) {
+    for (Object part : parts) {
+      if (part instanceof TableFilter table) {
+        ExpressionLookup.install(table, engine);
+      }
+    }
   }
 
   /// Corrects how a table is read, and eagerly prepares the subplans that H2 would prepare on first
@@ -283,9 +310,11 @@ final class PlanCorrector implements DatabaseEventListener {
   }
 
   static Index underlying(TableFilter table) {
-    return table.getIndex() instanceof RepeatedScanCache repeated
-        ? repeated.scan()
-        : table.getIndex();
+    return switch (table.getIndex()) {
+      case RepeatedScanCache repeated -> repeated.scan();
+      case ExpressionLookup lookup -> lookup.search();
+      case null, default -> table.getIndex();
+    };
   }
 
   private static Prepared prepared(Prepared statement) {

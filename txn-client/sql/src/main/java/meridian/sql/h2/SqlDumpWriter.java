@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.Snapshot;
@@ -22,6 +23,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.StatementText;
 import meridian.txn.Entry;
 import org.h2.engine.SessionLocal;
 import org.h2.result.Row;
@@ -41,6 +43,12 @@ public final class SqlDumpWriter {
   /// The size at which an INSERT statement ends. Each statement is restored as one transaction,
   /// which must write less than 10 MiB.
   private static final int CHARS_PER_STATEMENT = 1_000_000;
+
+  /// A definition with one of the forms in which the binder guards an operation.
+  private static final Pattern GUARDED =
+      Pattern.compile(
+          "(CREATE|ALTER) (TABLE|(FORCE |MATERIALIZED )?VIEW) .*\\b(CASE |COALESCE\\()",
+          Pattern.DOTALL);
 
   private final Engine engine;
   private final Catalog catalog;
@@ -149,7 +157,7 @@ public final class SqlDumpWriter {
   }
 
   private void statement(String sql) {
-    out.println(sql + ";");
+    out.println(sql + (GUARDED.matcher(sql).lookingAt() ? StatementText.STORED_MARK : "") + ";");
   }
 
   private void createTable(TableDefinition table) {

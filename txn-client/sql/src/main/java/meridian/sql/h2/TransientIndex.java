@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.util.Objects;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Index;
@@ -20,13 +21,13 @@ abstract class TransientIndex extends Index {
     super(table, 0, name, new IndexColumn[0], 0, IndexType.createNonUnique(false));
   }
 
-  /// Creates another way to read a stored index, for which H2 computes the same bounds.
-  TransientIndex(KvIndex stored) {
+  /// Creates another way to read an index, for which H2 computes the same bounds.
+  TransientIndex(Index stored) {
     super(
         stored.getTable(),
         0,
         stored.getName(),
-        stored.getIndexColumns(),
+        Objects.requireNonNullElse(stored.getIndexColumns(), new IndexColumn[0]),
         0,
         IndexType.createNonUnique(false));
   }

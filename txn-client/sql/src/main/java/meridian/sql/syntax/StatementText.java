@@ -6,6 +6,10 @@ import java.util.List;
 /// One statement of a [Script]. Every layer passes it on, so the statement is parsed once. Only
 /// planning needs its tokens and its tree, so they are held weakly.
 public final class StatementText {
+
+  /// Ends a statement of the shell's dump whose expressions are in their stored form.
+  public static final String STORED_MARK = " /* as stored */";
+
   private final String sql;
   private final Profile profile;
   private final int offset;
@@ -71,5 +75,9 @@ public final class StatementText {
           List<Token> all = tokens();
           return SqlError.checked(sql, () -> StatementParser.parse(all, profile));
         });
+  }
+
+  public boolean hasStoredMark() {
+    return sql().endsWith(STORED_MARK) || sql().stripTrailing().endsWith(STORED_MARK + ";");
   }
 }

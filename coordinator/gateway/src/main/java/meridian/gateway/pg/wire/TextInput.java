@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Literals;
+import meridian.sql.types.NumberRange;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueBigint;
@@ -28,9 +29,6 @@ import org.h2.value.ValueVarchar;
 
 /// Parses values in text format.
 public final class TextInput {
-  /// The maximum number of digits in a number. H2 keeps no more, and parsing takes quadratic time.
-  private static final int DIGITS_MAX = 100_000;
-
   private static final int QUOTED_CHARS_MAX = 100;
   private static final Pattern INTEGER = Pattern.compile("[+-]?\\d++");
   private static final Pattern DECIMAL =
@@ -152,7 +150,7 @@ public final class TextInput {
   }
 
   private static String matching(Pattern syntax, String word) {
-    if (word.length() > DIGITS_MAX || !syntax.matcher(word).matches()) {
+    if (word.length() > NumberRange.DIGITS_MAX || !syntax.matcher(word).matches()) {
       throw new IllegalArgumentException();
     }
     return word;

@@ -5,22 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.pg.TestGateway;
 import meridian.gateway.pg.generated.Comparison.Mode;
 import meridian.gateway.pg.generated.Comparison.Outcome;
 import meridian.gateway.pg.generated.Comparison.Verdict;
 import meridian.sql.Local;
+import meridian.sql.SqlSession;
 import meridian.sql.bind.H2Functions;
+import meridian.sql.h2.SqlDumpWriter;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -92,17 +99,13 @@ class GeneratedStatementsTest {
         Connection client = gateway.connect(OPTIONS)) {
       Local.each(client, grammar.schema().toArray(String[]::new));
       for (int seed = FIRST; seed < FIRST + SEEDS / 10; seed++) {
-        var random = new SplittableRandom(seed);
-        String type =
-            List.of("bool", "bool", "text", "int4", "numeric", "jsonb").get(random.nextInt(6));
-        String value = grammar.form(type, random.nextInt(2), random).sql(UnaryOperator.identity());
+        String value = value(seed);
         List<String> texts = dumps(client, value, seed % 2 == 0);
         restored += texts.size() / 3;
-        if ((texts.size() == 3 && texts.get(2).length() > texts.get(1).length())
+        if (hasGrown(texts)
             || (!value.matches(".*(bytea|convert_|decode|sha\\d).*")
                 && texts.toString().contains("'::bytea"))) {
-          unlisted++;
-          System.out.println("seed " + seed + ": " + value + "\n  " + String.join("\n  ", texts));
+          report(seed, value, texts);
         }
       }
     }
@@ -110,23 +113,106 @@ class GeneratedStatementsTest {
     assertTrue(restored >= SEEDS / 20, "few definitions: " + restored);
   }
 
+  /// Restores the text that the shell's `.dump` has for a view or a check from a gateway.
+  @Test
+  void aDefinitionDoesNotGrowInTheShellsDump() throws IOException, SQLException {
+    int restored = 0;
+    try (var store = new Local(1_000);
+        var gateway =
+            new TestGateway(new CallerConnectionPool((_, _) -> store.database().newSession()));
+        Connection client = gateway.connect(OPTIONS);
+        Connection driver = store.connect()) {
+      Local.each(client, grammar.schema().toArray(String[]::new));
+      for (int seed = FIRST; seed < FIRST + SEEDS / 10; seed++) {
+        String value = value(seed);
+        boolean isView = seed % 2 == 0;
+        String text = create(isView) + definition(value, isView);
+        var texts = new ArrayList<String>();
+        var results = new HashSet<String>();
+        while (texts.size() < 3
+            && Local.state(texts.isEmpty() ? client : driver, text).equals("ok")) {
+          text = dumped(driver, isView);
+          texts.add(text);
+          if (isView) {
+            results.add(
+                Answer.of(client, "select x from v") instanceof Answer.Rows rows
+                    ? rows.cells().toString()
+                    : "error");
+          }
+          Local.each(driver, isView ? "drop view v" : "alter table t drop constraint k");
+        }
+        restored += texts.size() / 3;
+        if (!texts.isEmpty() && (texts.size() < 3 || hasGrown(texts) || results.size() > 1)) {
+          texts.addAll(results);
+          report(seed, value, texts);
+        }
+      }
+    }
+    assertEquals(0, unlisted, "definitions, printed above with their seeds");
+    assertTrue(restored >= SEEDS / 20, "few definitions: " + restored);
+  }
+
+  /// Returns the statement that restores the view or the check.
+  private static String dumped(Connection driver, boolean isView) throws SQLException {
+    var text = new StringWriter();
+    driver
+        .unwrap(SqlSession.class)
+        .upkeep()
+        .withSnapshot(
+            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(text)).all());
+    String statement =
+        Stream.of(text.toString().split(";\n", -1))
+            .filter(
+                one ->
+                    one.startsWith(isView ? "CREATE VIEW" : "ALTER TABLE t ADD CONSTRAINT k")
+                        || (!isView
+                            && one.startsWith("CREATE TABLE t(")
+                            && one.contains("CONSTRAINT k ")))
+            .findFirst()
+            .orElseThrow();
+    return statement.replaceFirst(
+        "(?s)^CREATE TABLE.*?(CONSTRAINT k .*)\n\\)", "ALTER TABLE t ADD $1");
+  }
+
+  private String value(int seed) {
+    var random = new SplittableRandom(seed);
+    String type =
+        List.of("bool", "bool", "text", "int4", "numeric", "jsonb").get(random.nextInt(6));
+    return grammar.form(type, random.nextInt(2), random).sql(UnaryOperator.identity());
+  }
+
+  private static String create(boolean isView) {
+    return isView ? "create view public.v as " : "alter table public.t add constraint k ";
+  }
+
+  private static String definition(String value, boolean isView) {
+    return isView ? "select " + value + " x from t" : "check (id >= 0 or " + value + " is null)";
+  }
+
+  private static boolean hasGrown(List<String> texts) {
+    return texts.size() == 3 && texts.get(2).length() > texts.get(1).length();
+  }
+
+  private void report(int seed, String value, List<String> texts) {
+    unlisted++;
+    System.out.println("seed " + seed + ": " + value + "\n  " + String.join("\n  ", texts));
+  }
+
   /// Returns the texts of three successive dumps, or of fewer if a definition is refused.
   private static List<String> dumps(Connection client, String value, boolean isView)
       throws SQLException {
-    String create = isView ? "create view public.v as " : "alter table public.t add constraint k ";
     String show =
         isView
             ? "select pg_get_viewdef('public.v'::regclass)"
             : "select pg_get_constraintdef(oid) from pg_constraint where conname = 'k'";
-    String text =
-        isView ? "select " + value + " x from t" : "check (id >= 0 or " + value + " is null)";
+    String text = definition(value, isView);
     var texts = new ArrayList<String>();
     while (texts.size() < 3) {
       Answer answer =
           Answer.of(
               client,
               "begin; "
-                  + create
+                  + create(isView)
                   + text.replaceFirst(";$", "")
                   + "; set local search_path = ''; "
                   + show);

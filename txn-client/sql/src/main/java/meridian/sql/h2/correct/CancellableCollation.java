@@ -4,7 +4,7 @@ import org.h2.engine.SessionLocal;
 import org.h2.value.CompareMode;
 
 /// H2's string collation, with a cancellation check in each comparison. H2 itself checks only
-/// between rows, so neither a sort nor a backtracking LIKE could be cancelled.
+/// between rows. This covers the comparisons outside a plan's [LoopBreaker].
 public final class CancellableCollation extends CompareMode {
   private final SessionLocal session;
 

@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.h2.function.DateFunctions;
+import meridian.sql.h2.function.DecimalChecks;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.h2.internals.H2Internals;
@@ -68,6 +69,9 @@ public final class TextCoercion {
   private static Value read(Value value, TypeInfo type, String column, CastDataProvider session) {
     if (type.getExtTypeInfo() instanceof TypeInfo element && value.getValueType() != Value.NULL) {
       return arrayOfColumn(value, element, column, session);
+    }
+    if (DataType.isNumericType(type.getValueType())) {
+      return DecimalChecks.checked(value);
     }
     if (!DataType.isCharacterStringType(value.getValueType())) {
       return value;

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.syntax.Literals;
+import meridian.sql.types.NumberRange;
 import org.h2.util.json.JSONArray;
 import org.h2.util.json.JSONNull;
 import org.h2.util.json.JSONObject;
@@ -107,6 +108,7 @@ final class JsonLibrary {
             throw Arguments.invalid(
                 "cannot cast a JSON " + JsonFunctions.typeOf(in.get(0)) + " to a " + in.text(1));
           }
+          NumberRange.check(in.text(0));
           return in.text(0);
         });
   }

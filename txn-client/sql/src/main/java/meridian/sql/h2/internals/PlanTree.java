@@ -9,16 +9,21 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.h2.command.Prepared;
 import org.h2.command.query.Query;
+import org.h2.constraint.Constraint;
+import org.h2.constraint.ConstraintCheck;
 import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
 import org.h2.mode.ModeFunction;
+import org.h2.table.Column;
 import org.h2.table.DataChangeDeltaTable;
+import org.h2.table.Table;
 import org.h2.table.TableFilter;
 
 /// Traverses the queries, table references and expressions within a prepared statement. H2's own
@@ -87,6 +92,20 @@ public final class PlanTree {
         .filter(Expression.class::isInstance)
         .map(Expression.class::cast)
         .toList();
+  }
+
+  /// Returns the nodes of a table's checks, defaults and generated columns.
+  public static List<Object> ofDefinition(Table table) {
+    var roots = new ArrayList<Expression>();
+    for (Column column : table.getColumns()) {
+      Optional.ofNullable(column.getDefaultExpression()).ifPresent(roots::add);
+    }
+    for (Constraint constraint : table.getConstraints()) {
+      if (constraint instanceof ConstraintCheck check) {
+        roots.add(check.getExpression());
+      }
+    }
+    return parts(roots, any -> List.of());
   }
 
   /// Returns each plan node once, parents before children.
