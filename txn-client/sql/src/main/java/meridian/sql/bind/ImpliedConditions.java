@@ -8,9 +8,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import meridian.sql.lower.Source;
 import meridian.sql.syntax.Expr;
 
 /// Finds what every alternative of an OR implies. H2 joins by an equality, or filters before a
@@ -31,25 +34,34 @@ final class ImpliedConditions {
 
   /// Returns the filters on single tables that an OR across tables implies, which H2 can test
   /// before the join. `(a.x = 1 AND b.x = 2) OR (a.x = 3 AND b.x = 4)` gives `a.x = 1 OR a.x = 3`,
-  /// and the like for `b`. An OR with other terms gives none: a filter without them could displace
-  /// a narrower search of an index.
-  static List<Expr> filters(Expr condition, Predicate<Expr.Literal> isSafe) {
+  /// and the like for `b`. An OR with other terms than these and equalities of columns gives none:
+  /// a filter without them could displace a narrower search of an index.
+  ///
+  /// @param tableOf the table that has a column; empty for any other name
+  static List<Expr> filters(
+      Expr condition,
+      Predicate<Expr.Literal> isSafe,
+      Function<Expr.Name, Optional<Source>> tableOf) {
     var filters = new ArrayList<Expr>();
     for (Expr part : operands(condition, "AND").filter(one -> isLogical(one, "OR")).toList()) {
-      List<Map<List<String>, List<Expr>>> alternatives =
+      List<Map<Optional<Source>, List<Expr>>> alternatives =
           operands(part, "OR")
               .map(
                   one ->
                       operands(one, "AND")
+                          .filter(term -> implied(term).isEmpty())
                           .collect(
                               groupingBy(
-                                  term -> table(term, isSafe), LinkedHashMap::new, toList())))
+                                  term -> filtered(term, isSafe).flatMap(tableOf),
+                                  LinkedHashMap::new,
+                                  toList())))
               .collect(toList());
-      if (alternatives.stream().anyMatch(terms -> terms.containsKey(List.of()))
-          || alternatives.stream().allMatch(terms -> terms.size() == 1)) {
+      if (alternatives.stream().anyMatch(terms -> terms.containsKey(Optional.<Source>empty()))
+          || (alternatives.stream().allMatch(terms -> terms.size() == 1)
+              && implied(part).isEmpty())) {
         continue;
       }
-      for (List<String> table : alternatives.getFirst().keySet()) {
+      for (Optional<Source> table : alternatives.getFirst().keySet()) {
         if (alternatives.stream().allMatch(terms -> terms.containsKey(table))) {
           filters.add(
               joined(
@@ -63,15 +75,26 @@ final class ImpliedConditions {
     return filters;
   }
 
-  /// Returns the qualifier of a column that a term compares with a literal; otherwise no parts.
-  private static List<String> table(Expr term, Predicate<Expr.Literal> isSafe) {
-    return term instanceof Expr.Infix infix
-            && COMPARISONS.contains(infix.operator())
-            && infix.left() instanceof Expr.Name column
-            && infix.right() instanceof Expr.Literal literal
-            && isSafe.test(literal)
-        ? column.parts().subList(0, column.parts().size() - 1)
-        : List.of();
+  /// Returns the column that a term compares with constants.
+  private static Optional<Expr.Name> filtered(Expr term, Predicate<Expr.Literal> isSafe) {
+    List<Expr> operands =
+        switch (term) {
+          case Expr.Infix infix when COMPARISONS.contains(infix.operator()) ->
+              List.of(infix.left(), infix.right());
+          case Expr.Between range -> List.of(range.operand(), range.low(), range.high());
+          case Expr.In in -> Stream.concat(Stream.of(in.operand()), in.values().stream()).toList();
+          default -> List.of(term, term);
+        };
+    return operands.getFirst() instanceof Expr.Name column
+            && operands.stream().skip(1).allMatch(value -> isConstant(value, isSafe))
+        ? Optional.of(column)
+        : Optional.empty();
+  }
+
+  private static boolean isConstant(Expr value, Predicate<Expr.Literal> isSafe) {
+    return (value instanceof Expr.Infix sum && sum.operator().matches("[+-]"))
+        ? isConstant(sum.left(), isSafe) && isConstant(sum.right(), isSafe)
+        : value instanceof Expr.Literal literal && isSafe.test(literal);
   }
 
   private static Expr joined(String operator, List<Expr> operands) {

@@ -144,8 +144,11 @@ final class SelectBinder {
       all.addAll(
           ImpliedConditions.filters(
               where,
-              literal ->
-                  binder.isGateway() || literal.token().category() == Token.Category.STRING));
+              literal -> binder.isGateway() || literal.token().category() == Token.Category.STRING,
+              name ->
+                  binder.expressions.bind(name, scope).sql() instanceof Sql.Column column
+                      ? Optional.of(column.source())
+                      : Optional.empty()));
     }
     return all;
   }

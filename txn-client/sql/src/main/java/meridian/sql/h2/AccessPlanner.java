@@ -59,10 +59,10 @@ final class AccessPlanner {
 
   private record Choice(Path path, double rowsLeft) {}
 
-  /// What the choice for a later table of a join depends on.
+  /// What the choice for a table of a join depends on.
   ///
   /// @param conditions the positions of the index conditions that the earlier tables make usable
-  private record Situation(BitSet conditions, long searches) {}
+  private record Situation(boolean isFirst, BitSet conditions, long searches) {}
 
   AccessPlanner(Engine engine) {
     this.engine = engine;
@@ -76,7 +76,7 @@ final class AccessPlanner {
     IndexConditions.remove(filter);
     Prefix before = before(order, position);
     Choice best =
-        position > 0 && order.length > SMALL_JOIN_TABLES
+        order.length > SMALL_JOIN_TABLES
             ? recall(filter, order, position, before)
             : choose(filter, order, position, before);
     if (position > 0 && isJoinedByExpression(filter)) {
@@ -121,7 +121,7 @@ final class AccessPlanner {
     return choices
         .computeIfAbsent(filter, any -> new HashMap<>())
         .computeIfAbsent(
-            new Situation(usable, Long.highestOneBit((long) before.rows())),
+            new Situation(position == 0, usable, Long.highestOneBit((long) before.rows())),
             situation ->
                 choose(
                     filter,

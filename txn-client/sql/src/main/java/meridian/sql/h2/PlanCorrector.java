@@ -52,6 +52,7 @@ import org.h2.expression.condition.BetweenPredicate;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionInQuery;
+import org.h2.expression.condition.ExistsPredicate;
 import org.h2.expression.function.CastSpecification;
 import org.h2.index.Index;
 import org.h2.index.QueryExpressionIndex;
@@ -146,9 +147,10 @@ final class PlanCorrector implements DatabaseEventListener {
           case Explain explain -> {
             IndexUnion.apply(explain.getCommand());
             if (explain.getCommand() instanceof Select select && corrected.add(select)) {
+              NeedlessReads.ofGroupOrder(select);
               IndexOrder.apply(select);
             }
-            installLookups(PlanTree.parts(explain.getCommand(), any -> List.of()));
+            refineSearches(PlanTree.parts(explain.getCommand(), any -> List.of()));
           }
           case CreateTable table -> {
             ConstraintOrder.apply(table);
@@ -238,7 +240,7 @@ final class PlanCorrector implements DatabaseEventListener {
       }
     }
     searches.forEach(this::searchJsonValues);
-    installLookups(parts);
+    refineSearches(parts);
     parts.forEach(loops::add);
     if (!dateSums.isEmpty()) {
       // Reject date arithmetic that H2 would truncate, except inside views. A view created by an
@@ -257,10 +259,13 @@ final class PlanCorrector implements DatabaseEventListener {
   }
 
   /// This comes last, because the other corrections look for the stored index of a table.
-  private void installLookups(List<Object> parts) {
+  private void refineSearches(List<Object> parts) {
     for (Object part : parts) {
       if (part instanceof TableFilter table) {
         ExpressionLookup.install(table, engine);
+      } else if (part instanceof ExistsPredicate
+          && H2Internals.read(SEARCHED, part).orElseThrow() instanceof Select select) {
+        NeedlessReads.ofExists(select);
       }
     }
   }
@@ -341,6 +346,7 @@ final class PlanCorrector implements DatabaseEventListener {
         convertOperands(union);
       }
     } else if (query instanceof Select select) {
+      NeedlessReads.ofGroupOrder(select);
       IndexUnion.apply(select);
       IndexOrder.apply(select);
       CorrelatedColumnsCondition.install(select);

@@ -101,12 +101,14 @@ record Restrictions(KvTable table, List<IndexCondition> conditions) {
   private double rows(List<Column> columns, TableStatistics statistics) {
     double rows = (double) Math.max(1, statistics.rows());
     for (Column column : columns) {
-      // A row without a primary key begins with its number.
-      rows *=
-          share(
-              column, statistics.column(table.place(column) + (table.primary().isEmpty() ? 1 : 0)));
+      rows *= share(column, valuesOf(table, column, statistics));
     }
     return rows;
+  }
+
+  static ColumnStatistics valuesOf(KvTable table, Column column, TableStatistics statistics) {
+    // A row without a primary key begins with its number.
+    return statistics.column(table.place(column) + (table.primary().isEmpty() ? 1 : 0));
   }
 
   private double share(Column column, ColumnStatistics values) {
