@@ -15,14 +15,14 @@ final class SecretIncarnations implements LongUnaryOperator {
   private static final int SECRET_BYTES = 16;
 
   private final byte[] secret = new byte[SECRET_BYTES];
+  private final MessageDigest digest = Sha256.start();
 
   SecretIncarnations(SecureRandom random) {
     random.nextBytes(secret);
   }
 
   @Override
-  public long applyAsLong(long sequence) {
-    MessageDigest digest = Sha256.start();
+  public synchronized long applyAsLong(long sequence) {
     digest.update(secret);
     digest.update(ByteBuffer.allocate(Long.BYTES).putLong(0, sequence));
     return ByteBuffer.wrap(digest.digest()).getLong();

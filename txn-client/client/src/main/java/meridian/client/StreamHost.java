@@ -187,8 +187,8 @@ final class StreamHost implements SessionHost, Transport.Events {
 
   private void performOutputs(Optional<ClientTrace> cause) {
     List<SessionOutput> outputs = session.takeOutputs();
-    if (isClosed) {
-      return; // the transport is closed or closing too
+    if (outputs.isEmpty() || isClosed) {
+      return; // the transport of a closed host is closed or closing too
     }
     for (SessionOutput output : outputs) {
       isolated("a call of the transport", () -> performOutputs(output, cause));

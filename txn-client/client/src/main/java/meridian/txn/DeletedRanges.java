@@ -40,6 +40,9 @@ record DeletedRanges(List<KeyRange> ranges) {
   /// Returns the longest leading part of `scanned`, in scan direction, that is either entirely
   /// deleted or not deleted at all.
   KeyRange firstStretch(KeyRange scanned, boolean reverse) {
+    if (ranges.isEmpty()) {
+      return scanned;
+    }
     for (KeyRange range : reverse ? ranges.reversed() : ranges) {
       KeyRange deleted = range.intersect(scanned);
       if (!deleted.isEmpty()) {

@@ -24,7 +24,7 @@ public final class Scan {
   /// The keys not yet scanned.
   private KeyRange left;
 
-  private List<Entry> found = new ArrayList<>();
+  private final List<Entry> found = new ArrayList<>(1);
 
   Scan(TxnBuffer buffer, KeyRange range, int limit, boolean reverse) {
     this.buffer = buffer;
@@ -59,7 +59,7 @@ public final class Scan {
   /// Returns the rows found since the last call, in scan order.
   public List<Entry> take() {
     List<Entry> taken = List.copyOf(found);
-    found = new ArrayList<>();
+    found.clear();
     return taken;
   }
 
@@ -96,16 +96,12 @@ public final class Scan {
     left =
         reverse
             ? new KeyRange(left.start(), Optional.of(stretch.start()))
-            : stretch.end().map(end -> new KeyRange(end, left.end())).orElse(nothing());
+            : stretch.end().map(end -> new KeyRange(end, left.end())).orElse(KeyRange.NONE);
   }
 
   private KeyRange beyond(Key key) {
     return reverse
         ? new KeyRange(left.start(), Optional.of(key))
         : new KeyRange(key.next(), left.end());
-  }
-
-  private static KeyRange nothing() {
-    return KeyRange.of(Key.EMPTY, Key.EMPTY);
   }
 }

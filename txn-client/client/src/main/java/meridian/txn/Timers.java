@@ -1,6 +1,5 @@
 package meridian.txn;
 
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -50,11 +49,8 @@ final class Timers {
   /// Sets the current time, and runs the timers that are due.
   void advance(long toMicros) {
     nowMicros = Math.max(nowMicros, toMicros);
-    for (Map.Entry<Timer, Runnable> first = waiting.firstEntry();
-        first != null && first.getKey().atMicros() <= nowMicros;
-        first = waiting.firstEntry()) {
-      waiting.remove(first.getKey());
-      first.getValue().run();
+    while (!waiting.isEmpty() && waiting.firstKey().atMicros() <= nowMicros) {
+      waiting.pollFirstEntry().getValue().run();
     }
   }
 

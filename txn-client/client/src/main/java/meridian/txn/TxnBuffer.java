@@ -23,6 +23,7 @@ import meridian.model.ReservedKeys;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.txn.Reading.Row;
+import org.jspecify.annotations.Nullable;
 
 /// Buffers the reads and the unsent writes of one transaction attempt.
 ///
@@ -45,6 +46,9 @@ public final class TxnBuffer {
 
   /// The latest write of each key.
   private final NavigableMap<Key, Write> writes = new TreeMap<>();
+
+  /// No key of `writes` is above this one. An undo does not lower it.
+  private Key highestWritten = Key.EMPTY;
 
   /// The deleted ranges. Any entry of `writes` within them was written after the deletion.
   private DeletedRanges deleted = DeletedRanges.NONE;
@@ -78,7 +82,7 @@ public final class TxnBuffer {
   /// @throws InvalidRequest if the key is invalid
   public Optional<Reading.Range> missing(Key key) {
     require(Complaint.about(new Write.Delete(key)));
-    Write own = writes.get(key);
+    Write own = written(key);
     boolean isSettledByOwn = own == null ? deleted.contains(key) : !(own instanceof Write.Add);
     return isSettledByOwn || coverage.at(key).isPresent()
         ? Optional.empty()
@@ -139,7 +143,7 @@ public final class TxnBuffer {
   /// Returns the lifetime of a key as this transaction sees it; none if it is absent. [#missing]
   /// must be empty for the key.
   public Lifetime lifetime(Key key) {
-    if (writes.get(key) instanceof Write.Put put) {
+    if (written(key) instanceof Write.Put put) {
       return put.lifetime();
     }
     return coverage
@@ -197,7 +201,7 @@ public final class TxnBuffer {
   ///
   /// @throws InvalidRequest if the value is known and is not a number, or the sum overflows
   public void add(Key key, long delta) {
-    Write own = writes.get(key);
+    Write own = written(key);
     if (own instanceof Write.Add earlier) {
       write(new Write.Add(key, sum(key, earlier.delta(), delta)));
     } else if (own == null && missing(key).isPresent()) {
@@ -409,11 +413,11 @@ public final class TxnBuffer {
   Iterable<Entry> overlaid(KeyRange range, NavigableMap<Key, Row> rows, boolean reverse) {
     Map<Key, Write> own = within(writes, range);
     if (own.isEmpty() || rows.isEmpty()) { // nothing to merge
-      var plain = new ArrayList<Entry>();
+      var plain = new ArrayList<Entry>(1);
       within(rows, range)
           .forEach(
               (key, row) -> plain.add(new Entry(key, row.value(), Optional.of(row.version()))));
-      own.keySet().forEach(key -> overlay(key, Optional.empty()).ifPresent(plain::add));
+      own.forEach((key, write) -> overlay(key, Optional.empty()).ifPresent(plain::add));
       return reverse ? plain.reversed() : plain;
     }
     var keys = new TreeMap<Key, Optional<Row>>();
@@ -426,7 +430,7 @@ public final class TxnBuffer {
   }
 
   private Optional<Entry> overlay(Key key, Optional<Row> row) {
-    Write own = writes.get(key);
+    Write own = written(key);
     if (own == null) {
       return row.filter(read -> !deleted.contains(key))
           .map(read -> new Entry(key, read.value(), Optional.of(read.version())));
@@ -446,18 +450,19 @@ public final class TxnBuffer {
 
   private void write(Write write) {
     require(Complaint.about(write));
-    Write before = writes.get(write.key());
+    Write before = written(write.key());
     long bytesMore = (long) write.sizeBytes() - (before == null ? 0 : before.sizeBytes());
     checkSizeLimits(before == null ? 1 : 0, bytesMore);
     recordUndo(write.key());
     writes.put(write.key(), write);
+    highestWritten = write.key().compareTo(highestWritten) > 0 ? write.key() : highestWritten;
     bytesWritten += bytesMore;
   }
 
   /// Records how to undo the next change of a key, or of the deleted ranges.
   private void recordUndo(Key key) {
     if (isMarked) {
-      var old = new Replaced(key, Optional.ofNullable(writes.get(key)), deleted);
+      var old = new Replaced(key, Optional.ofNullable(written(key)), deleted);
       long kept = bytesReplaced + old.sizeBytes();
       if (kept > Limits.TXN_READ_BYTES_MAX) {
         throw InvalidRequest.transactionTooLarge(
@@ -468,6 +473,11 @@ public final class TxnBuffer {
       bytesReplaced = kept;
       replaced.add(old);
     }
+  }
+
+  /// Returns the latest write of a key, without a search while a load writes ascending keys.
+  private @Nullable Write written(Key key) {
+    return key.compareTo(highestWritten) > 0 ? null : writes.get(key);
   }
 
   private void checkSizeLimits(int keysMore, long bytesMore) {
@@ -521,6 +531,13 @@ public final class TxnBuffer {
   }
 
   private static <T> Map<Key, T> within(NavigableMap<Key, T> map, KeyRange range) {
+    if (map.isEmpty()) {
+      return Map.of();
+    }
+    if (range.isPoint()) { // the most frequent case, which needs no views of the tree
+      T only = map.get(range.start());
+      return only == null ? Map.of() : Map.of(range.start(), only);
+    }
     NavigableMap<Key, T> tail = map.tailMap(range.start(), true);
     return range.end().isPresent() ? tail.headMap(range.end().get(), false) : tail;
   }

@@ -100,6 +100,9 @@ final class TxnReadSet {
   /// as long as only small intervals that were already read lie between them. Reading those again
   /// is cheaper than a request for each gap.
   KeyRange gaps(KeyRange range, boolean reverse) {
+    if (range.isPoint()) {
+      return range;
+    }
     KeyRange gaps = reverse ? gapAtEnd(range) : gapAtStart(range);
     Collection<ReadInterval> ahead =
         reverse

@@ -69,6 +69,9 @@ final class Parameters {
   /// determines whether a timestamp is a local time or an instant, and the precision of times and
   /// timestamps.
   Parameters adaptedTo(Map<Integer, Type> expected) {
+    if (!hasTimes()) {
+      return this;
+    }
     var placed = new Parameters(values.clone());
     expected.forEach(
         (number, type) -> {
@@ -89,6 +92,15 @@ final class Parameters {
                   : value;
         });
     return placed;
+  }
+
+  private boolean hasTimes() {
+    for (Value value : values) {
+      if (value != null && DataType.isDateTimeType(value.getValueType())) {
+        return true;
+      }
+    }
+    return !instants.isEmpty();
   }
 
   boolean hasValuesOf(Parameters other) {
@@ -147,6 +159,9 @@ final class Parameters {
 
   private static Value value(JdbcConnection h2, String method, Object[] given)
       throws SQLException, IOException {
+    if (given.length == 2 && given[1] instanceof Value ofGateway) {
+      return ofGateway;
+    }
     Object third = given.length > 2 ? given[2] : null;
     boolean isObject = method.equals("setObject");
     long length = !isObject && third instanceof Number most ? most.longValue() : -1;

@@ -30,6 +30,11 @@ final class StatementDispatcher {
   private final LockSettings locking;
   private final StatementRunner runner;
   private final AutocommitExecutor single;
+
+  /// The executor for the last timeout that was longer than the connection's, and that timeout.
+  private AutocommitExecutor patient;
+
+  private Duration patience = Duration.ZERO;
   private StatementStats cost = new StatementStats();
   private Duration defaultTimeout = Duration.ZERO;
   private Consumer<Catalog> catalogListener = any -> {};
@@ -47,6 +52,7 @@ final class StatementDispatcher {
     this.locking = locking;
     this.runner = new StatementRunner(kv, engine, known);
     this.single = new AutocommitExecutor(kv, engine, known, runner, locking);
+    this.patient = single;
   }
 
   ReadsSetting reads() {
@@ -192,9 +198,12 @@ final class StatementDispatcher {
     if (timeout.compareTo(kv.options().timeout()) <= 0) {
       return single;
     }
-    var patient =
-        new AutocommitExecutor(
-            kv.withTimeout(storeTimeout(timeout)), engine, known, runner, locking);
+    if (!timeout.equals(patience)) {
+      patience = timeout;
+      patient =
+          new AutocommitExecutor(
+              kv.withTimeout(storeTimeout(timeout)), engine, known, runner, locking);
+    }
     patient.setReads(single.reads());
     return patient;
   }

@@ -161,9 +161,8 @@ public final class SessionActivity implements AutoCloseable {
 
   /// Counts the rows that a command tag, such as `UPDATE 3`, reports.
   public void completed(String tag) {
-    String last = tag.substring(tag.lastIndexOf(' ') + 1);
-    if (!last.isEmpty() && last.chars().allMatch(Character::isDigit)) {
-      rows += Long.parseLong(last);
+    if (!tag.isEmpty() && Character.isDigit(tag.charAt(tag.length() - 1))) {
+      rows += Long.parseLong(tag, tag.lastIndexOf(' ') + 1, tag.length(), 10);
     }
   }
 

@@ -3,7 +3,6 @@ package meridian.gateway.pg;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
@@ -150,20 +150,22 @@ final class MessageChannel implements AutoCloseable {
       throw new FatalError(
           "invalid message length %d: the limit is %d bytes".formatted(length, bytesMax), "08P01");
     }
-    var body = new ByteArrayOutputStream();
-    var chunk = new byte[Math.min(length, CHUNK_BYTES)];
-    for (int left = length - 4; left > 0; left -= chunk.length) {
-      int count = Math.min(left, chunk.length);
-      in.readFully(chunk, 0, count);
+    // The array grows with the bytes that have arrived, since the length may be a lie.
+    var body = new byte[Math.min(length - 4, CHUNK_BYTES)];
+    for (int done = 0; done < length - 4; done += CHUNK_BYTES) {
+      int count = Math.min(length - 4 - done, CHUNK_BYTES);
+      if (done + count > body.length) {
+        body = Arrays.copyOf(body, (int) Math.min(length - 4, 2L * body.length));
+      }
+      in.readFully(body, done, count);
       if (!memory.grow(count)) {
         throw new FatalError(
             "the gateway has no memory for more large messages: try again, or increase its heap",
             "08P01");
       }
-      body.write(chunk, 0, count);
     }
     traffic += length;
-    return body.toByteArray();
+    return body;
   }
 
   void send(BackendMessage message) {

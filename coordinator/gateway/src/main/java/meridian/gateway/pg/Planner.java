@@ -325,10 +325,12 @@ final class Planner implements AutoCloseable {
     return new Result("SELECT", true, query.columns(), query.execute()).typed(query.types());
   }
 
-  /// Runs a statement in the engine's dialect for each row, atomically. The result's tag is the
-  /// number of changed rows.
+  /// Runs a statement in the engine's dialect for each list of parameters, atomically. The result's
+  /// tag is the number of changed rows.
   Result batch(String text, List<List<Value>> rows) throws SQLException {
-    try (PreparedStatement statement = driver.prepare(Script.of(text, Profile.GATEWAY))) {
+    try {
+      PreparedStatement statement = prepare(Script.of(text, Profile.GATEWAY));
+      statement.clearBatch(); // a cancellation may have left one
       for (List<Value> row : rows) {
         bind(statement, row);
         statement.addBatch();

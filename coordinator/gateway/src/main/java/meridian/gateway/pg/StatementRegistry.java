@@ -2,6 +2,7 @@ package meridian.gateway.pg;
 
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -134,8 +135,13 @@ final class StatementRegistry implements AutoCloseable {
   }
 
   private static <T> void removeIf(Map<String, Entry<T>> entries, Predicate<Entry<T>> condition) {
-    entries.values().stream().filter(condition).forEach(entry -> entry.memory().close());
-    entries.values().removeIf(condition);
+    for (Iterator<Entry<T>> all = entries.values().iterator(); all.hasNext(); ) {
+      Entry<T> entry = all.next();
+      if (condition.test(entry)) {
+        entry.memory().close();
+        all.remove();
+      }
+    }
   }
 
   @Override

@@ -21,6 +21,7 @@ import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.client.Wanted;
 import meridian.model.Key;
+import meridian.model.Loops;
 import meridian.model.Timestamp;
 import meridian.txn.Entry;
 
@@ -116,7 +117,7 @@ public final class AdvisoryLocks implements AutoCloseable {
   }
 
   public int transactionHolds() {
-    return (int) holds.stream().filter(hold -> !hold.isOfSession()).count();
+    return (int) Loops.sum(holds, hold -> hold.isOfSession() ? 0 : 1);
   }
 
   /// Removes all transaction-level holds but the first `count`.

@@ -70,6 +70,13 @@ public final class LastSequenceValues {
   }
 
   public void restore() {
+    engine.session().setLastIdentity(last);
+    if (saved.isEmpty()
+        && H2Internals.read(CURRENT, engine.session()).orElse(null) instanceof CurrentValues now
+        && now.lastUsed.isEmpty()
+        && now.isEmpty()) {
+      return;
+    }
     var values = new CurrentValues();
     if (!saved.isEmpty()) {
       engine
@@ -81,7 +88,6 @@ public final class LastSequenceValues {
       values.lastUsed =
           values.keySet().stream().filter(one -> numberOf(one).equals(lastUsed)).findAny();
     }
-    engine.session().setLastIdentity(last);
     H2Internals.write(CURRENT, engine.session(), values);
   }
 }

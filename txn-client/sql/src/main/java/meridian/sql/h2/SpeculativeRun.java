@@ -17,6 +17,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.Loops;
 import meridian.model.Value;
 import meridian.txn.Entry;
 import org.h2.api.ErrorCode;
@@ -54,7 +55,7 @@ public final class SpeculativeRun implements StatementRun {
   private final RunFootprint footprint;
   private final boolean mayGuess;
   private final int guessesMax;
-  private final Set<Object> asked = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Set<Object> asked = Collections.newSetFromMap(new IdentityHashMap<>(2));
   private final Set<Wanted> guesses = new LinkedHashSet<>();
 
   /// The expected stamps (definition versions) of the tables that the statement uses.
@@ -69,6 +70,7 @@ public final class SpeculativeRun implements StatementRun {
   private long timesConfirmed;
   private long rowsFetched;
   private boolean mustRerun;
+  private boolean isOutdated;
   private boolean isChecking;
 
   /// @param number the number of this run of the statement, starting at 1
@@ -99,11 +101,12 @@ public final class SpeculativeRun implements StatementRun {
     List<AssumedAbsentKeys.Span> spans = free.spans(isBulkLoad);
     var wanted = new ArrayList<>(guesses);
     spans.forEach(span -> wanted.add(span.wanted()));
-    if (!wanted.isEmpty() || stamps.keySet().stream().anyMatch(key -> !isKnown(key))) {
+    if (!wanted.isEmpty() || !compareStamps()) {
       fetch(wanted);
+      compareStamps();
     }
     if (spans.isEmpty()) {
-      return !mustRerun && guesses.stream().allMatch(this::wasEmpty);
+      return !mustRerun && !Loops.any(wanted, guess -> !wasEmpty(guess));
     }
     // If a range that covers several keys is not empty, each of those keys has to be read
     // separately.
@@ -128,12 +131,22 @@ public final class SpeculativeRun implements StatementRun {
   /// Returns whether the definition of a table that the statement uses has changed. Call it after
   /// [#confirm].
   public boolean isOutdated() {
-    return stamps.entrySet().stream()
-        .anyMatch(
-            stamp ->
-                !known(stamp.getKey())
-                    .map(entry -> entry.value())
-                    .equals(Optional.of(Value.number(stamp.getValue()))));
+    return isOutdated;
+  }
+
+  /// Compares the expected stamps with the stored ones, and returns whether all have been read.
+  private boolean compareStamps() {
+    isOutdated = false;
+    for (Map.Entry<Key, Long> stamp : stamps.entrySet()) {
+      Known stored = tx.known(Wanted.key(stamp.getKey()));
+      isOutdated |=
+          stored.rows().isEmpty()
+              || !stored.rows().getFirst().value().equals(Value.number(stamp.getValue()));
+      if (!stored.isWhole()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   // --- for tables and indexes ---
@@ -283,7 +296,11 @@ public final class SpeculativeRun implements StatementRun {
   /// Reads ranges, together with the table definition versions that have not been read yet.
   private void fetch(List<Wanted> wanted) {
     List<Wanted> all = new ArrayList<>(wanted);
-    stamps.keySet().stream().filter(key -> !isKnown(key)).map(Wanted::key).forEach(all::add);
+    for (Key stamp : stamps.keySet()) {
+      if (!isKnown(stamp)) {
+        all.add(Wanted.key(stamp));
+      }
+    }
     cost.countRequest(all.size());
     tx.readAhead(all);
   }

@@ -92,7 +92,9 @@ public enum PgType {
 
   /// The OID for H2's name of a type, such as `INTEGER ARRAY`; [#UNSPECIFIED] if H2 has no type.
   public static int oidOf(String h2Type) {
-    String name = MODIFIERS.matcher(h2Type).replaceAll("").toUpperCase(Locale.ROOT);
+    String name =
+        (h2Type.indexOf('(') < 0 ? h2Type : MODIFIERS.matcher(h2Type).replaceAll(""))
+            .toUpperCase(Locale.ROOT);
     if (name.endsWith(" ARRAY")) {
       return scalar(name.replace(" ARRAY", "")).arrayOid;
     }

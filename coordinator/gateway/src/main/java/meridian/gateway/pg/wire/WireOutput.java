@@ -10,7 +10,10 @@ import java.util.function.Consumer;
 
 /// Writes the fields of a message or a binary value.
 final class WireOutput {
-  private ByteBuffer bytes = ByteBuffer.allocate(64);
+  /// The room for a message's type and length.
+  private static final int HEADER_BYTES = 5;
+
+  private ByteBuffer bytes = ByteBuffer.allocate(28).position(HEADER_BYTES);
 
   WireOutput int8(int value) {
     ensureCapacity(1).put((byte) value);
@@ -55,17 +58,13 @@ final class WireOutput {
   }
 
   byte[] toBytes() {
-    return Arrays.copyOf(bytes.array(), bytes.position());
+    return Arrays.copyOfRange(bytes.array(), HEADER_BYTES, bytes.position());
   }
 
   /// Returns the content, prefixed by the message type and length.
   byte[] toMessage(char type) {
-    int length = bytes.position();
-    return ByteBuffer.allocate(5 + length)
-        .put((byte) type)
-        .putInt(4 + length)
-        .put(bytes.array(), 0, length)
-        .array();
+    bytes.put(0, (byte) type).putInt(1, bytes.position() - 1);
+    return Arrays.copyOf(bytes.array(), bytes.position());
   }
 
   private ByteBuffer ensureCapacity(int count) {

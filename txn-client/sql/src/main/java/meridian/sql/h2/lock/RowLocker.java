@@ -3,6 +3,7 @@ package meridian.sql.h2.lock;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -55,7 +56,10 @@ public final class RowLocker {
   ///
   /// @param kept other locks that the statement needs
   public void await(SortedSet<Key> keys, Set<Key> kept, Turns.Terms terms) throws SQLException {
-    Optional<Key> first = keys.stream().filter(key -> !isSettled(key)).findFirst();
+    Optional<Key> first =
+        keys.isEmpty()
+            ? Optional.empty()
+            : keys.stream().filter(key -> !isSettled(key)).findFirst();
     if (first.isEmpty()) {
       return;
     }
@@ -125,6 +129,11 @@ public final class RowLocker {
 
   /// Releases some of the locks that this statement has taken.
   public void release(Predicate<Key> selected) {
-    scope.run(reads -> reads.release(reads.locked().stream().filter(selected).toList()));
+    scope.run(
+        reads -> {
+          var keys = new ArrayList<>(reads.locked());
+          keys.removeIf(selected.negate());
+          reads.release(keys);
+        });
   }
 }
