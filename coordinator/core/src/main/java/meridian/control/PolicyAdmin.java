@@ -8,6 +8,7 @@ import meridian.directory.PolicyChange;
 import meridian.entry.Period;
 import meridian.model.Key;
 import meridian.storage.Feature;
+import meridian.txn.PlacementRequest;
 
 /// Sets placement and commit policies, and refuses leaderless ones that could not take effect.
 /// Safety does not depend on these checks: a leader never starts a leaderless period in such cases,
@@ -47,6 +48,38 @@ public final class PolicyAdmin {
           return map.with(map.wishes().with(policy.prefix(), Optional.of(policy)));
         });
     local.recordEvent("an operator has set the policy for " + describe(change.prefix()));
+  }
+
+  /// Sets or removes the policy of a SQL tablespace, and returns whether that has taken effect. An
+  /// existing policy is kept, since an operator may have chosen it.
+  public boolean place(PlacementRequest request, boolean isDry) throws ChangeRefusedException {
+    Key prefix = request.prefix();
+    if (request.regions().isEmpty()) {
+      if (!isDry) {
+        local.change(map -> map.with(map.wishes().with(prefix, Optional.empty())));
+      }
+      return true;
+    }
+    if (!local.map().wishes().policies().containsKey(prefix)) {
+      var placement =
+          new PolicyChange.Placement(
+              request.regions(), request.replicas(), request.survivesRegion());
+      set(
+          new PolicyChange(
+              prefix,
+              Optional.of(placement),
+              Optional.of(false),
+              Optional.of(request.regions().getFirst())),
+          isDry);
+    }
+    return isMet(prefix);
+  }
+
+  /// Whether a prefix has a policy, and its own shards with the required replicas.
+  public boolean isMet(Key prefix) throws ChangeRefusedException {
+    return Optional.ofNullable(local.map().wishes().policies().get(prefix))
+        .filter(new ClusterAdmin(host, local).planner()::isMet)
+        .isPresent();
   }
 
   /// Refuses a new or restored policy whose commit mode or leader region this cluster cannot have.

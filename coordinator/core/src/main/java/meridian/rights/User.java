@@ -6,6 +6,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.model.KeyRange;
+import meridian.model.SqlSpace;
 import meridian.model.UserSpace;
 
 /// A user account.
@@ -39,6 +40,11 @@ public record User(
 
   /// Whether one grant, of this user or of a role, covers all these keys.
   public boolean may(Right right, KeyRange keys) {
+    return isGranted(right, keys)
+        || SqlSpace.outsideTablespace(keys).filter(plain -> isGranted(right, plain)).isPresent();
+  }
+
+  private boolean isGranted(Right right, KeyRange keys) {
     if (isAdmin || grants.cover(right, keys)) {
       return true;
     }

@@ -7,8 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.Loops;
+import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.program.Datum;
@@ -125,7 +128,7 @@ public final class Batch {
         writes.stream()
             .anyMatch(
                 write -> write instanceof Write.Put put && put.lifetime().deadline().isPresent());
-    if (!gains || !isSmall() || hasDeadline) {
+    if (!gains || !isSmall() || hasDeadline || writesToTablespace()) {
       return Optional.empty();
     }
     List<Step> steps = new ArrayList<>();
@@ -148,6 +151,15 @@ public final class Batch {
   /// Returns whether the program's result reports that all preconditions held.
   static boolean held(Returned returned) {
     return returned.number(NoEffectDetector.BATCH_HOLDS) == 1;
+  }
+
+  /// Every shard of a program logs all of it, which would take rows out of their tablespace.
+  private boolean writesToTablespace() {
+    return Loops.any(
+        writes,
+        write ->
+            write.key().startsWith(SqlSpace.ROOT)
+                && SqlSpace.outsideTablespace(KeyRange.point(write.key())).isPresent());
   }
 
   private static Stream<Step> steps(Write write) {

@@ -20,6 +20,7 @@ import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Outcome;
+import meridian.model.RegionId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.program.Procedure;
@@ -79,6 +80,11 @@ public final class Database implements AutoCloseable {
   /// connection instead. Otherwise it stays open until it is garbage collected.
   public Database with(Options other) {
     return new Database(driver, memory, other, recording, true);
+  }
+
+  /// Returns the region of the coordinator that this connection prefers, once that has answered.
+  public Optional<RegionId> region() {
+    return driver.query(Session::region);
   }
 
   /// Returns a view whose transactions add their wide-area round trips to a counter.

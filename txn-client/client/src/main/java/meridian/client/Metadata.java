@@ -12,6 +12,7 @@ import meridian.txn.ClientMessage.ReadMetadata;
 import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.RestoreMetadata.Step;
 import meridian.txn.MetadataRow;
+import meridian.txn.PlacementRequest;
 import meridian.txn.Session;
 
 /// Provides a cluster's users, settings and procedures as rows, for backups. Nodes and shards are
@@ -66,6 +67,17 @@ public final class Metadata {
             .collect(Collectors.partitioningBy(row -> row.kind().equals(MetadataRow.USERS)));
     send(byIsUser.getOrDefault(false, List.of()), Step.WRITE, Step.WRITE_LAST);
     send(byIsUser.getOrDefault(true, List.of()), Step.WRITE, Step.WRITE_LAST);
+  }
+
+  /// Internal: throws an exception if the cluster would refuse a placement. Makes no changes.
+  public void check(PlacementRequest request) {
+    check(List.of(request.toRow()));
+  }
+
+  /// Internal: requests a placement, and returns whether its replicas are in place. The coordinator
+  /// waits a moment for that.
+  public boolean place(PlacementRequest request) {
+    return !ask(id -> new RestoreMetadata(id, Step.WRITE, List.of(request.toRow()))).isEmpty();
   }
 
   private void send(List<MetadataRow> rows, Step step, Step lastStep) {

@@ -287,8 +287,8 @@ public sealed interface ClientMessage extends Message {
     }
   }
 
-  /// Answers ReadMetadata, where an empty page marks the end, and RestoreMetadata, where it is
-  /// always empty.
+  /// Answers ReadMetadata, where an empty page marks the end, and RestoreMetadata, where it has
+  /// only a [PlacementRequest] that is met.
   record MetadataPage(long id, List<MetadataRow> rows) implements Reply {
     public MetadataPage {
       rows = List.copyOf(rows);

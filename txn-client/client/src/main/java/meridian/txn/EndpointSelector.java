@@ -162,6 +162,14 @@ final class EndpointSelector {
     return suspect;
   }
 
+  /// Returns the region of the first endpoint that is connected.
+  Optional<RegionId> nearestRegion() {
+    return endpoints.stream()
+        .filter(endpoint -> endpoint.phase == Phase.READY)
+        .findFirst()
+        .flatMap(endpoint -> endpoint.region);
+  }
+
   /// Whether this client seems to be cut off together with its coordinator. The reads that the
   /// coordinator can still serve must not wait for each new attempt to connect to another.
   private boolean isIsolated(OptionalInt fallback, Endpoint other) {

@@ -485,6 +485,11 @@ public final class Session {
     return organization;
   }
 
+  /// Returns the region of the preferred coordinator, once that has answered.
+  public Optional<RegionId> region() {
+    return requests.endpoints().nearestRegion();
+  }
+
   /// Whether the session's only endpoint is a learner.
   public boolean isOnLearner() {
     return requests.endpoints().isLoneLearner();

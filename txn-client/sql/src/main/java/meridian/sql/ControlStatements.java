@@ -33,6 +33,14 @@ record ControlStatements(
       case Control.UpgradeCatalog() -> session.upkeep().upgradeCatalog(transaction.isOpen());
       case Control.Reindex reindex -> session.upkeep().reindex(reindex, transaction.isOpen());
       case Control.OnDatabase statement -> new DatabaseStatements(session, warnings).run(statement);
+      case Control.OnPlacement statement -> session.upkeep().place(statement, transaction.isOpen());
+      case Control.SetPlacement(String name, String value) -> {
+        if (name.equals("meridian.home")) {
+          session.setHome(value);
+        } else {
+          session.setDefaultTablespace(value);
+        }
+      }
       case Grant grant -> grant(grant);
       case Control.VacuousGrant() ->
           warnings.accept("no privileges were changed: a schema or a function has none of its own");

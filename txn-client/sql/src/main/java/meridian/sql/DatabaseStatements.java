@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.client.Database;
@@ -10,6 +11,8 @@ import meridian.model.ErrorReason;
 import meridian.sql.catalog.DatabaseGuard;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.syntax.Control;
 
 /// Executes CREATE, ALTER and DROP DATABASE.
@@ -80,6 +83,13 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
                   ? name + " is the default database, which cannot be dropped: drop its schemas"
                   : "cannot drop the currently open database: connect to another",
               "55006");
+        }
+        List<Definition.Tablespace> tablespaces = new Tablespaces(database.catalog(tx)).all();
+        if (!tablespaces.isEmpty()) {
+          throw new SQLException(
+              "database %s has the tablespace %s, whose policy would remain: drop that first"
+                  .formatted(name, tablespaces.getFirst().name()),
+              "2BP01");
         }
         Databases.drop(tx, database, name);
       }

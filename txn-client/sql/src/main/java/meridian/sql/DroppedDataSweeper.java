@@ -1,5 +1,6 @@
 package meridian.sql;
 
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -7,8 +8,10 @@ import java.util.function.Consumer;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
 import meridian.client.Transaction;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.h2.DdlBatching;
@@ -50,20 +53,35 @@ final class DroppedDataSweeper {
     engine.accept(engine.catalog().without(done));
   }
 
+  /// Deletes the keys of all drops, or throws.
+  void sweepAll() throws SQLException {
+    Catalog stored = kv.read(ReadOptions.STRICT, engine.databaseId()::catalog);
+    for (Definition.Dropped dropped : stored.all(Definition.Dropped.class)) {
+      if (!sweep(dropped, true)) {
+        throw new SQLException("the statement was cancelled", "57014");
+      }
+      whileDropped(dropped, tx -> Catalog.forget(tx, dropped));
+    }
+  }
+
   /// @return whether nothing is left to delete
   private boolean sweep(Definition.Dropped dropped, boolean isOwn) {
+    return dropped.ranges().stream().allMatch(range -> sweep(dropped, range, isOwn));
+  }
+
+  private boolean sweep(Definition.Dropped dropped, KeyRange range, boolean isOwn) {
     if (mustStop(isOwn)) {
       return false;
     }
     long deleted = 0;
     long bytes = 0;
     var keys = new ArrayList<Key>();
-    for (List<Entry> page : kv.scan(dropped.range()).pages()) {
+    for (List<Entry> page : kv.scan(range).pages()) {
       for (Entry entry : page) {
         keys.add(entry.key());
         bytes += entry.key().size();
         if (keys.size() == engine.steps().rows() || bytes >= DdlBatching.BYTES) {
-          if (deleted == 0 && deleteAtOnce(dropped)) {
+          if (deleted == 0 && deleteAtOnce(dropped, range)) {
             return true;
           }
           if (!delete(dropped, keys)) {
@@ -90,9 +108,9 @@ final class DroppedDataSweeper {
   /// because a shard can hold only a small number of range tombstones.
   ///
   /// @return false if the cluster refuses, as it does until its upgrade is finished
-  private boolean deleteAtOnce(Definition.Dropped dropped) {
+  private boolean deleteAtOnce(Definition.Dropped dropped, KeyRange range) {
     try {
-      whileDropped(dropped, tx -> tx.deleteRange(dropped.range()));
+      whileDropped(dropped, tx -> tx.deleteRange(range));
       return true;
     } catch (PermanentException refused) {
       return false;

@@ -179,7 +179,8 @@ final class Privileges {
   /// Returns the error message for a user who was denied access to a key.
   ///
   /// @param verb `read` or `write`
-  static String refusal(String user, String verb, Key key, Catalog catalog) {
+  static String refusal(String user, String verb, Key denied, Catalog catalog) {
+    Key key = SqlKeyLayout.unplaced(denied);
     boolean reads = verb.equals("read");
     String remedy = ": an administrator can GRANT " + (reads ? "SELECT" : "ALL") + " ON ";
     for (Definition.Named one : catalog.all(Definition.Named.class)) {

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
 import meridian.txn.RoundTrips;
 
 /// Says how many wide-area round trips a statement has taken, and why.
@@ -48,6 +48,14 @@ final class RoundTripReport {
     if (key.startsWith(SqlKeyLayout.catalog(catalog.database()))) {
       return Optional.of("the catalog");
     }
-    return SqlKeyLayout.tableOf(key).flatMap(catalog::table).map(TableDefinition::name);
+    return SqlKeyLayout.tableOf(key)
+        .flatMap(catalog::table)
+        .map(
+            table ->
+                table.placement().isDefault()
+                    ? table.name()
+                    : table.name()
+                        + " in "
+                        + new Tablespaces(catalog).name(SqlKeyLayout.tablespaceOf(key)));
   }
 }

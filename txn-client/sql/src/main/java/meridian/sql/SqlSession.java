@@ -23,6 +23,7 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SearchPath;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.SharedSequences;
 import meridian.sql.h2.ClassifiedStatement;
@@ -87,6 +88,7 @@ public final class SqlSession implements AutoCloseable {
                 : database.at(Isolation.STRICT_SERIALIZABLE))
             .counting(roundTrips.counter());
     this.engine = new Engine();
+    engine.placement().setRegion(kv::region);
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     engine.setOwnDatabase(new DatabaseQualifiers(kv, engine, id));
     this.known = new CatalogCache(kv, engine);
@@ -250,6 +252,33 @@ public final class SqlSession implements AutoCloseable {
 
   public void setSearchPath(List<String> schemas) {
     engine.setSearchPath(schemas);
+  }
+
+  /// Sets `meridian.home`; empty for the tablespace that the coordinator's region leads.
+  public void setHome(String tablespace) throws SQLException {
+    engine.placement().setHome(existing(tablespace));
+  }
+
+  /// Sets the tablespace of new tables that name none; empty for `pg_default`.
+  public void setDefaultTablespace(String tablespace) throws SQLException {
+    engine.placement().setDefaultTablespace(existing(tablespace));
+  }
+
+  private String existing(String tablespace) throws SQLException {
+    try {
+      if (!tablespace.isEmpty()) {
+        if (new Tablespaces(knownCatalog())
+            .find(tablespace)
+            .filter(one -> one.isReady())
+            .isEmpty()) {
+          refreshKnown();
+        }
+        new Tablespaces(knownCatalog()).number(tablespace);
+      }
+      return tablespace;
+    } catch (SqlError unknown) {
+      throw unknown.in("");
+    }
   }
 
   public void setLetterCase(SearchPath.LetterCase rule) {

@@ -143,7 +143,8 @@ final class StatementRunner {
         if (run.confirm()) {
           boolean isOutdated =
               run.isOutdated()
-                  || ((outcome.error().isPresent() || (!defines && engine.hasReadCatalog()))
+                  || ((outcome.error().filter(error -> !isOfKeys(error)).isPresent()
+                          || (!defines && engine.hasReadCatalog()))
                       && engine.databaseId().version(tx) != engine.catalog().version());
           boolean mayStand =
               !isOutdated && outcome.error().stream().allMatch(SqlErrorTranslator::mayDependOnRows);
@@ -205,6 +206,12 @@ final class StatementRunner {
       numbers.end();
       engine.end();
     }
+  }
+
+  /// Whether an error is a duplicate or the violation of a foreign key. The stamps cover all that
+  /// it depends on, so it needs no read of the catalog, which may be in another region.
+  private static boolean isOfKeys(SQLException error) {
+    return String.valueOf(error.getSQLState()).matches("2350[356]");
   }
 
   /// Returns the catalog that a schema change should have started from. If that has more

@@ -16,8 +16,10 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.TableKeys;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
@@ -83,13 +85,19 @@ public final class TableMaintenance {
     }
     for (Definition.Named table : tables) {
       try {
-        engine.statistics().orElseThrow().analyze(table.number());
+        engine.statistics().orElseThrow().analyze(keysOf(table));
       } catch (MeridianException failed) {
         if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) {
           throw SqlErrorTranslator.translated(failed, engine.catalog());
         }
       }
     }
+  }
+
+  private static TableKeys keysOf(Definition.Named relation) {
+    return relation instanceof TableDefinition table
+        ? table.keys()
+        : new TableKeys(relation.number(), Placement.inDefault());
   }
 
   /// Runs a REINDEX statement.
@@ -105,6 +113,15 @@ public final class TableMaintenance {
     } catch (MeridianException failed) {
       throw SqlErrorTranslator.translated(failed, engine.catalog());
     }
+  }
+
+  void place(Control.OnPlacement statement, boolean isInTransaction) throws SQLException {
+    if (isInTransaction) {
+      throw new SQLException(
+          "a change of tablespaces or placement runs its own transactions: send it alone, outside a transaction block",
+          "25001");
+    }
+    new PlacementStatements(kv, engine).run(statement);
   }
 
   void upgradeCatalog(boolean isInTransaction) throws SQLException {

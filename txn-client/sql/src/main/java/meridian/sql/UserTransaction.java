@@ -212,7 +212,9 @@ final class UserTransaction implements AutoCloseable {
     if (held.isPresent()
         && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root(engine.databaseId())))) {
       for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
-        confirmIfReadable(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
+        for (KeyRange keys : table.keys().all()) {
+          confirmIfReadable(keys);
+        }
       }
     }
   }

@@ -29,6 +29,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
@@ -461,7 +462,8 @@ class LargeSchemaTest {
               first.indexesUsed(),
               first.constraints().stream().map(key -> key.named(name + "_key")).toList(),
               "",
-              first.contents()));
+              first.contents(),
+              Placement.inDefault()));
     }
     local
         .database()

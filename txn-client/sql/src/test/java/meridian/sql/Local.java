@@ -33,7 +33,7 @@ public final class Local implements AutoCloseable {
   }
 
   public Local(FakeStore store) {
-    transport = new InMemoryTransport(store, "oregon");
+    transport = new InMemoryTransport(store, "oregon").acceptingTablespaces();
     database = Meridian.connect(transport, Options.defaults());
     transport.lose(
         0,

@@ -54,6 +54,7 @@ public final class RecordedTable {
           .filter(table -> table.wasNamed(StoredTable.storedName(name)))
           .forEach(found::add);
     }
+    found.forEach(table -> table.versions.values().forEach(StoredTable::requireUnplaced));
     found.sort(Comparator.comparing(table -> table.versions.firstKey()));
     return found;
   }

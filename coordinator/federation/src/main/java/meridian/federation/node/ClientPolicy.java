@@ -22,6 +22,7 @@ import meridian.model.Write;
 import meridian.program.Procedure;
 import meridian.rights.RequestAuthorizer;
 import meridian.txn.ClientMessage;
+import meridian.txn.PlacementRequest;
 import meridian.txn.Reading;
 
 /// Rejects client requests early if the replicas would refuse them or a federation does not support
@@ -76,6 +77,9 @@ final class ClientPolicy implements RequestAuthorizer {
           unsupported(
               "procedures outside the configuration",
               "change them with `meridian federation approve`");
+      case ClientMessage.RestoreMetadata restore
+          when restore.rows().stream().anyMatch(row -> row.kind().equals(PlacementRequest.KIND)) ->
+          unsupported("tablespaces", "the configuration places the shards");
       case ClientMessage.RestoreMetadata restore when !restore.rows().isEmpty() ->
           unsupported("restored users, settings and procedures", "restore only the data");
       case ClientMessage.Hello _,

@@ -30,7 +30,6 @@ import meridian.sql.SqlSession;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.routine.Report;
 import org.h2.value.Value;
@@ -91,7 +90,7 @@ record CopyProtocol(
     try {
       return known.isPresent()
           && sql.database()
-              .read(ReadOptions.STRICT, tx -> tx.get(SqlKeyLayout.stamp(known.get().number())))
+              .read(ReadOptions.STRICT, tx -> tx.get(known.get().keys().stamp()))
               .filter(stamp -> stamp.asNumber().orElse(0) == known.get().stamp())
               .isPresent();
     } catch (MeridianException failure) {

@@ -57,6 +57,8 @@ final class PgSession implements AutoCloseable {
   private String zoneName = "";
   private String searchPath = "";
   private String conventions = "";
+  private String home = "";
+  private String defaultTablespace = "";
   private ZoneId zone = ZoneOffset.UTC;
   private TextStyle style = TextStyle.standard(zone);
   private String reads = Setting.MERIDIAN_READS.initial();
@@ -312,6 +314,15 @@ final class PgSession implements AutoCloseable {
       style = settings.textStyle(zone);
       transaction.forbidReplay(); // a replay would format casts differently
       sql.invalidatePlans();
+    }
+    if (!home.equals(settings.get(Setting.MERIDIAN_HOME))) {
+      transaction.forbidReplay(); // a replay would use the new home
+      sql.setHome(settings.get(Setting.MERIDIAN_HOME));
+      home = settings.get(Setting.MERIDIAN_HOME);
+    }
+    if (!defaultTablespace.equals(settings.get(Setting.DEFAULT_TABLESPACE))) {
+      sql.setDefaultTablespace(settings.get(Setting.DEFAULT_TABLESPACE));
+      defaultTablespace = settings.get(Setting.DEFAULT_TABLESPACE);
     }
     if (!reads.equals(settings.get(Setting.MERIDIAN_READS))) {
       sql.setReads(settings.get(Setting.MERIDIAN_READS));

@@ -13,6 +13,7 @@ enum Setting {
   BYTEA_OUTPUT("hex", oneOf("hex", "escape")),
   CLIENT_ENCODING("UTF8", Setting::encoding),
   DATESTYLE("ISO, MDY", Setting::dateStyle),
+  DEFAULT_TABLESPACE("", text -> text),
   DEFAULT_TRANSACTION_DEFERRABLE("off", Setting::bool),
   DEFAULT_TRANSACTION_ISOLATION("read committed", Setting::isolation),
   DEFAULT_TRANSACTION_READ_ONLY("off", Setting::bool),
@@ -23,6 +24,7 @@ enum Setting {
   LOCK_TIMEOUT("0", Durations::canonical),
   MERIDIAN_CONVENTIONS("meridian", oneOf("meridian", "postgres")),
   MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
+  MERIDIAN_HOME("", text -> text),
   MERIDIAN_LARGE_CHANGES("atomic", oneOf("atomic", "pieces")),
   MERIDIAN_READ_COMMITTED("off", Setting::bool),
   MERIDIAN_READS("strict", Setting::reads),
@@ -43,7 +45,6 @@ enum Setting {
   CLIENT_MIN_MESSAGES(
       "notice", oneOf("debug", "log", "notice", "warning", "error", "fatal", "panic")),
   DEFAULT_TABLE_ACCESS_METHOD("heap", oneOf("heap")),
-  DEFAULT_TABLESPACE("", oneOf("")),
   DEFAULT_WITH_OIDS("off", text -> oneOf("off").apply(bool(text))),
   ENABLE_BITMAPSCAN("on", Setting::bool),
   ENABLE_HASHJOIN("on", Setting::bool),

@@ -14,10 +14,11 @@ import meridian.admin.TableInfo;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.server.host.HostedNode;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.IndexDefinition;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
 
 /// Lists SQL tables, and names their keys.
 final class TableRoutes {
@@ -68,15 +69,23 @@ final class TableRoutes {
   }
 
   private List<TableInfo> measure() {
-    List<TableDefinition> tables = node.sqlSchema().read().all(TableDefinition.class);
+    Catalog catalog = node.sqlSchema().read();
+    List<TableDefinition> tables = catalog.all(TableDefinition.class);
     return tables.stream()
-        .map(table -> measure(table, System.nanoTime() + SCAN_TIME.toNanos() / tables.size()))
+        .map(
+            table ->
+                measure(catalog, table, System.nanoTime() + SCAN_TIME.toNanos() / tables.size()))
         .toList();
   }
 
-  private TableInfo measure(TableDefinition table, long dueNanos) {
-    KeyRange keys = SqlKeyLayout.under(SqlKeyLayout.table(table.number()));
+  private TableInfo measure(Catalog catalog, TableDefinition table, long dueNanos) {
+    List<KeyRange> ranges = table.keys().all();
     BooleanSupplier hasTime = () -> System.nanoTime() - dueNanos < 0;
+    var bytes = new TreeMap<String, Long>();
+    ranges.forEach(
+        keys ->
+            node.ledBytes(keys, hasTime)
+                .forEach((shard, size) -> bytes.merge(shard, size, Long::sum)));
     return new TableInfo(
         table.name(),
         table.columns().stream().map(ColumnDefinition::name).toList(),
@@ -85,10 +94,11 @@ final class TableRoutes {
             .map(IndexDefinition::name)
             .toList(),
         node.map().map().shardMap().shards().stream()
-            .filter(shard -> shard.range().overlaps(keys))
+            .filter(shard -> ranges.stream().anyMatch(shard.range()::overlaps))
             .map(shard -> shard.id().toString())
             .toList(),
-        node.ledBytes(keys, hasTime),
-        !hasTime.getAsBoolean());
+        bytes,
+        !hasTime.getAsBoolean(),
+        new Tablespaces(catalog).describe(table));
   }
 }

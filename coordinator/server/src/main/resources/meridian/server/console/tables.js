@@ -9,14 +9,14 @@ const POLL_MILLIS = 5000;
 const PAUSE_PER_SCAN_TIME = 30;
 
 /** @param {TableInfo} info */
-function row({ name, columns, indexes, shards, bytes: sizes, partial }) {
+function row({ name, columns, indexes, shards, bytes: sizes, partial, placement }) {
   const isWhole = !partial && shards.every((shard) => shard in sizes);
   const size = (isWhole ? "" : "over\u00a0") + bytes(sum(Object.values(sizes)));
-  return [code(name), size, shards.join(" "), columns.join(", "), indexes.join(", ") || "–"];
+  return [code(name), size, placement, shards.join(" "), columns.join(", "), indexes.join(", ") || "–"];
 }
 
 /** @param {TableInfo[]} all */
-const list = (all) => table(["Table", "Size", "Shards", "Columns", "Indexes"], all.map(row), "No tables.");
+const list = (all) => table(["Table", "Size", "Tablespace", "Shards", "Columns", "Indexes"], all.map(row), "No tables.");
 
 async function load() {
   const note = html("p", "muted", "Sizes are those of one replica, and lag writes by about ten seconds.");

@@ -78,6 +78,7 @@ interface TableInfo {
   name: string;
   columns: string[];
   indexes: string[];
+  placement: string;
   shards: string[];
   bytes: Counts;
   partial: boolean;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.time.Duration;
 import java.util.List;
@@ -101,7 +102,7 @@ class UnconfirmedChangeTest {
             () -> {
               throw new AssertionError("no feature is needed");
             });
-    var handler = new MetadataHandler(store);
+    var handler = new MetadataHandler(store, () -> fail("no placement is requested"));
 
     var _ =
         executor.submit(

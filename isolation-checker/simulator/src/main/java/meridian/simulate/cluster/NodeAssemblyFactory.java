@@ -16,6 +16,8 @@ import meridian.shard.ShardNode;
 import meridian.shard.Tuning;
 import meridian.simulate.kernel.Machine;
 import meridian.simulate.kernel.StaticShardHost;
+import meridian.txn.ClientMessage;
+import meridian.txn.PlacementRequest;
 
 /// Assembles the nodes of runs without a control plane or users.
 public final class NodeAssemblyFactory {
@@ -43,7 +45,15 @@ public final class NodeAssemblyFactory {
             HOST::serverOf,
             () -> 0,
             RequestAuthorizer.OPEN,
-            (_, _) -> Optional.empty()));
+            (request, _) -> answer(request)));
+  }
+
+  /// Reports every tablespace as placed. Without a control plane, the layout gives it its shards.
+  public static Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request) {
+    return request instanceof ClientMessage.RestoreMetadata restore
+            && restore.rows().stream().allMatch(row -> PlacementRequest.of(row).isPresent())
+        ? Optional.of(new ClientMessage.MetadataPage(restore.id(), restore.rows()))
+        : Optional.empty();
   }
 
   public static ShardNode shards(NodeAssembly assembly, Machine.Boot boot) {

@@ -229,7 +229,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
             }
           });
     }
-    return Optional.empty();
+    return NodeAssemblyFactory.answer(request);
   }
 
   private Node guarded(ServerNode server) {

@@ -19,9 +19,9 @@ final class ReadCommittedScripts {
 
   static final List<String> SCHEMA =
       List.of(
-          "create table if not exists room(id int primary key, visits int)",
-          "create table if not exists booking(id int primary key, seat int)",
-          "create table if not exists meter(id int primary key, n int)",
+          "create table if not exists room(id int primary key, visits int) with (replicated)",
+          "create table if not exists booking(id int primary key, seat int) tablespace west",
+          "create table if not exists meter(id int primary key, n int) with (replicated)",
           "insert into room values (1, 0) on conflict do nothing",
           "insert into meter select x - 1, 0 from system_range(1, "
               + METERS

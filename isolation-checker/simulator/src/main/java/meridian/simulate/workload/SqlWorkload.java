@@ -19,13 +19,15 @@ import meridian.sql.codec.TupleWriter;
 import meridian.sql.lower.Sql;
 
 /// A workload of SQL clients. They read and write registers, which are rows with an index and a
-/// foreign key, delete parent rows while others add children, and change the schema. Finally CHECK
-/// TABLE must find all indexes and foreign keys consistent.
+/// foreign key, delete parent rows while others add children, change the schema, and move tables
+/// between tablespaces. Finally CHECK TABLE must find all indexes, foreign keys and copies
+/// consistent.
 public final class SqlWorkload implements Workload {
   public static final String NAME = "sql";
 
   private static final int REGISTERS = 24;
   private static final int PARENTS = 6;
+  private static final int REGISTER_TABLE = 4;
 
   /// More steps than the schema changes of a run need. An endless change must not count as
   /// progress.
@@ -44,11 +46,32 @@ public final class SqlWorkload implements Workload {
   private static final Pattern HEALTHY =
       Pattern.compile(".*all well|is not (filled|validated): .*");
 
+  /// They are created first, and so have the numbers 1 and 2.
+  private static final List<String> TABLESPACES =
+      List.of(
+          "create tablespace if not exists east with (regions = 'east')",
+          "create tablespace if not exists west with (regions = 'west')");
+
+  private static final List<String> HOMES = List.of("pg_default", "east", "west");
+
+  private static final List<String> MOVES =
+      List.of(
+          "alter table register set tablespace east",
+          "alter table register set tablespace west",
+          "alter table register set tablespace pg_default",
+          "alter table register set (replicated = true)",
+          "alter table parent set tablespace west",
+          "alter table parent set (replicated = true)",
+          "alter table tally set tablespace east",
+          "alter table tally set (replicated = true)",
+          "create tablespace if not exists north with (regions = 'north')",
+          "drop tablespace if exists north");
+
   private static final List<String> SCHEMA =
       List.of(
-          "create table if not exists parent(id int primary key, tag int unique)",
+          "create table if not exists parent(id int primary key, tag int unique) with (replicated)",
           "create table if not exists register(k int primary key, alias int unique, v text, parent int default 0 references parent)",
-          "create table if not exists child(id serial primary key, n int, parent int references parent on delete cascade)",
+          "create table if not exists child(id serial primary key, n int, parent int references parent on delete cascade) tablespace east",
           "create schema if not exists app",
           "drop table if exists app.job",
           "drop type if exists app.state",
@@ -120,13 +143,14 @@ public final class SqlWorkload implements Workload {
   private int incrementsBegun;
   private int incrementsDone;
 
-  /// Returns shard boundaries that separate rows, their index entries and their parents.
+  /// Returns shard boundaries that separate rows, their index entries, their parents and the
+  /// tablespaces.
   public static List<Key> cuts() {
     return Stream.of(
-            table(2).integer(IndexDefinition.ROWS).integer(REGISTERS / 2),
-            table(2).integer(IndexDefinition.ROWS).beyond(),
-            table(3),
-            table(3).integer(IndexDefinition.ROWS).beyond())
+            new TupleWriter().raw(SqlKeyLayout.tablespace(2).unsafeBytes()),
+            new TupleWriter().raw(SqlKeyLayout.tablespace(3).unsafeBytes()),
+            table(REGISTER_TABLE).integer(IndexDefinition.ROWS).integer(REGISTERS / 2),
+            table(REGISTER_TABLE).integer(IndexDefinition.ROWS).beyond())
         .map(key -> Key.wrap(key.toBytes()))
         .toList();
   }
@@ -142,21 +166,44 @@ public final class SqlWorkload implements Workload {
 
   @Override
   public List<Script> setup() {
-    return List.of(
+    Sql tables =
         together(
             Stream.concat(SCHEMA.stream(), ReadCommittedScripts.SCHEMA.stream())
                 .map(SqlWorkload::statement)
-                .toList()));
+                .toList());
+    Sql all =
+        sql -> {
+          for (String tablespace : TABLESPACES) {
+            sql.execute(tablespace);
+            steps++;
+          }
+          tables.run(sql);
+        };
+    return List.of(all);
   }
 
   @Override
   public Script next(SeededRandom chance) {
+    String home = chance.pick(HOMES);
+    Sql work = nextWork(chance);
+    Sql atHome =
+        sql -> {
+          sql.execute("set meridian.home = " + home);
+          work.run(sql);
+        };
+    return atHome;
+  }
+
+  private Sql nextWork(SeededRandom chance) {
     if (chance.flip()) {
       return readCommitted.next(chance);
     }
     // Schema changes are rare, because each aborts every open transaction on its table.
     if (chance.percent(5)) {
       return countingSteps(allowing(DEFINITION_REFUSALS, chance.pick(DEFINITIONS)));
+    }
+    if (chance.percent(3)) {
+      return countingSteps(allowing(DEFINITION_REFUSALS, chance.pick(MOVES)));
     }
     if (chance.percent(2)) {
       return incrementInPieces();
@@ -302,6 +349,8 @@ public final class SqlWorkload implements Workload {
         check("register"),
         check("child"),
         check("tally"),
+        check("room"),
+        check("meter"),
         checkTallies(),
         readCommitted.checkBookings(),
         check("app.job"));

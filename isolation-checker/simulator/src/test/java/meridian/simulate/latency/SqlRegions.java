@@ -8,9 +8,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.assembly.NodeAssembly;
 import meridian.client.Database;
@@ -18,6 +20,7 @@ import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.jdbc.MeridianDriver;
 import meridian.latency.LatencyPlan;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -40,9 +43,11 @@ import meridian.simulate.cluster.SimStores;
 import meridian.simulate.kernel.Machine;
 import meridian.simulate.kernel.SimClock;
 import meridian.simulate.kernel.SimDisk;
+import meridian.simulate.kernel.SimNetwork;
 import meridian.simulate.kernel.Trace;
 import meridian.simulate.kernel.World;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.txn.ClientMessage;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -52,6 +57,14 @@ import meridian.txn.SessionOutput;
 /// a SQL connection. Oregon leads the shard that spans the regions.
 final class SqlRegions {
   static final List<String> NAMES = List.of("oregon", "belgium", "taiwan");
+
+  /// The statements that create the tablespaces for which the shards are laid out.
+  static final List<String> TABLESPACES =
+      List.of(
+          "create tablespace eu with (regions = 'belgium')",
+          "create tablespace asia with (regions = 'taiwan')",
+          "create tablespace wide with (regions = 'belgium, oregon, taiwan', survive = 'region')");
+
   static final long ROUND_TRIP_MICROS = 200_000;
   private static final long SECONDS = 1_000_000;
   private static final int SERVERS_EACH = 3;
@@ -99,9 +112,19 @@ final class SqlRegions {
   private static ShardLayout layout() {
     List<NodeId> everywhere =
         IntStream.range(0, NAMES.size()).mapToObj(region -> servers(region).getFirst()).toList();
-    return new ShardLayout(
-        new ShardMap(1, List.of(new ShardMap.Shard(new ShardId(1), KeyRange.ALL, 1, everywhere))),
-        everywhere);
+    List<NodeId> ledInBelgium = List.of(everywhere.get(1), everywhere.get(0), everywhere.get(2));
+    List<List<NodeId>> groups =
+        List.of(everywhere, servers(1), servers(2), ledInBelgium, everywhere);
+    var shards = new ArrayList<ShardMap.Shard>();
+    for (int i = 0; i < groups.size(); i++) {
+      var range =
+          new KeyRange(
+              i == 0 ? Key.EMPTY : SqlKeyLayout.tablespace(i),
+              Optional.of(SqlKeyLayout.tablespace(i + 1))
+                  .filter(_ -> shards.size() < groups.size() - 1));
+      shards.add(new ShardMap.Shard(new ShardId(i + 1), range, 1, groups.get(i)));
+    }
+    return new ShardLayout(new ShardMap(1, shards), everywhere);
   }
 
   private static List<NodeId> servers(int region) {
@@ -127,6 +150,15 @@ final class SqlRegions {
     servers.forEach(server -> distances.put(server, 2 * oneWayMicros(id, server)));
     return NodeAssemblyFactory.assembly(
         id, new RegionId(NAMES.get(region(id))), layout, tuning, distances, ClockBound.NONE);
+  }
+
+  /// Separates a region from the others for good.
+  void cutOff(String region) {
+    Map<Boolean, List<NodeId>> sides =
+        world.machines().stream()
+            .map(Machine::id)
+            .collect(Collectors.partitioningBy(node -> region(node) == NAMES.indexOf(region)));
+    world.network().add(SimNetwork.Rule.apart(sides.get(true), sides.get(false), 0));
   }
 
   void pause(long micros) {

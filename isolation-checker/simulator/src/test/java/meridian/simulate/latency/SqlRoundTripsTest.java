@@ -1,6 +1,7 @@
 package meridian.simulate.latency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +52,7 @@ class SqlRoundTripsTest {
 
   @BeforeEach
   void createShop() throws SQLException {
+    regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
     regions.run(
         "oregon",
         "create table products(id int primary key, name text)",
@@ -81,18 +84,57 @@ class SqlRoundTripsTest {
     return cost.elapsed();
   }
 
+  private void place(String tablespace) throws SQLException {
+    regions.run("oregon", "alter table products set (replicated = true)");
+    for (String table : List.of("users", "orders", "events")) {
+      regions.run("oregon", "alter table %s set tablespace %s".formatted(table, tablespace));
+    }
+  }
+
+  /// Returns the counts of each operation, at the default level and at READ COMMITTED.
+  private List<String> column(String region) throws SQLException {
+    var counts = new ArrayList<String>();
+    for (Operation operation : OPERATIONS) {
+      counts.add(trips(region, false, operation) + "/" + trips(region, true, operation));
+    }
+    return counts;
+  }
+
   @Test
   void theManualHasTheMeasuredCounts() throws SQLException, IOException {
+    var columns = new ArrayList<>(List.of(column("oregon"), column("belgium")));
+    place("eu");
+    columns.add(column("belgium"));
+    place("wide");
+    regions.run("belgium", "set meridian.home = wide");
+    columns.add(column("belgium"));
     var table = new StringBuilder();
-    for (Operation operation : OPERATIONS) {
-      table.append("|").append(operation.name()).append("|");
-      for (String region : List.of("oregon", "belgium")) {
-        table.append(
-            "%d/%d|".formatted(trips(region, false, operation), trips(region, true, operation)));
+    for (int row = 0; row < OPERATIONS.size(); row++) {
+      table.append('|').append(OPERATIONS.get(row).name()).append('|');
+      for (List<String> column : columns) {
+        table.append(column.get(row)).append('|');
       }
       table.append('\n');
     }
     assertTrue(Files.readString(MANUAL).contains(table), "measured:\n" + table);
+  }
+
+  @Test
+  void aRegionThatIsCutOffKeepsItsTablesAndTheReplicatedOnes() throws SQLException {
+    place("eu");
+    List<String> none = Collections.nCopies(OPERATIONS.size(), "0/0");
+    assertEquals(none, column("belgium"));
+    regions.cutOff("belgium");
+    regions.pause(100 * SqlRegions.ROUND_TRIP_MICROS);
+    assertEquals(none, column("belgium"));
+    for (String level : List.of("off", "on")) {
+      regions.run("belgium", "set meridian.read_committed = " + level);
+      var orphan =
+          assertThrows(
+              SQLException.class,
+              () -> regions.run("belgium", "insert into orders values (0, 1, 0)"));
+      assertEquals("23506", orphan.getSQLState());
+    }
   }
 
   @Test

@@ -25,6 +25,7 @@ import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
 import meridian.backup.job.TableFinder;
 import meridian.backup.job.TableRestore;
+import meridian.backup.job.TablespaceRestore;
 import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -364,6 +365,8 @@ public final class RestoreCommand implements Callable<Integer> {
             new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
         if (!skipsKeys) {
           var epoch = EpochCheck.begin(database);
+          new TablespaceRestore(database.metadata(), backup, mapping)
+              .run(rows.stream().filter(this::isChosen).toList(), err);
           var run = new RestoreRun(database, backup, mapping, err);
           if (dropsExpiry) {
             run.dropExpiry();

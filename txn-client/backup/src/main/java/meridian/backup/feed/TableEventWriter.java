@@ -123,7 +123,9 @@ public final class TableEventWriter implements EventFormat {
           SqlKeyLayout.tableOf(change.key())
               .filter(number -> !(at.equals(redefinedAt) && copied.contains(number)))
               .map(tables::get)
-              .filter(owner -> RowDecoder.rowsOf(owner).contains(change.key()));
+              .filter(
+                  owner ->
+                      owner.keys().rows().stream().anyMatch(rows -> rows.contains(change.key())));
       if (table.isPresent()) {
         writeChange(table.get().name(), change, at);
       }
@@ -205,10 +207,18 @@ public final class TableEventWriter implements EventFormat {
     boolean isDeletion = op.equals("d");
     Timestamp state = isDeletion ? new Timestamp(at.packed() - 1) : at;
     retained = retained.or(() -> Optional.of(database.snapshotAt(state)));
+    for (KeyRange keys : table.keys().rows()) {
+      copy(op, table, at, keys, state);
+    }
+  }
+
+  private void copy(String op, TableDefinition table, Timestamp at, KeyRange keys, Timestamp state)
+      throws IOException {
+    boolean isDeletion = op.equals("d");
     try (var rows =
         new ClusterRowScanner(
             database,
-            RowDecoder.rowsOf(table),
+            keys,
             ReadOptions.at(state),
             ReadThrottle.unlimited(),
             ProgressReporter.silent())) {

@@ -31,12 +31,17 @@ import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.RestoredTable;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableFormats;
+import meridian.sql.catalog.TableKeys;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.h2.RowDecoder;
+import meridian.sql.syntax.SqlError;
 
 /// Restores one SQL table into a running cluster. It reserves a new table number, copies the keys
 /// under it, and then adds the definition, so the table appears whole or not at all.
@@ -61,8 +66,7 @@ public final class TableRestore {
   /// @return the number of rows
   public long run(Backup backup, Sighting source) throws IOException {
     var table = new RestoredTable(source.catalog(), source.table(), name);
-    long old = source.table().number();
-    var ranges = new ArrayList<>(List.of(SqlKeyLayout.under(SqlKeyLayout.table(old))));
+    var ranges = new ArrayList<>(source.table().keys().all());
     table
         .sequences()
         .forEach(one -> ranges.add(KeyRange.point(SqlKeyLayout.counter(one.number()))));
@@ -79,9 +83,12 @@ public final class TableRestore {
       var epoch = EpochCheck.begin(database);
       long number = database.transaction(tx -> reserve(tx, 1 + counters.size(), epoch));
       var copied = new ArrayList<Long>();
+      var target = new TableKeys(number, table.placementIn(before));
       for (int index : table.indexes()) {
         var mapping =
-            new KeyMapping(SqlKeyLayout.index(old, index), SqlKeyLayout.index(number, index));
+            new KeyMapping(
+                source.table().keys().entries(index).getFirst().start(),
+                target.entries(index).getFirst().start());
         copied.add(new RestoreRun(database, state, mapping, err).runWith(writer(number, epoch)));
       }
       boolean isCopy = !name.equalsIgnoreCase(source.table().name());
@@ -119,9 +126,12 @@ public final class TableRestore {
       err.flush();
       database.transact(
           tx -> {
-            publish(tx, table, number, counters);
+            publish(tx, table, target, counters);
             epoch.confirm(); // A later recovery invalidates the reads of this transaction.
           });
+      if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
+        add("its replicas", "ALTER TABLE %s SET (replicated = true)".formatted(Ddl.quoted(name)));
+      }
       if (!isCopy) {
         triggers.forEach(sql -> add("a trigger", sql));
         foreignKeys.forEach(sql -> add("a foreign key", sql));
@@ -180,9 +190,11 @@ public final class TableRestore {
     CatalogFence.raiseIfEmpty(database, tx, id);
     Catalog stored = id.catalog(tx);
     var definitions = new TreeMap<>(stored.definitions());
+    List<Long> everywhere = new Tablespaces(stored).replicated().holders();
     tx.get(claim)
         .map(value -> value.asNumber().orElseThrow())
-        .ifPresent(old -> definitions.putIfAbsent(old, new Definition.Dropped(old, old, 0)));
+        .ifPresent(
+            old -> definitions.putIfAbsent(old, new Definition.Dropped(old, old, 0, everywhere)));
     new Catalog(stored.version() + 1, stored.numberLast() + count, definitions).write(tx, stored);
     tx.put(claim, Value.number(stored.numberLast() + 1));
     tx.put(reservation(stored.numberLast() + 1), Value.number(epoch.first().id()));
@@ -211,7 +223,9 @@ public final class TableRestore {
         ExitCode.CANNOT_CREATE, "another restore of table " + name + " has replaced this one");
   }
 
-  private void publish(Transaction tx, RestoredTable table, long number, List<Value> counters) {
+  private void publish(
+      Transaction tx, RestoredTable table, TableKeys written, List<Value> counters) {
+    long number = written.table();
     if (!tx.get(claim).equals(Optional.of(Value.number(number)))) {
       throw replaced();
     }
@@ -219,6 +233,10 @@ public final class TableRestore {
     tx.delete(reservation(number));
     Catalog stored = id.catalog(tx);
     Catalog next = withTable(stored, table, number);
+    if (!table.placementIn(stored).equals(written.placement())) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE, "the tablespaces have changed: run the same command again");
+    }
     checkFormats(stored, next, stored.allowsSecondFormat(tx));
     next.write(tx, stored);
     for (int i = 1; i <= counters.size(); i++) {
@@ -248,11 +266,11 @@ public final class TableRestore {
                       : "table %s needs another definition of the domain %s: rename the existing type"
                           .formatted(name, type.name()));
             });
-    Catalog next = table.addTo(stored, number);
     try (var engine = new RowDecoder()) {
+      Catalog next = table.addTo(stored, number);
       engine.install(next);
       return next;
-    } catch (SQLException unfit) {
+    } catch (SQLException | SqlError unfit) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
           "table %s does not fit the cluster's schema: %s".formatted(name, unfit.getMessage()));

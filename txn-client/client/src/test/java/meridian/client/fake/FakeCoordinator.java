@@ -43,6 +43,7 @@ public final class FakeCoordinator {
   private long clockAheadMillis;
 
   private boolean knowsExpiry;
+  private boolean places;
   private boolean runsPrograms = true;
   private boolean knowsProcedures = true;
 
@@ -75,6 +76,11 @@ public final class FakeCoordinator {
     return lagging(slots);
   }
 
+  /// Makes the coordinator report every tablespace as placed.
+  public void acceptTablespaces() {
+    places = true;
+  }
+
   public FakeCoordinator withClockAhead(long millis) {
     this.clockAheadMillis = millis;
     return this;
@@ -95,7 +101,7 @@ public final class FakeCoordinator {
               runsPrograms,
               knowsProcedures,
               false,
-              false,
+              places,
               false,
               false,
               knowsExpiry,
@@ -104,6 +110,7 @@ public final class FakeCoordinator {
       case Read read -> read(read, clock);
       case ClientMessage.Poll poll -> throw new AssertionError("watches were not announced");
       case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");
+      case KeepSnapshot keep when places -> answer(new Hello(keep.id()), nowMicros);
       case KeepSnapshot keep -> new Welcome(keep.id(), clock, region, store.map().epoch());
       case Commit commit -> commit(commit, clock);
       case Execute execute -> store.execute(execute, clock);
@@ -112,6 +119,8 @@ public final class FakeCoordinator {
       case OfProcedures any -> store.procedures().answer(any);
       case ClientMessage.FeedRequest any ->
           throw new AssertionError("its Welcome did not offer " + any);
+      case ClientMessage.RestoreMetadata placement when places ->
+          new ClientMessage.MetadataPage(placement.id(), placement.rows());
       case ClientMessage.OfMetadata any ->
           throw new AssertionError("its Welcome did not offer " + any);
       case Resolve resolve -> {

@@ -106,6 +106,12 @@ public final class InMemoryTransport implements Transport {
     return this;
   }
 
+  /// Makes the coordinators accept tablespaces. Call it before a client connects.
+  public InMemoryTransport acceptingTablespaces() {
+    places.forEach(place -> place.coordinator.acceptTablespaces());
+    return this;
+  }
+
   /// Replaces the wall clock of all coordinators.
   public InMemoryTransport withClock(LongSupplier millis) {
     millisClock = millis;

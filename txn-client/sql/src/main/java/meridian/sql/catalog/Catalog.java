@@ -22,6 +22,7 @@ import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.txn.Entry;
 
 /// One immutable version of the SQL schema: the definitions of all tables, views and sequences.
 ///
@@ -223,6 +224,15 @@ public record Catalog(
     return DistinctNames.of(asStored(database, rows));
   }
 
+  /// Decodes only the tablespaces among some rows of [SqlKeyLayout#definitions], so that a damaged
+  /// definition of another kind does not prevent a restore.
+  public static List<Definition.Tablespace> tablespacesIn(
+      DatabaseId database, Map<Key, Value> rows) {
+    var selected = new TreeMap<>(rows);
+    selected.values().removeIf(value -> !DefinitionCodec.isTablespace(value));
+    return asStored(database, selected).all(Definition.Tablespace.class);
+  }
+
   private static Catalog asStored(DatabaseId database, Map<Key, Value> rows) {
     var definitions = new TreeMap<Long, Definition>();
     long[] counts = {0, database.base()};
@@ -232,7 +242,7 @@ public record Catalog(
         counts = counts(row.getValue());
       } else {
         long number = SqlKeyLayout.number(database, row.getKey());
-        if (number > 0) { // the others are the FormatGuard and the DatabaseGuard
+        if (number > 0 && !TablespaceGuard.has(number)) { // the others are guards
           definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
         }
       }
@@ -296,14 +306,21 @@ public record Catalog(
     long last = edited.numberLast;
     for (TableDefinition old : all(TableDefinition.class)) {
       long table = old.number();
+      List<Long> holders = old.placement().holders();
       if (!(after.get(table) instanceof TableDefinition now)) {
-        after.put(table, new Definition.Dropped(table, table, 0));
+        after.put(table, new Definition.Dropped(table, table, 0, holders));
         continue;
+      }
+      List<Long> left =
+          holders.stream().filter(one -> !now.placement().holders().contains(one)).toList();
+      if (!left.isEmpty()) {
+        last++;
+        after.put(last, new Definition.Dropped(last, table, 0, left));
       }
       for (IndexDefinition index : old.indexes()) {
         if (now.indexes().stream().noneMatch(one -> one.number() == index.number())) {
           last++;
-          after.put(last, new Definition.Dropped(last, table, index.number()));
+          after.put(last, new Definition.Dropped(last, table, index.number(), holders));
         }
       }
     }
@@ -403,11 +420,17 @@ public record Catalog(
   /// Deletes the record of a dropped table or index whose keys are all deleted. The version is
   /// unchanged, since no session needs to reload the catalog.
   public static void forget(Transaction tx, Definition.Dropped dropped) {
-    if (dropped.index() == 0) {
-      KeyRange notes = KeyRange.prefix(SqlKeyLayout.notesOf(dropped.table()));
-      tx.scan(notes).list().forEach(note -> tx.delete(note.key()));
-    } else {
-      tx.delete(SqlKeyLayout.fillPosition(dropped.table(), dropped.index()));
+    long table = dropped.table();
+    for (long tablespace : dropped.tablespaces()) {
+      if (dropped.index() == 0) {
+        Key notes = SqlKeyLayout.in(tablespace, SqlKeyLayout.notesOf(table));
+        tx.scan(KeyRange.prefix(notes)).list().stream()
+            .map(Entry::key)
+            .filter(note -> !dropped.isOfCopy() || SqlKeyLayout.hasValues(table, note))
+            .forEach(tx::delete);
+      } else {
+        tx.delete(SqlKeyLayout.in(tablespace, SqlKeyLayout.fillPosition(table, dropped.index())));
+      }
     }
     tx.delete(SqlKeyLayout.definition(dropped.number()));
     tx.delete(SqlKeyLayout.listing(Extent.COMMON_TERM, dropped.number()));
@@ -422,6 +445,11 @@ public record Catalog(
 
   /// Writes this catalog's differences from `before` to the store.
   public void write(Transaction tx, Catalog before) {
+    write(tx, before, any -> true);
+  }
+
+  /// @param isAvailable selects the stamps to write
+  void write(Transaction tx, Catalog before, Predicate<Key> isAvailable) {
     tx.put(
         SqlKeyLayout.version(database()),
         versionValue(version, numberLast, allowsSecondFormat(tx)));
@@ -433,11 +461,14 @@ public record Catalog(
                 SqlKeyLayout.definition(number),
                 DefinitionCodec.encode(definition, formats.applyAsInt(definition)));
             if (definition instanceof TableDefinition table) {
-              tx.put(SqlKeyLayout.stamp(number), Value.number(table.stamp()));
+              // Every copy of the stamp changes, since a statement reads only one (rule C27).
+              table.keys().stamps().stream()
+                  .filter(isAvailable)
+                  .forEach(stamp -> tx.put(stamp, Value.number(table.stamp())));
             } else if (definition instanceof Definition.Dropped gone && gone.index() == 0) {
-              tx.delete(
-                  SqlKeyLayout.stamp(
-                      number)); // invalidates cached copies of the table's definition
+              // This invalidates cached copies of the table's definition.
+              Key stamp = SqlKeyLayout.stamp(gone.table());
+              gone.tablespaces().forEach(one -> tx.delete(SqlKeyLayout.in(one, stamp)));
             }
           }
         });
@@ -450,6 +481,7 @@ public record Catalog(
       }
     }
     FormatGuard.write(tx, before, this);
+    TablespaceGuard.write(tx, before, this);
     CatalogIndex.write(tx, before, this);
   }
 

@@ -1,11 +1,13 @@
 package meridian.sql.catalog;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -16,6 +18,7 @@ import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.txn.ClientMessage;
+import meridian.txn.Entry;
 
 /// Invalidates what SQL connections have cached before a recovery (rule N28). The recovery may have
 /// lost versions, table numbers and sequence values, which would otherwise be issued again with
@@ -32,6 +35,9 @@ public final class CatalogFence {
 
   /// The most version steps that an epoch's id adds. It leaves room for thousands of fences.
   private static final int RANDOM_STEPS = 1 << 20;
+
+  private static final String LOST_CHANGE =
+      "part of a schema change is lost: restore the table from a backup";
 
   private CatalogFence() {}
 
@@ -70,6 +76,7 @@ public final class CatalogFence {
         tx -> {
           Catalog stored = database.catalog(tx);
           SortedMap<String, String> damage = new TreeMap<>();
+          Predicate<Key> isAvailable = key -> isAvailable(key, lost);
           long numberLast = stored.numberLast();
           for (Optional<Long> orphan = tableAfter(tx, numberLast, lost);
               orphan.isPresent();
@@ -80,19 +87,20 @@ public final class CatalogFence {
                 "table number " + numberLast,
                 "its definition is lost: restore the table from a backup");
           }
+          numberLast = Math.max(numberLast, fenceStrays(tx, stored, lost, damage));
           if (numberLast > database.base() && !stored.isDropped()) {
             List<TableDefinition> tables =
                 stored.all(TableDefinition.class).stream()
-                    .filter(table -> isAvailable(SqlKeyLayout.stamp(table.number()), lost))
+                    .filter(table -> table.keys().stamps().stream().anyMatch(isAvailable))
                     .toList();
-            compareStamps(tx, tables, damage);
+            compareStamps(tx, tables, isAvailable, damage);
             skipValues(tx, stored, lost);
             restamped(
                     stored,
                     tables,
                     Math.addExact(stored.version(), skippedVersions(epoch)),
                     numberLast + epoch.number() * NUMBER_STEP)
-                .write(tx, stored);
+                .write(tx, stored, isAvailable);
           }
           return damage;
         });
@@ -164,10 +172,69 @@ public final class CatalogFence {
   }
 
   private static Optional<Long> tableAfter(Transaction tx, long number, List<KeyRange> lost) {
-    return without(SqlKeyLayout.tablesAfter(number), lost).stream()
+    return firstKey(tx, SqlKeyLayout.tablesAfter(number), lost).flatMap(SqlKeyLayout::tableOf);
+  }
+
+  private static Optional<Key> firstKey(Transaction tx, KeyRange range, List<KeyRange> lost) {
+    return without(range, lost).stream()
         .flatMap(part -> tx.scan(part).limit(1).stream())
         .findFirst()
-        .flatMap(row -> SqlKeyLayout.tableOf(row.key()));
+        .map(Entry::key);
+  }
+
+  /// Deletes the stamps in tablespaces where the catalog does not expect their tables. A connection
+  /// that knows a lost placement would keep using them. The rows stay, since they may be the only
+  /// ones.
+  ///
+  /// @return the highest number of such a table or tablespace
+  private static long fenceStrays(
+      Transaction tx, Catalog stored, List<KeyRange> lost, Map<String, String> damage) {
+    long highest = 0;
+    for (Key key : firstKeysOfCopies(tx, stored, lost)) {
+      long number = SqlKeyLayout.tableOf(key).orElseThrow();
+      long tablespace = SqlKeyLayout.tablespaceOf(key);
+      Optional<TableDefinition> table = stored.table(number);
+      if (table.filter(one -> one.placement().holders().contains(tablespace)).isPresent()) {
+        continue;
+      }
+      highest = Math.max(highest, Math.max(number, tablespace));
+      if (key.equals(SqlKeyLayout.in(tablespace, SqlKeyLayout.stamp(number)))) {
+        tx.delete(key);
+        damage.put(
+            table.map(TableDefinition::name).orElse("table number " + number),
+            table.isPresent()
+                ? LOST_CHANGE
+                : "its definition is lost: restore the table from a backup");
+      }
+    }
+    return highest;
+  }
+
+  /// Returns the first key of each table in each tablespace, and in `pg_default` of the tables that
+  /// have left it.
+  private static List<Key> firstKeysOfCopies(Transaction tx, Catalog stored, List<KeyRange> lost) {
+    var keys = new ArrayList<Key>();
+    for (TableDefinition table : stored.all(TableDefinition.class)) {
+      if (!table.placement().holders().contains(Placement.DEFAULT_TABLESPACE)) {
+        firstKey(tx, SqlKeyLayout.under(SqlKeyLayout.table(table.number())), lost)
+            .ifPresent(keys::add);
+      }
+    }
+    KeyRange all = KeyRange.prefix(SqlKeyLayout.tablespaces(stored.database()));
+    for (Optional<Key> next = firstKey(tx, all, lost); next.isPresent(); ) {
+      Key key = next.get();
+      Key after = key.next();
+      Optional<Long> table = SqlKeyLayout.tableOf(key);
+      if (table.filter(number -> DatabaseId.of(number).equals(stored.database())).isPresent()) {
+        keys.add(key);
+        Key prefix =
+            SqlKeyLayout.in(
+                SqlKeyLayout.tablespaceOf(key), Key.wrap(SqlKeyLayout.table(table.get())));
+        after = KeyRange.prefix(prefix).end().filter(end -> end.compareTo(key) > 0).orElse(after);
+      }
+      next = firstKey(tx, all.intersect(KeyRange.from(after)), lost);
+    }
+    return keys;
   }
 
   /// Returns the parts of a range that are not lost, in key order.
@@ -186,14 +253,22 @@ public final class CatalogFence {
   }
 
   private static void compareStamps(
-      Transaction tx, List<TableDefinition> tables, Map<String, String> damage) {
+      Transaction tx,
+      List<TableDefinition> tables,
+      Predicate<Key> isAvailable,
+      Map<String, String> damage) {
     Map<Key, Value> stamps =
-        tx.getAll(tables.stream().map(table -> SqlKeyLayout.stamp(table.number())).toList());
+        tx.getAll(
+            tables.stream()
+                .flatMap(table -> table.keys().stamps().stream())
+                .filter(isAvailable)
+                .toList());
     for (TableDefinition table : tables) {
-      if (!Value.number(table.stamp())
-          .equals(stamps.getOrDefault(SqlKeyLayout.stamp(table.number()), Value.number(0)))) {
-        damage.put(
-            table.name(), "part of a schema change is lost: restore the table from a backup");
+      Value expected = Value.number(table.stamp());
+      if (table.keys().stamps().stream()
+          .filter(isAvailable)
+          .anyMatch(stamp -> !expected.equals(stamps.getOrDefault(stamp, Value.number(0))))) {
+        damage.put(table.name(), LOST_CHANGE);
       }
     }
   }

@@ -112,6 +112,7 @@ public final class CatalogIndex {
           .list()
           .forEach(row -> numbers.add(SqlKeyLayout.listed(database, row.key())));
     }
+    numbers.removeIf(TablespaceGuard::has); // an earlier driver may have listed it
     return numbers;
   }
 
@@ -131,7 +132,8 @@ public final class CatalogIndex {
   /// catalog: the users of each name that it has chosen, and the relations that a new name may hide
   /// in a search path.
   public static Extent requiredBy(Catalog before, Catalog after) {
-    if (FormatGuard.isNeededBy(before) && !FormatGuard.isNeededBy(after)) {
+    if ((FormatGuard.isNeededBy(before) && !FormatGuard.isNeededBy(after))
+        || (TablespaceGuard.isNeededBy(before) && !TablespaceGuard.isNeededBy(after))) {
       return Extent.WHOLE; // another definition may still need the guard
     }
     var terms = new HashSet<String>();

@@ -32,6 +32,11 @@ public record DatabaseId(long number) {
     return number << LOCAL_BITS;
   }
 
+  /// The highest number that one of its definitions can have.
+  long last() {
+    return base() + (1L << LOCAL_BITS) - 1;
+  }
+
   /// Its catalog before the first schema change.
   public Catalog emptyCatalog() {
     return new Catalog(0, base(), new TreeMap<>());

@@ -115,7 +115,7 @@ public final class Databases {
   /// reloads the catalog, and finds it marked as dropped.
   public static void drop(Transaction tx, DatabaseId database, String name) {
     for (TableDefinition table : database.catalog(tx).all(TableDefinition.class)) {
-      tx.delete(SqlKeyLayout.stamp(table.number()));
+      table.keys().stamps().forEach(tx::delete);
     }
     Catalog.markDropped(tx, database);
     tx.delete(key(name));

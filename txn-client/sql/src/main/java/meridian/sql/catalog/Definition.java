@@ -4,13 +4,18 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.sql.codec.TupleWriter;
+import meridian.model.RegionId;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.TriggerSource;
+import meridian.txn.PlacementRequest;
 
 /// An object in the catalog, identified by a number that is never reused.
 public sealed interface Definition {
@@ -85,6 +90,59 @@ public sealed interface Definition {
 
   /// A schema other than the default one; see [QualifiedName].
   record Schema(long number, String name) implements Auxiliary {}
+
+  /// A key prefix with a placement policy.
+  ///
+  /// @param regions the regions that hold its replicas; the first leads
+  record Tablespace(long number, String name, List<String> regions, Survival survival, State state)
+      implements Auxiliary {
+    public static final String DEFAULT_NAME = "pg_default";
+
+    /// What may fail while its tables stay available. The names are stored.
+    public enum Survival {
+      NONE,
+      NODE,
+      REGION;
+
+      public String label() {
+        return name().toLowerCase(Locale.ROOT);
+      }
+    }
+
+    public Tablespace {
+      regions = List.copyOf(regions);
+    }
+
+    /// Tables may use it once its policy has been met. The names are stored.
+    public enum State {
+      CREATING,
+      READY,
+      DROPPING
+    }
+
+    public boolean isReady() {
+      return state == State.READY;
+    }
+
+    /// The options of CREATE TABLESPACE, with their values.
+    public Map<String, String> options() {
+      return new TreeMap<>(
+          Map.of("regions", String.join(",", regions), "survive", survival.label()));
+    }
+
+    public Tablespace in(State other) {
+      return new Tablespace(number, name, regions, survival, other);
+    }
+
+    public PlacementRequest policy() {
+      return new PlacementRequest(
+          "tablespace " + name,
+          SqlKeyLayout.tablespace(number),
+          regions.stream().map(RegionId::new).toList(),
+          survival == Survival.NONE ? 1 : 3,
+          survival == Survival.REGION);
+    }
+  }
 
   /// The record of a CREATE EXTENSION. Its functions are built in.
   record Extension(long number, String name, String schema) implements Auxiliary {}
@@ -194,15 +252,29 @@ public sealed interface Definition {
   /// A definition in a later release's format, which this release cannot use.
   record Unknown(long number, String name, long format) implements Named {}
 
-  /// A dropped table or index whose keys have not been deleted yet.
+  /// A dropped table, index or copy of a table, whose keys have not been deleted yet.
   ///
   /// @param index the index's number in the table; 0 for the whole table
-  record Dropped(long number, long table, int index) implements Definition {
-    /// Returns the range of keys to delete.
-    public KeyRange range() {
-      byte[] ofTable = SqlKeyLayout.table(table);
-      return SqlKeyLayout.under(
-          index == 0 ? ofTable : new TupleWriter().raw(ofTable).integer(index).toBytes());
+  /// @param tablespaces where the keys are
+  record Dropped(long number, long table, int index, List<Long> tablespaces) implements Definition {
+    static final List<Long> IN_DEFAULT = List.of(Placement.DEFAULT_TABLESPACE);
+
+    public Dropped {
+      tablespaces = List.copyOf(tablespaces);
+    }
+
+    /// Whether the table may still exist in other tablespaces.
+    public boolean isOfCopy() {
+      return index == 0 && number != table;
+    }
+
+    /// Returns the ranges of keys to delete.
+    public List<KeyRange> ranges() {
+      Key prefix =
+          index == 0 ? Key.wrap(SqlKeyLayout.table(table)) : SqlKeyLayout.index(table, index);
+      return tablespaces.stream()
+          .map(tablespace -> SqlKeyLayout.under(SqlKeyLayout.in(tablespace, prefix).unsafeBytes()))
+          .toList();
     }
   }
 }

@@ -21,7 +21,7 @@ import meridian.sql.syntax.ConstraintTiming;
 /// number.
 final class DefinitionCodec {
   /// The latest format. A definition has the earliest that it can; see [TableFormats].
-  static final long FORMAT_LAST = 3;
+  static final long FORMAT_LAST = 4;
 
   /// The meaning of the SQL text in a table or a view. It follows their other fields, where earlier
   /// releases ignore it. A definition without one has dialect 1, the meaning of release 0.3.0.
@@ -38,6 +38,9 @@ final class DefinitionCodec {
   private static final int DOMAIN = 8;
   private static final int FUNCTION = 9;
   private static final int TRIGGER = 10;
+  private static final int TABLESPACE = 11;
+
+  private static final int COPIES = 1;
 
   private static final int NOTHING = 0;
   private static final int DEFAULT = 1;
@@ -80,7 +83,12 @@ final class DefinitionCodec {
           RoutineCodec.write(out.text("function " + function.name()).integer(FUNCTION), function);
       case Definition.Trigger trigger ->
           RoutineCodec.write(out.text("trigger " + trigger.name()).integer(TRIGGER), trigger);
-      case TableDefinition table -> write(out, table, format > 1);
+      case Definition.Tablespace tablespace -> {
+        out.text("tablespace " + tablespace.name()).integer(TABLESPACE).text(tablespace.name());
+        writeAll(out, tablespace.regions(), out::text);
+        out.text(tablespace.survival().name()).text(tablespace.state().name());
+      }
+      case TableDefinition table -> write(out, table, format);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
@@ -97,8 +105,13 @@ final class DefinitionCodec {
               .integer(sequence.least())
               .integer(sequence.most())
               .bool(sequence.isOfColumn());
-      case Definition.Dropped dropped ->
-          out.text("").integer(DROPPED).integer(dropped.table()).integer(dropped.index());
+      case Definition.Dropped dropped -> {
+        out.text(format < 4 ? "" : "dropped keys " + dropped.number());
+        out.integer(DROPPED).integer(dropped.table()).integer(dropped.index());
+        if (format >= 4) {
+          writeAll(out, dropped.tablespaces(), out::integer);
+        }
+      }
       case Definition.Unknown unknown ->
           throw new IllegalArgumentException(
               "cannot encode a definition of an unknown format: " + unknown);
@@ -106,7 +119,8 @@ final class DefinitionCodec {
     return Value.wrap(out.toBytes());
   }
 
-  private static void write(TupleWriter out, TableDefinition table, boolean isSecondFormat) {
+  private static void write(TupleWriter out, TableDefinition table, int format) {
+    boolean isSecondFormat = format > 1;
     out.text(table.name()).integer(TABLE).integer(table.stamp());
     writeAll(out, table.columns(), column -> write(out, column));
     out.integer(table.placesUsed());
@@ -127,6 +141,9 @@ final class DefinitionCodec {
     if (isSecondFormat) {
       out.text(table.contents().name());
     }
+    if (format >= 4) {
+      write(out, table.placement());
+    }
     out.integer(DIALECT);
     boolean hasIndexDeclarations =
         table.indexes().stream().anyMatch(one -> !one.declared().equals(IndexDeclaration.NONE));
@@ -144,6 +161,26 @@ final class DefinitionCodec {
         writeAll(out.text(index.declared().method()), index.declared().classes(), out::text);
       }
     }
+  }
+
+  private static void write(TupleWriter out, Placement placement) {
+    switch (placement) {
+      case Placement.Copies copies -> {
+        out.integer(COPIES).integer(copies.primary()).bool(copies.isReplicated());
+        writeAll(out, copies.replicas(), out::integer);
+        writeAll(out, copies.filling(), out::integer);
+      }
+    }
+  }
+
+  private static Placement placement(TupleReader in) {
+    int kind = (int) in.integer();
+    return switch (kind) {
+      case COPIES ->
+          new Placement.Copies(
+              in.integer(), in.bool(), readAll(in, in::integer), readAll(in, in::integer));
+      default -> throw new IllegalArgumentException("unknown kind of placement: " + kind);
+    };
   }
 
   private static void write(TupleWriter out, IndexExpressions index) {
@@ -220,7 +257,14 @@ final class DefinitionCodec {
     int kind = (int) in.integer();
     Definition definition =
         switch (kind) {
-          case TABLE -> table(in, number, name, format > 1);
+          case TABLE -> table(in, number, name, format);
+          case TABLESPACE ->
+              new Definition.Tablespace(
+                  number,
+                  in.text(),
+                  readAll(in, in::text),
+                  Definition.Tablespace.Survival.valueOf(in.text()),
+                  Definition.Tablespace.State.valueOf(in.text()));
           case SCHEMA -> new Definition.Schema(number, in.text());
           case ENUM -> new Definition.EnumType(number, in.text(), readAll(in, in::text));
           case DOMAIN ->
@@ -247,13 +291,27 @@ final class DefinitionCodec {
           case SEQUENCE ->
               new Definition.Sequence(
                   number, name, in.integer(), in.integer(), in.integer(), in.integer(), in.bool());
-          case DROPPED -> new Definition.Dropped(number, in.integer(), (int) in.integer());
+          case DROPPED ->
+              new Definition.Dropped(
+                  number,
+                  in.integer(),
+                  (int) in.integer(),
+                  format < 4 ? Definition.Dropped.IN_DEFAULT : readAll(in, in::integer));
           default -> throw new IllegalArgumentException("unknown kind of definition: " + kind);
         };
     // Text of a later dialect must not be evaluated with today's meaning.
     return in.isAtEnd() || in.integer() <= DIALECT
         ? withDeclarations(definition, in)
         : new Definition.Unknown(number, name, format);
+  }
+
+  static boolean isTablespace(Value value) {
+    var in = new TupleReader(value.unsafeBytes());
+    try {
+      return in.integer() == 4 && !in.text().isEmpty() && in.integer() == TABLESPACE;
+    } catch (IllegalArgumentException other) {
+      return false;
+    }
   }
 
   private static Definition withDeclarations(Definition definition, TupleReader in) {
@@ -303,8 +361,8 @@ final class DefinitionCodec {
         readAll(in, in::text));
   }
 
-  private static TableDefinition table(
-      TupleReader in, long number, String name, boolean isSecondFormat) {
+  private static TableDefinition table(TupleReader in, long number, String name, long format) {
+    boolean isSecondFormat = format > 1;
     return new TableDefinition(
         number,
         name,
@@ -330,7 +388,8 @@ final class DefinitionCodec {
         in.text(),
         isSecondFormat
             ? TableDefinition.Contents.valueOf(in.text())
-            : TableDefinition.Contents.WRITTEN);
+            : TableDefinition.Contents.WRITTEN,
+        format < 4 ? Placement.inDefault() : placement(in));
   }
 
   private static ColumnDefinition column(TupleReader in) {

@@ -127,8 +127,24 @@ public final class RestoredTable {
             table.indexesUsed(),
             table.constraints().stream().map(one -> renamed(one, names, number)).toList(),
             table.comment(),
-            TableDefinition.Contents.WRITTEN));
+            TableDefinition.Contents.WRITTEN,
+            placementIn(target)));
     return target.nextVersion(prepared.withRelations(all, prepared.numberLast()));
+  }
+
+  /// Returns the table's placement among the tablespaces of the same names. A replicated table has
+  /// only its primary copy.
+  ///
+  /// @throws meridian.sql.syntax.SqlError if the target lacks one
+  public Placement placementIn(Catalog target) {
+    return switch (table.placement()) {
+      case Placement.Copies copies ->
+          new Placement.Copies(
+              new Tablespaces(target).number(new Tablespaces(source).name(copies.primary())),
+              copies.isReplicated(),
+              List.of(),
+              List.of());
+    };
   }
 
   private List<Definition.UserType> types() {

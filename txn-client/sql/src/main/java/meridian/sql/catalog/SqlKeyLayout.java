@@ -12,11 +12,13 @@ import meridian.sql.codec.TupleWriter;
 /// The key layout of the SQL layer. Each key starts with `sql` and a number: a table's number, 0
 /// for definitions, -1 for sequence counters, -2 for the notes of tools, or -3 for advisory locks
 /// and notifications. The keys of a created database repeat this layout after `sql`, -4 and its
-/// number.
+/// number. Those in a tablespace have -5 and its number before the table's number or the -2; see
+/// [TableKeys].
 public final class SqlKeyLayout {
   private static final byte[] ROOT = SqlSpace.ROOT.unsafeBytes();
 
   private static final int CREATED_DATABASES = -4;
+  private static final int TABLESPACES = -5;
 
   /// The [#version] of the default database.
   static final Key VERSION = version(DatabaseId.DEFAULT);
@@ -84,28 +86,92 @@ public final class SqlKeyLayout {
     return of(number).toBytes();
   }
 
+  /// Returns the prefix of the keys in all tablespaces of a database.
+  static Key tablespaces(DatabaseId database) {
+    return Key.wrap(in(database, TABLESPACES).toBytes());
+  }
+
+  /// Returns the prefix of the keys in a tablespace other than `pg_default`.
+  public static Key tablespace(long number) {
+    return Key.wrap(in(DatabaseId.of(number), TABLESPACES).integer(local(number)).toBytes());
+  }
+
+  /// Returns the place in a tablespace of a table's key or note, which may be in any other.
+  public static Key in(long tablespace, Key key) {
+    Head head = Head.of(key);
+    if (head.tablespace() == tablespace) {
+      return key;
+    }
+    Key root =
+        tablespace == Placement.DEFAULT_TABLESPACE ? root(head.database()) : tablespace(tablespace);
+    byte[] rest = Arrays.copyOfRange(key.unsafeBytes(), head.start(), key.size());
+    return Key.wrap(new TupleWriter().raw(root.unsafeBytes()).raw(rest).toBytes());
+  }
+
+  /// Moves a range within one table to another tablespace.
+  public static KeyRange in(long tablespace, KeyRange range) {
+    return new KeyRange(in(tablespace, range.start()), range.end().map(end -> in(tablespace, end)));
+  }
+
+  /// Returns the tablespace of a table's key or note.
+  public static long tablespaceOf(Key key) {
+    return Head.of(key).tablespace();
+  }
+
+  /// Returns a key as it would be in `pg_default`, if it is of a table or a note, and otherwise
+  /// unchanged.
+  public static Key unplaced(Key key) {
+    return SqlSpace.outsideTablespace(KeyRange.point(key)).map(KeyRange::start).orElse(key);
+  }
+
+  /// Returns the number of the index whose entry a key is, or [IndexDefinition#ROWS].
+  public static int indexOf(Key entry) {
+    return (int) new TupleReader(entry.unsafeBytes(), Head.of(entry).end()).integer();
+  }
+
+  /// The beginning of a key.
+  ///
+  /// @param number the number that follows the database and the tablespace. It is positive only for
+  ///   the keys of a table
+  /// @param start the offset of that number
+  /// @param end the offset after it
+  private record Head(DatabaseId database, long tablespace, long number, int start, int end) {
+    /// @throws IllegalArgumentException if the key is not of SQL
+    static Head of(Key key) {
+      var in = new TupleReader(key.unsafeBytes(), ROOT.length);
+      DatabaseId database = DatabaseId.DEFAULT;
+      long tablespace = Placement.DEFAULT_TABLESPACE;
+      int start = in.position();
+      long number = in.integer();
+      if (number == CREATED_DATABASES) {
+        database = new DatabaseId(in.integer());
+        start = in.position();
+        number = in.integer();
+      }
+      if (number == TABLESPACES) {
+        tablespace = database.base() + in.integer();
+        start = in.position();
+        number = in.integer();
+      }
+      return new Head(
+          database,
+          tablespace,
+          number > 0 ? database.base() + number : number,
+          start,
+          in.position());
+    }
+  }
+
   /// The number of the table that a key belongs to, if it belongs to one.
   public static Optional<Long> tableOf(Key key) {
     if (!key.startsWith(Key.wrap(ROOT))) {
       return Optional.empty();
     }
     try {
-      return Optional.of(readTable(new TupleReader(key.unsafeBytes(), ROOT.length)))
-          .filter(table -> table > 0);
+      return Optional.of(Head.of(key).number()).filter(table -> table > 0);
     } catch (IllegalArgumentException somebodyElses) {
       return Optional.empty();
     }
-  }
-
-  /// Reads what follows `sql`. The result is positive only for the keys of a table.
-  private static long readTable(TupleReader in) {
-    long first = in.integer();
-    if (first != CREATED_DATABASES) {
-      return first;
-    }
-    var database = new DatabaseId(in.integer());
-    long local = in.integer();
-    return local > 0 ? database.base() + local : local;
   }
 
   /// Returns the key of a table's stamp, the version of its definition. It sorts just before the
@@ -154,6 +220,18 @@ public final class SqlKeyLayout {
   /// Returns the key that stores the resume position of a conversion into the column at `place`.
   public static Key conversionPosition(long table, int place) {
     return note(table, "column " + place);
+  }
+
+  /// Returns the key that stores the resume position of a copy into a tablespace.
+  public static Key copyPosition(long table, long tablespace) {
+    return note(table, "copy " + tablespace);
+  }
+
+  /// Whether a note of a table may contain values of its rows.
+  static boolean hasValues(long table, Key note) {
+    byte[] plain = unplaced(note).unsafeBytes();
+    String name = new TupleReader(plain, in(DatabaseId.of(table), -2).toBytes().length).text();
+    return name.matches("\\d+ (statistics|(index|column|copy) \\d+)");
   }
 
   /// Returns the key that records a replaced table's old and new numbers until its grants have been
@@ -223,10 +301,10 @@ public final class SqlKeyLayout {
   /// Widens a range of a table's rows, or of an index's entries, to all of them. Returns any other
   /// range of a table unchanged.
   public static KeyRange wholeIndex(KeyRange range) {
-    byte[] bytes = range.start().unsafeBytes();
-    var in = new TupleReader(Arrays.copyOfRange(bytes, ROOT.length, bytes.length));
     try {
-      KeyRange whole = under(of(readTable(in)).integer(in.integer()).toBytes());
+      Head head = Head.of(range.start());
+      KeyRange whole =
+          under(in(head.tablespace(), index(head.number(), indexOf(range.start()))).unsafeBytes());
       return whole.covers(range) ? whole : range;
     } catch (IllegalArgumentException noIndex) {
       return range;

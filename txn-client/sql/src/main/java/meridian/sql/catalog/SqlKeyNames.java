@@ -37,6 +37,18 @@ public record SqlKeyNames(Catalog catalog) {
   }
 
   public Optional<String> of(Key key) {
+    Key plain = SqlKeyLayout.unplaced(key);
+    var tablespaces = new Tablespaces(catalog);
+    if (!plain.equals(key)) {
+      return SqlKeyLayout.tableOf(key)
+          .flatMap(any -> of(plain))
+          .map(name -> name + " in " + tablespaces.name(SqlKeyLayout.tablespaceOf(key)));
+    }
+    for (Definition.Tablespace tablespace : tablespaces.all()) {
+      if (key.equals(SqlKeyLayout.tablespace(tablespace.number()))) {
+        return Optional.of("tablespace " + tablespace.name());
+      }
+    }
     if (!SqlKeyLayout.isReserved(key)) {
       return Optional.empty();
     }

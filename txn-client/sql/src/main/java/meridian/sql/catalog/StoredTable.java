@@ -45,6 +45,7 @@ public final class StoredTable {
   /// Returns a catalog with only the table's column types and primary key. It refers to no other
   /// object, and loading it evaluates no expression of a definition that may be untrusted.
   public static Catalog layoutOf(TableDefinition table) {
+    requireUnplaced(table);
     return Catalog.EMPTY.with(
         table
             .mapColumns(StoredTable::withoutExpressions)
@@ -52,6 +53,15 @@ public final class StoredTable {
             .with(
                 table.index(IndexDefinition.ROWS).filter(rows -> rows.computed().isEmpty()).stream()
                     .toList()));
+  }
+
+  /// @throws IllegalArgumentException if the table is placed, so that a row has no single key
+  public static void requireUnplaced(TableDefinition table) {
+    if (!table.placement().isDefault()) {
+      throw new IllegalArgumentException(
+          "the ledger cannot follow a row of %s, which has used a tablespace: name its keys instead"
+              .formatted(table.name()));
+    }
   }
 
   private static ColumnDefinition withoutExpressions(ColumnDefinition column) {

@@ -25,7 +25,8 @@ public record TableDefinition(
     int indexesUsed,
     List<ConstraintDefinition> constraints,
     String comment,
-    Contents contents)
+    Contents contents,
+    Placement placement)
     implements Definition.Named {
   /// Where the rows come from. The names are stored.
   public enum Contents {
@@ -57,7 +58,17 @@ public record TableDefinition(
   public TableDefinition with(List<IndexDefinition> others) {
     int used = others.stream().mapToInt(IndexDefinition::number).reduce(indexesUsed, Math::max);
     return new TableDefinition(
-        number, name, stamp, columns, placesUsed, others, used, constraints, comment, contents);
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        others,
+        used,
+        constraints,
+        comment,
+        contents,
+        placement);
   }
 
   public Optional<ColumnDefinition> columnNamed(String columnName) {
@@ -104,7 +115,17 @@ public record TableDefinition(
     }
     int used = others.stream().mapToInt(column -> column.place() + 1).reduce(placesUsed, Math::max);
     return new TableDefinition(
-        number, name, stamp, others, used, indexes, indexesUsed, constraints, comment, contents);
+        number,
+        name,
+        stamp,
+        others,
+        used,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents,
+        placement);
   }
 
   public TableDefinition constrained(List<ConstraintDefinition> others) {
@@ -112,7 +133,17 @@ public record TableDefinition(
       return this;
     }
     return new TableDefinition(
-        number, name, stamp, columns, placesUsed, indexes, indexesUsed, others, comment, contents);
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        others,
+        comment,
+        contents,
+        placement);
   }
 
   TableDefinition plus(ConstraintDefinition constraint) {
@@ -174,7 +205,8 @@ public record TableDefinition(
         indexesUsed,
         constraints,
         comment,
-        contents);
+        contents,
+        placement);
   }
 
   /// Returns a copy with the column at the same position replaced.
@@ -272,6 +304,26 @@ public record TableDefinition(
         indexesUsed,
         constraints,
         comment,
+        other,
+        placement);
+  }
+
+  public TableDefinition placed(Placement other) {
+    return new TableDefinition(
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents,
         other);
+  }
+
+  public TableKeys keys() {
+    return new TableKeys(number, placement);
   }
 }

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 import meridian.model.Loops;
 
 /// Decides which tables are stored in format 2, which the drivers of release 0.3.0 refuse by name.
-/// Those of release 0.4.0 refuse format 3 likewise. All other tables stay in format 1.
+/// Those of release 0.4.0 refuse format 3 likewise, and all without tablespaces format 4. All other
+/// tables stay in format 1.
 public final class TableFormats {
   /// The functions that a table may call although release 0.3.0 could not load or alter it.
   public static final Set<String> ADDED_FUNCTIONS =
@@ -35,8 +36,15 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
   static ToIntFunction<Definition> of(Collection<Definition> definitions) {
     Set<Long> second = second(definitions);
     Set<Long> third = connected(definitions, any -> false);
+    Set<Long> fourth = connected(definitions, Set.of(), TableFormats::isPlaced);
     return definition ->
         switch (definition) {
+          case Definition.Tablespace tablespace -> 4;
+          case Definition.Dropped dropped ->
+              dropped.isOfCopy() || !dropped.tablespaces().equals(Definition.Dropped.IN_DEFAULT)
+                  ? 4
+                  : 1;
+          case TableDefinition table when fourth.contains(table.number()) -> 4;
           case Definition.Routine routine -> 3;
           case Definition.Trigger trigger -> 3;
           case Definition.Auxiliary auxiliary -> 2;
@@ -56,25 +64,46 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
                     || (one instanceof TableDefinition table && table.hasDeferrableConstraint()));
   }
 
+  /// Whether any definition is or needs a tablespace.
+  static boolean hasFourth(Collection<Definition> definitions) {
+    return definitions.stream()
+        .anyMatch(
+            one ->
+                one instanceof Definition.Tablespace
+                    || (one instanceof TableDefinition table && isPlaced(table)));
+  }
+
+  private static boolean isPlaced(TableDefinition table) {
+    return !table.placement().isDefault();
+  }
+
   /// Returns the numbers of the tables of format 2 or later.
   public static Set<Long> second(Collection<Definition> definitions) {
     return connected(definitions, TableFormats::needsSecond);
   }
 
   /// Returns the numbers of the tables that run code, can defer or pass a test, and of those
-  /// connected to them. An earlier driver would ignore the foreign key of a child that it cannot
-  /// read, and could not load a table whose parent or subquery it cannot read.
+  /// connected to them.
   private static Set<Long> connected(
       Collection<Definition> definitions, Predicate<TableDefinition> test) {
+    return connected(
+        definitions,
+        RoutineCatalog.tablesWithCode(definitions),
+        test.or(TableDefinition::hasDeferrableConstraint));
+  }
+
+  /// Adds to some tables those that pass a test, and those connected to any. An earlier driver
+  /// would ignore the foreign key of a child that it cannot read, and could not load a table whose
+  /// parent or subquery it cannot read.
+  private static Set<Long> connected(
+      Collection<Definition> definitions, Set<Long> given, Predicate<TableDefinition> test) {
     List<TableDefinition> tables =
         definitions.stream()
             .filter(TableDefinition.class::isInstance)
             .map(TableDefinition.class::cast)
             .toList();
-    var numbers = new TreeSet<>(RoutineCatalog.tablesWithCode(definitions));
-    tables.stream()
-        .filter(test.or(TableDefinition::hasDeferrableConstraint))
-        .forEach(table -> numbers.add(table.number()));
+    var numbers = new TreeSet<>(given);
+    tables.stream().filter(test).forEach(table -> numbers.add(table.number()));
     if (numbers.isEmpty()) {
       return numbers;
     }
@@ -107,6 +136,7 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN"""
       }
     }
     return Loops.any(table.indexes(), index -> index.computed().isPresent())
+        || isPlaced(table)
         || table.isMaterializedView()
         || table
             .expressions()

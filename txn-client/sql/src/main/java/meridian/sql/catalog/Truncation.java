@@ -47,7 +47,8 @@ public final class Truncation {
         table.indexesUsed(),
         table.constraints().stream().map(one -> renumbered(one, number)).toList(),
         table.comment(),
-        table.contents());
+        table.contents(),
+        table.placement());
   }
 
   private static ConstraintDefinition renumbered(

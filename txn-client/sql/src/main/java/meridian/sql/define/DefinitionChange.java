@@ -121,6 +121,7 @@ public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profil
       }
     }
     TimingEdits.checkReferencedKeys(catalog);
+    new PlacementCheck(this).run(catalog);
     catalog = new TriggerEdits(this, catalog).followingTables();
     return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));
   }

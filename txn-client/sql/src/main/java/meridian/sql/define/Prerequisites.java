@@ -82,6 +82,7 @@ final class Prerequisites {
       case SchemaAction.OnRoutine other -> Stream.empty();
       case SchemaAction.OnSequence other -> Stream.empty();
       case SchemaAction.OnTiming other -> Stream.empty();
+      case SchemaAction.OnPlacement other -> Stream.empty();
       case SchemaAction.RenameColumn other -> Stream.empty();
       case SchemaAction.Expect other -> Stream.empty();
       case SchemaAction.DropTable other -> Stream.empty();

@@ -12,6 +12,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableKeys;
 import meridian.txn.Entry;
 
 /// Processes all rows of a table in many transactions. Each transaction stores its position, so
@@ -57,8 +58,7 @@ final class BackfillPass {
   ///   change; empty if the index or column to fill was dropped
   /// @return false if the table, index or column was dropped
   boolean run(boolean resumes, Function<KvTable, Optional<PageWork>> workFor) throws SQLException {
-    Optional<Key> from =
-        resumes ? kv.get(position).map(stored -> Key.wrap(stored.unsafeBytes())) : Optional.empty();
+    Optional<Key> from = table().filter(any -> resumes).flatMap(this::storedPosition);
     long done = 0;
     while (true) {
       Optional<KvTable> table = table();
@@ -82,19 +82,26 @@ final class BackfillPass {
     }
   }
 
+  private Optional<Key> storedPosition(KvTable table) {
+    return kv.get(table.layout().keys().primary(position))
+        .map(stored -> Key.wrap(stored.unsafeBytes()));
+  }
+
   Optional<KvTable> table() {
     return engine.catalog().table(tableNumber).flatMap(table -> engine.table(table.name()));
   }
 
   private Step step(KvTable table, Optional<Key> from, PageWork work) throws SQLException {
     KeyRange all = SqlKeyLayout.under(table.scan().prefix());
-    KeyRange range = new KeyRange(from.orElse(all.start()), all.end());
+    TableKeys keys = table.layout().keys();
+    // The table may have moved since the last step.
+    KeyRange range = new KeyRange(from.map(keys::primary).orElse(all.start()), all.end());
     var isRetry = new AtomicBoolean();
     Step step =
         kv.<Step, SQLException>transact(
             tx -> {
               stepRows = isRetry.getAndSet(true) ? Math.max(1, stepRows / 4) : stepRows;
-              Optional<Value> stamp = tx.get(SqlKeyLayout.stamp(tableNumber));
+              Optional<Value> stamp = tx.get(keys.stamp());
               return stamp.equals(Optional.of(Value.number(table.stamp())))
                   ? write(tx, range, work)
                   : new Step.Redefined();
@@ -104,6 +111,8 @@ final class BackfillPass {
   }
 
   private Step write(Transaction tx, KeyRange range, PageWork work) throws SQLException {
+    // A position holds a row's key, so it stays in the row's tablespace.
+    Key position = SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(range.start()), this.position);
     int rows = 0;
     long bytes = 0;
     for (List<Entry> page : tx.scan(range).limit(stepRows).pages()) {

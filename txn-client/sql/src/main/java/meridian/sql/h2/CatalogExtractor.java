@@ -201,7 +201,8 @@ final class CatalogExtractor {
         before
             .table(table.layout().number())
             .map(TableDefinition::contents)
-            .orElse(TableDefinition.Contents.WRITTEN));
+            .orElse(TableDefinition.Contents.WRITTEN),
+        table.layout().placement());
   }
 
   private ColumnDefinition describe(KvTable table, Column column) {

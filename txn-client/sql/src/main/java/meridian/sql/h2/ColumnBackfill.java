@@ -57,8 +57,7 @@ public final class ColumnBackfill {
             TextCoercion.stored(
                 row.getValue(source.getColumnId()), target, source.getName(), table.session()));
         Value converted = table.format().encode(row);
-        tx.put(entry.key(), converted);
-        bytes += converted.size();
+        bytes += table.copies().put(tx, entry.key(), converted);
       }
     } catch (DbException unfit) {
       throw DbException.toSQLException(unfit);

@@ -50,6 +50,7 @@ final class DefinitionRun {
 
   /// Does the work that precedes H2's statement.
   void prepare(KeyConstraintDropHandler keys, Consumer<String> warnings) throws SQLException {
+    engine.placement().beginChange(change.bound().statement().actions());
     for (String sql : change.prerequisites(warnings)) {
       keys.prepare(sql);
       engine.execute(sql);

@@ -88,6 +88,7 @@ public final class Engine implements AutoCloseable {
   private final DeclaredTypes declaredTypes = new DeclaredTypes(this);
   private final DeferredConstraints deferred = new DeferredConstraints(this);
   private final DdlBatching steps = new DdlBatching();
+  private final SessionPlacement placement = new SessionPlacement();
   private final DdlScanLimiter existingRows = new DdlScanLimiter();
   private Catalog catalog = Catalog.EMPTY;
   private long numberLast;
@@ -672,6 +673,10 @@ public final class Engine implements AutoCloseable {
 
   public TransactionTime time() {
     return time;
+  }
+
+  public SessionPlacement placement() {
+    return placement;
   }
 
   public DdlBatching steps() {

@@ -75,8 +75,7 @@ public final class IndexBackfill {
     long bytes = 0;
     for (Map.Entry<Key, Row> entry : entries(index, page).entrySet()) {
       Value suffix = suffix(index, entry.getValue());
-      tx.put(entry.getKey(), suffix);
-      bytes += entry.getKey().size() + suffix.size();
+      bytes += ((KvTable) index.getTable()).copies().put(tx, entry.getKey(), suffix);
     }
     return bytes;
   }

@@ -182,7 +182,7 @@ final class KvIndex extends Index {
       key = spare(key, suffix);
     }
     kv.willWrite(key, Optional::empty);
-    kv.run().put(key, Value.wrap(suffix));
+    kv.copies().put(key, Value.wrap(suffix));
   }
 
   @Override
@@ -200,7 +200,7 @@ final class KvIndex extends Index {
     // row.
     if (isFilled || !isUniqueFor(row) || isEntryOf(key, suffix)) {
       kv.willWrite(key, () -> Optional.of(Value.wrap(suffix)));
-      kv.run().delete(key);
+      kv.copies().delete(key);
     }
   }
 
@@ -352,7 +352,9 @@ final class KvIndex extends Index {
   /// Returns a cursor over the rows from a key on, of which about `count` are needed.
   Cursor from(Key start, int count) {
     expectRows(count);
-    return new Rows(SqlKeyLayout.under(prefix).intersect(KeyRange.from(start)), false, true);
+    // The table may have moved since the key was chosen.
+    Key first = start.isEmpty() ? start : kv.layout().keys().primary(start);
+    return new Rows(SqlKeyLayout.under(prefix).intersect(KeyRange.from(first)), false, true);
   }
 
   private boolean isHidden() {
@@ -428,7 +430,7 @@ final class KvIndex extends Index {
       Known known =
           kv.isNew()
               ? kv.run().own(wanted)
-              : kv.run().rows(wanted, waits || (isUnbounded && seen > 0));
+              : kv.copies().rows(wanted, waits || (isUnbounded && seen > 0));
       List<Entry> entries = known.rows();
       seen += entries.size();
       kv.indexes().existingRows().charge(entries);
@@ -472,7 +474,7 @@ final class KvIndex extends Index {
       List<Entry> current =
           kv.isNew()
               ? keys.stream().flatMap(key -> kv.run().own(Wanted.key(key)).rows().stream()).toList()
-              : kv.run().getAll(keys, waits);
+              : kv.copies().getAll(keys, waits);
       return kv.beforeImages().ofKeys(keys, current);
     }
 

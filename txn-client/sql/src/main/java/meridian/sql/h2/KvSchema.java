@@ -10,12 +10,14 @@ import java.util.regex.Pattern;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnTypeChange;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.h2.correct.PostgresImplicitConversions;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.internals.PlanTree;
+import meridian.sql.syntax.SqlError;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.engine.SessionLocal;
@@ -133,7 +135,16 @@ final class KvSchema extends Schema {
         IndexDefinition.ROWS,
         added,
         true,
-        Optional.empty());
+        Optional.empty(),
+        source.map(table -> table.layout().placement()).orElseGet(this::placementOfNewTable));
+  }
+
+  private Placement placementOfNewTable() {
+    try {
+      return engine.placement().ofNewTable(engine.catalog());
+    } catch (SqlError invalid) {
+      throw DbException.fromUser(invalid.state(), invalid.getMessage());
+    }
   }
 
   private static TableStorageLayout asDefined(TableDefinition table, List<Column> columns) {
@@ -157,7 +168,8 @@ final class KvSchema extends Schema {
         table.indexesUsed(),
         added,
         false,
-        Optional.empty());
+        Optional.empty(),
+        table.placement());
   }
 
   // --- ALTER TABLE, which makes a copy and drops the table ---
@@ -236,7 +248,8 @@ final class KvSchema extends Schema {
         source.indexes().numberLast(),
         added,
         false,
-        Optional.of(source));
+        Optional.of(source),
+        old.placement());
   }
 
   /// Converts `added`, the column's value in rows written before the column existed, to the new

@@ -10,7 +10,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
@@ -52,6 +51,7 @@ final class KvTable extends TableBase {
 
   private final RowFormat format;
   private final RowWriter writer;
+  private final TableCopies copies;
   private final TableIndexes indexes;
   private final TableTriggers ownTriggers;
 
@@ -72,6 +72,7 @@ final class KvTable extends TableBase {
     this.stamp = layout.stamp();
     this.creatingRun = layout.isNew() ? engine.run() : Optional.empty();
     this.format = new RowFormat(this, layout);
+    this.copies = new TableCopies(this, engine, layout.keys());
     this.writer = new RowWriter(this, format, engine);
     this.ownTriggers = new TableTriggers(this, engine);
     this.indexes = new TableIndexes(this, engine, layout);
@@ -104,12 +105,16 @@ final class KvTable extends TableBase {
     return ownTriggers;
   }
 
+  TableCopies copies() {
+    return copies;
+  }
+
   RowWriter writer() {
     return writer;
   }
 
   TableStatistics statistics() {
-    return engine.statistics().map(all -> all.of(layout.number())).orElse(TableStatistics.UNKNOWN);
+    return engine.statistics().map(all -> all.of(layout.keys())).orElse(TableStatistics.UNKNOWN);
   }
 
   TableStatistics cachedStatistics() {
@@ -123,7 +128,7 @@ final class KvTable extends TableBase {
   void observe(long rows, boolean isAll) {
     if (isAll || rows >= Limits.PAGE_ROWS_MAX) {
       hasManyRows = rows >= Limits.PAGE_ROWS_MAX;
-      engine.statistics().ifPresent(all -> all.observe(layout.number(), rows, isAll));
+      engine.statistics().ifPresent(all -> all.observe(layout.keys(), rows, isAll));
     }
   }
 
@@ -292,7 +297,7 @@ final class KvTable extends TableBase {
   /// Makes the current run check that the table's definition is the stored one.
   void useDefinition() {
     if (!isNew()) {
-      run().use(SqlKeyLayout.stamp(layout.number()), stamp);
+      run().use(copies.stamp(), stamp);
     }
   }
 

@@ -7,13 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.TableDefinition;
-import meridian.sql.codec.TupleWriter;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.util.JSR310Utils;
@@ -40,15 +35,6 @@ public final class RowDecoder implements AutoCloseable {
 
   public void install(Catalog definitions) throws SQLException {
     engine.install(definitions);
-  }
-
-  /// The keys of a table's rows, without its index entries.
-  public static KeyRange rowsOf(TableDefinition table) {
-    return SqlKeyLayout.under(
-        new TupleWriter()
-            .raw(SqlKeyLayout.table(table.number()))
-            .integer(IndexDefinition.ROWS)
-            .toBytes());
   }
 
   /// The visible columns of a row, in order. Values are booleans, numbers and strings: decimals are

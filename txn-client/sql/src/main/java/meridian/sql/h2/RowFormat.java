@@ -5,7 +5,6 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import org.h2.result.Row;
@@ -41,7 +40,7 @@ final class RowFormat {
   RowFormat(KvTable table, TableStorageLayout layout) {
     this.table = table;
     this.layout = layout;
-    this.prefix = SqlKeyLayout.table(layout.number());
+    this.prefix = layout.keys().prefix(layout.placement().primary()).unsafeBytes();
     this.columnAt = new int[layout.placesUsed()];
     Arrays.fill(columnAt, -1);
     for (int i = 0; i < layout.places().length; i++) {

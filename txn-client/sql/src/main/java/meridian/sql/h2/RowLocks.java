@@ -64,6 +64,9 @@ public final class RowLocks implements AutoCloseable {
   /// How often `chosen` has been set since it was empty.
   private int choices;
 
+  /// The replicated tables that a run has read at home before it turned out to lock them.
+  private final Set<Long> knownTargets = new TreeSet<>();
+
   private boolean readsSnapshots;
   private Set<Key> needed = Set.of();
   private boolean hasSucceeded;
@@ -117,6 +120,7 @@ public final class RowLocks implements AutoCloseable {
 
   RunFootprint beginRun() {
     footprint = new RunFootprint();
+    footprint.knownTargets.addAll(knownTargets);
     return footprint;
   }
 
@@ -181,6 +185,11 @@ public final class RowLocks implements AutoCloseable {
   ///
   /// @param hasFailed whether the run has ended in an error, so that no commit validates its reads
   public Verdict acquire(boolean hasFailed) throws SQLException {
+    if (!footprint.replicasRead.isEmpty()
+        && knownTargets.addAll(
+            footprint.replicasRead.stream().filter(footprint.targets::containsKey).toList())) {
+      return Verdict.RERUN; // rule C29
+    }
     var awaited = new TreeSet<Key>();
     var taken = new HashSet<Key>();
     boolean isResultProvisional = false;
@@ -373,7 +382,10 @@ public final class RowLocks implements AutoCloseable {
       scope.run(
           reads ->
               reads.mark(
-                  rows, row -> SqlKeyLayout.lockMarks(SqlKeyLayout.tableOf(row).orElseThrow())));
+                  rows,
+                  row ->
+                      beside(
+                          row, SqlKeyLayout.lockMarks(SqlKeyLayout.tableOf(row).orElseThrow()))));
     }
   }
 
@@ -420,8 +432,13 @@ public final class RowLocks implements AutoCloseable {
   private static boolean isOfRows(KeyRange range, Predicate<Long> tables) {
     return SqlKeyLayout.tableOf(range.start())
         .filter(tables)
-        .filter(table -> !range.contains(SqlKeyLayout.stamp(table)))
+        .filter(table -> !range.contains(beside(range.start(), SqlKeyLayout.stamp(table))))
         .isPresent();
+  }
+
+  /// Returns the place of a table's key in the tablespace of another.
+  private static Key beside(Key neighbor, Key key) {
+    return SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(neighbor), key);
   }
 
   /// Releases the locks that the statement does not need. After a failure it needs none.

@@ -65,7 +65,7 @@ final class RowWriter {
       throw duplicate;
     }
     table.willWrite(key, Optional::empty);
-    table.run().put(key, encoded);
+    table.copies().put(key, encoded);
     table.order().countRows(1);
   }
 
@@ -107,7 +107,7 @@ final class RowWriter {
         index.remove(engine.session(), row);
       }
     }
-    table.run().delete(format.key(format.suffix(row)));
+    table.copies().delete(format.key(format.suffix(row)));
     table.order().countRows(1);
   }
 
@@ -131,9 +131,9 @@ final class RowWriter {
             throw table.primary().orElseThrow().duplicate(changed);
           }
           table.willWrite(key, Optional::empty);
-          table.run().put(key, format.encode(changed));
+          table.copies().put(key, format.encode(changed));
         } else if (isMoved) {
-          table.run().delete(format.key(format.suffix(old)));
+          table.copies().delete(format.key(format.suffix(old)));
         }
         for (KvIndex index : table.namedIndexes()) {
           if (!index.isRows() && (isMoved || !index.areRowsEquivalent(old, changed))) {

@@ -55,6 +55,20 @@ final class RunFootprint {
   /// The number of nested constraint checks that are running.
   int checkDepth;
 
+  /// The replicated tables that the run has read in another copy than the primary one.
+  final Set<Long> replicasRead = new TreeSet<>();
+
+  /// The tables of which an earlier run has shown that the statement may lock rows.
+  final Set<Long> knownTargets = new TreeSet<>();
+
+  boolean mayReadReplica(long table) {
+    if (targets.containsKey(table) || knownTargets.contains(table)) {
+      return false;
+    }
+    replicasRead.add(table);
+    return true;
+  }
+
   void addTarget(KvTable table) {
     if (checkDepth > 0) {
       cascadeTargets.add(table.layout().number());

@@ -18,9 +18,11 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
 import org.h2.util.ParserUtil;
@@ -117,7 +119,10 @@ public final class SchemaPrinter {
     var routines = new RoutineCatalog(catalog);
     return Stream.concat(
             Stream.of(
-                    Definition.Schema.class, Definition.Extension.class, Definition.UserType.class)
+                    Definition.Tablespace.class,
+                    Definition.Schema.class,
+                    Definition.Extension.class,
+                    Definition.UserType.class)
                 .flatMap(kind -> catalog.all(kind).stream())
                 .map(one -> create(one)),
             routines.functions().stream().flatMap(one -> routines.create(one).stream()))
@@ -137,6 +142,13 @@ public final class SchemaPrinter {
       case Definition.Extension extension ->
           "CREATE EXTENSION IF NOT EXISTS %s SCHEMA %s"
               .formatted(name(extension.name()), name(extension.schema()));
+      case Definition.Tablespace tablespace ->
+          "CREATE TABLESPACE IF NOT EXISTS %s WITH (%s)"
+              .formatted(
+                  name(tablespace.name()),
+                  tablespace.options().entrySet().stream()
+                      .map(option -> option.getKey() + " = " + literal(option.getValue()))
+                      .collect(Collectors.joining(", ")));
       case Definition.Routine routine -> throw needsCatalog(routine);
       case Definition.Trigger trigger -> throw needsCatalog(trigger);
       case Definition.Domain domain ->
@@ -230,8 +242,28 @@ public final class SchemaPrinter {
         parts.add(constraint(table, constraint));
       }
     }
-    return "CREATE TABLE %s(\n  %s\n)"
-        .formatted(name(table.name()), Dialect.reloadable(String.join(",\n  ", parts)));
+    return "CREATE TABLE %s(\n  %s\n)%s"
+        .formatted(
+            name(table.name()), Dialect.reloadable(String.join(",\n  ", parts)), placement(table));
+  }
+
+  private String placement(TableDefinition table) {
+    return switch (table.placement()) {
+      case Placement.Copies copies when copies.isReplicated() -> " WITH (replicated = true)";
+      case Placement.Copies copies ->
+          copies.primary() == Placement.DEFAULT_TABLESPACE
+              ? ""
+              : " TABLESPACE " + name(new Tablespaces(catalog).name(copies.primary()));
+    };
+  }
+
+  /// Returns the statements that create the tablespaces which hold a table.
+  List<String> createTablespaces(TableDefinition table) {
+    return new Tablespaces(catalog)
+        .all().stream()
+            .filter(one -> table.placement().holders().contains(one.number()))
+            .map(one -> create(one))
+            .toList();
   }
 
   /// Returns the COMMENT statements for a table and its columns.

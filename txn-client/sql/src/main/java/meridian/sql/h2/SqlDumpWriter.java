@@ -111,6 +111,7 @@ public final class SqlDumpWriter {
         .distinct()
         .forEach(schema -> statement(SchemaPrinter.create(schema)));
     types.forEach(type -> statement(SchemaPrinter.create(type)));
+    text.createTablespaces(table).forEach(this::statement);
     var routines = new RoutineCatalog(catalog);
     if (!routines.triggersOf(table.name()).isEmpty()
         || table.expressions().anyMatch(sql -> sql.contains(RoutineCatalog.CALL))) {
@@ -127,7 +128,7 @@ public final class SqlDumpWriter {
   /// Fails if a shard of a table was rebuilt after it was read. The dump could then have part of a
   /// lost transaction (rule N14).
   private void confirm(TableDefinition table) {
-    then.confirm(SqlKeyLayout.under(SqlKeyLayout.table(table.number())));
+    table.keys().all().forEach(then::confirm);
   }
 
   /// Writes a view after the views that it reads, which may have been created later.

@@ -7,14 +7,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.client.Snapshot;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.txn.Entry;
@@ -38,6 +43,7 @@ public final class TableCheck {
   private final Snapshot then;
   private final KvTable table;
   private final TableDefinition definition;
+  private final Tablespaces tablespaces;
   private final List<Problem> problems = new ArrayList<>();
   private final Map<String, Boolean> reproducible = new HashMap<>();
 
@@ -51,6 +57,7 @@ public final class TableCheck {
   /// @param engine an engine loaded with the snapshot's catalog
   public TableCheck(Engine engine, String name, Snapshot then) throws SQLException {
     this.then = then;
+    this.tablespaces = new Tablespaces(engine.catalog());
 
     this.table =
         engine
@@ -92,6 +99,7 @@ public final class TableCheck {
         }
       }
     }
+    checkCopies();
     for (String name : definition.unfinished()) {
       if (definition.indexNamed(name).isEmpty()) {
         problems.add(
@@ -101,6 +109,52 @@ public final class TableCheck {
       }
     }
     return problems.subList(0, Math.min(problems.size(), PROBLEMS_MAX));
+  }
+
+  private void checkCopies() {
+    if (!(definition.placement() instanceof Placement.Copies copies)) {
+      return;
+    }
+    for (long replica : copies.replicas()) {
+      String where = "copy in " + tablespaces.name(replica);
+      Stream.concat(
+              Stream.of(IndexDefinition.ROWS),
+              definition.indexes().stream().map(IndexDefinition::number))
+          .distinct()
+          .flatMap(index -> definition.keys().entries(index).stream())
+          .forEach(
+              range -> {
+                compare(range, replica, key -> new Problem(where, key + " is missing or differs"));
+                compare(
+                    SqlKeyLayout.in(replica, range),
+                    copies.primary(),
+                    key -> new Problem(where, key + " is not in the primary copy"));
+              });
+    }
+    for (long filling : copies.filling()) {
+      problems.add(
+          new Problem(
+              "copy in " + tablespaces.name(filling),
+              "is not filled: unless a session is copying it, repeat that statement, or set the present placement again"));
+    }
+  }
+
+  /// Requires each entry of a range to be in another tablespace too.
+  private void compare(KeyRange range, long other, Function<Key, Problem> otherwise) {
+    for (List<Entry> page : then.scan(range).pages()) {
+      if (problems.size() >= PROBLEMS_MAX) {
+        return;
+      }
+      lookUp(
+          page.stream()
+              .map(
+                  entry ->
+                      new Expected(
+                          SqlKeyLayout.in(other, entry.key()),
+                          Optional.of(entry.value()),
+                          otherwise.apply(entry.key())))
+              .toList());
+    }
   }
 
   /// Identifies the first row that violates a CHECK or a foreign key.

@@ -1,6 +1,8 @@
 package meridian.sql.h2;
 
 import java.util.Optional;
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.TableKeys;
 import org.h2.value.Value;
 
 /// The storage layout of a table: its number in the key space and the positions of its columns.
@@ -18,4 +20,9 @@ record TableStorageLayout(
     int indexesUsed,
     Value[] added,
     boolean isNew,
-    Optional<KvTable> source) {}
+    Optional<KvTable> source,
+    Placement placement) {
+  TableKeys keys() {
+    return new TableKeys(number, placement);
+  }
+}

@@ -93,8 +93,8 @@ sealed interface Violation {
         return Optional.of(index.duplicate(row));
       }
       for (Entry spare : spares) {
-        table.run().delete(spare.key());
-        table.run().put(key, spare.value());
+        table.copies().delete(spare.key());
+        table.copies().put(key, spare.value());
       }
       return Optional.empty();
     }

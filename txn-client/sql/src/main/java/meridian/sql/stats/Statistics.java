@@ -14,11 +14,12 @@ import meridian.client.MeridianException;
 import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
-import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableKeys;
 import meridian.txn.Entry;
 
 /// A session's access to statistics. All sessions of a cluster connection share one cache.
@@ -73,16 +74,17 @@ public final class Statistics {
   }
 
   /// Returns a table's statistics, after up to two reads of the nearest replica.
-  public TableStatistics of(long table) {
+  public TableStatistics of(TableKeys keys) {
+    long table = keys.table();
     Cached known = cache.tables.get(table);
     if (known != null && kv.now().isBefore(known.until())) {
       return known.statistics();
     }
     try {
       TableStatistics found =
-          kv.get(SqlKeyLayout.statistics(table), BRIEFLY)
+          kv.get(note(keys), BRIEFLY)
               .flatMap(TableStatistics::decode)
-              .orElseGet(() -> ofFirstPage(table));
+              .orElseGet(() -> ofFirstPage(keys));
       TableStatistics own = cached(table);
       if (own.at().isAfter(found.at()) && own.rows() >= Limits.PAGE_ROWS_MAX) {
         found = own; // a user who may only read cannot store them
@@ -91,7 +93,7 @@ public final class Statistics {
       // A partial scan must not replace what ANALYZE has found.
       if (found.at().plusMillis(STORED_MILLIS).isBefore(kv.now())
           && !(found.isComplete() && found.rows() > BACKGROUND_ROWS_MAX)) {
-        refresh(table);
+        refresh(keys);
       }
       return found;
     } catch (MeridianException unavailable) {
@@ -99,11 +101,11 @@ public final class Statistics {
     }
   }
 
-  private TableStatistics ofFirstPage(long table) {
+  private TableStatistics ofFirstPage(TableKeys keys) {
     var sample = new RowSample();
     boolean isComplete =
         read(
-            kv.scan(rows(table), BRIEFLY).limit(Limits.PAGE_ROWS_MAX),
+            kv.scan(rows(keys), BRIEFLY).limit(Limits.PAGE_ROWS_MAX),
             sample,
             Limits.PAGE_ROWS_MAX,
             FIRST_BYTES_MAX);
@@ -113,17 +115,19 @@ public final class Statistics {
   /// Refreshes statistics that a scan has shown to be far off.
   ///
   /// @param isAll whether the table has no other rows
-  public void observe(long table, long rows, boolean isAll) {
+  public void observe(TableKeys keys, long rows, boolean isAll) {
+    long table = keys.table();
     TableStatistics known = cached(table);
     boolean hasGrown = rows >= 2 * known.rows() + Limits.PAGE_ROWS_MAX;
     boolean hasShrunk = isAll && known.rows() >= 2 * rows + Limits.PAGE_ROWS_MAX;
     if (known.isComplete() && (hasGrown || hasShrunk)) {
       remember(table, new TableStatistics(rows, false, known.at(), known.columns()));
-      refresh(table);
+      refresh(keys);
     }
   }
 
-  private void refresh(long table) {
+  private void refresh(TableKeys keys) {
+    long table = keys.table();
     if (cache.refreshing.add(table)) {
       Thread.ofPlatform()
           .daemon()
@@ -132,7 +136,7 @@ public final class Statistics {
               () -> {
                 cache.scans.acquireUninterruptibly();
                 try {
-                  analyze(kv.newSession(), table, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);
+                  analyze(kv.newSession(), keys, BACKGROUND_ROWS_MAX, BACKGROUND_BYTES_MAX);
                 } catch (MeridianException failed) {
                   // The next attempt follows when the cached statistics expire.
                 } finally {
@@ -144,25 +148,25 @@ public final class Statistics {
   }
 
   /// Reads all committed rows of a table, and stores its statistics.
-  public void analyze(long table) {
-    analyze(kv, table, Long.MAX_VALUE, Long.MAX_VALUE);
+  public void analyze(TableKeys keys) {
+    analyze(kv, keys, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
-  private void analyze(Database session, long table, long rowsMax, long bytesMax) {
+  private void analyze(Database session, TableKeys keys, long rowsMax, long bytesMax) {
     var sample = new RowSample();
     TableStatistics found;
     try (Snapshot then = session.snapshot(Duration.ZERO)) {
-      found = sample.statistics(read(then.scan(rows(table)), sample, rowsMax, bytesMax), then.at());
+      found = sample.statistics(read(then.scan(rows(keys)), sample, rowsMax, bytesMax), then.at());
     }
-    remember(table, found);
+    remember(keys.table(), found);
     cache.version.incrementAndGet();
     session.transact(
         tx -> {
           // A small table may be about to grow, and its first page tells as much.
-          if (found.rows() < Limits.PAGE_ROWS_MAX || tx.get(SqlKeyLayout.stamp(table)).isEmpty()) {
-            tx.delete(SqlKeyLayout.statistics(table));
+          if (found.rows() < Limits.PAGE_ROWS_MAX || tx.get(keys.stamp()).isEmpty()) {
+            tx.delete(note(keys));
           } else {
-            tx.put(SqlKeyLayout.statistics(table), found.encode());
+            tx.put(note(keys), found.encode());
           }
         });
   }
@@ -191,7 +195,12 @@ public final class Statistics {
     return statistics;
   }
 
-  private static KeyRange rows(long table) {
-    return SqlKeyLayout.under(SqlKeyLayout.index(table, IndexDefinition.ROWS).unsafeBytes());
+  private static KeyRange rows(TableKeys keys) {
+    return keys.rows().getFirst();
+  }
+
+  /// Statistics contain values, so they stay with the rows.
+  private static Key note(TableKeys keys) {
+    return keys.primary(SqlKeyLayout.statistics(keys.table()));
   }
 }

@@ -100,6 +100,27 @@ public sealed interface Control extends Statement {
   /// DROP DATABASE.
   record DropDatabase(String name, boolean ifExists) implements OnDatabase {}
 
+  /// A statement that places data, in transactions of its own.
+  sealed interface OnPlacement extends Control {}
+
+  /// CREATE TABLESPACE.
+  ///
+  /// @param survive `none`, `node` or `region`
+  record CreateTablespace(String name, boolean ifNotExists, List<String> regions, String survive)
+      implements OnPlacement {}
+
+  /// DROP TABLESPACE.
+  record DropTablespace(String name, boolean ifExists) implements OnPlacement {}
+
+  /// ALTER TABLE ... SET TABLESPACE.
+  record SetTablespace(List<String> table, String tablespace) implements OnPlacement {}
+
+  /// ALTER TABLE ... SET (replicated).
+  record SetReplicated(List<String> table, boolean isReplicated) implements OnPlacement {}
+
+  /// SET of `meridian.home` or `default_tablespace`, in lower case; the value may be empty.
+  record SetPlacement(String name, String value) implements Control {}
+
   /// ALTER CATALOG UPGRADE.
   record UpgradeCatalog() implements Control {}
 

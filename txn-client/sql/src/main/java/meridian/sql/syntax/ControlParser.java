@@ -32,6 +32,12 @@ record ControlParser(Tokens in) {
     if (Set.of("CREATE", "ALTER", "DROP").contains(verb) && in.take("DATABASE")) {
       return Optional.of(new DatabaseParser(in).statement(verb));
     }
+    if (verb.equals("CREATE") && in.take("TABLESPACE")) {
+      return whole(PlacementParser.CREATE_USAGE, new PlacementParser(in)::create);
+    }
+    if (verb.equals("DROP") && in.take("TABLESPACE")) {
+      return whole("DROP TABLESPACE [IF EXISTS] name", new PlacementParser(in)::drop);
+    }
     return switch (verb) {
       case "BEGIN" -> Optional.of(begin());
       case "START" -> in.after("TRANSACTION", this::begin);
@@ -135,8 +141,13 @@ record ControlParser(Tokens in) {
       return Optional.empty();
     }
     String name = String.join(".", in.qualifiedName()).toLowerCase(Locale.ROOT);
-    if (!LOCK_SETTINGS.contains(name) || in.takeAny("TO", "=").isEmpty()) {
+    boolean isOfPlacement = name.equals("meridian.home") || name.equals("default_tablespace");
+    if (!(isOfPlacement || LOCK_SETTINGS.contains(name)) || in.takeAny("TO", "=").isEmpty()) {
       return Optional.empty();
+    }
+    if (isOfPlacement) {
+      return Optional.of(
+          new Control.SetPlacement(name, in.take("DEFAULT") ? "" : in.next().value()));
     }
     String value = in.is(Token.Category.STRING) ? in.next().value() : in.rest();
     return Optional.of(new Control.SetLocking(name, value.toLowerCase(Locale.ROOT)));
@@ -204,6 +215,10 @@ record ControlParser(Tokens in) {
     List<String> name = in.relation();
     if (kind.equals("SEQUENCE")) {
       return restart(name, Optional.empty());
+    }
+    Optional<Statement> move = new PlacementParser(in).move(name);
+    if (move.isPresent()) {
+      return move;
     }
     if (in.take("DROP", "EXPIRY", "POLICY")) {
       return Optional.of(new Statement.Expiry(name, Optional.empty()));

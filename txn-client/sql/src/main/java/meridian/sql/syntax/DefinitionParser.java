@@ -183,11 +183,16 @@ final class DefinitionParser {
     } else if (hasColumns) {
       new TableParser(in, queries.expressions(), out).elements();
     }
+    var placement = new PlacementParser(in);
     while (!in.isAtEnd() && !in.is("AS")) {
+      if (kind == ObjectKind.TABLE && placement.clause(out)) {
+        continue;
+      }
       UnsupportedFeatures.checkTableClause(in);
       if (in.is("WITH", "(")) {
         out.omitAny("WITH");
-        out.omit(out::storageParameters);
+        out.omit(
+            () -> out.storageParameters(() -> kind == ObjectKind.TABLE && placement.option(out)));
       } else if (!out.omitAny("WITHOUT OIDS")) {
         in.skip();
       }

@@ -44,6 +44,7 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
     if (in.take("WITH")) {
       out.storageParameters();
     }
+    new PlacementParser(in).clause(out);
     UnsupportedFeatures.checkTableClause(in);
     out.replaceAll(
         new Statement.Index(

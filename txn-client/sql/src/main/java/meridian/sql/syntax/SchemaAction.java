@@ -141,6 +141,15 @@ public sealed interface SchemaAction {
   /// ALTER CONSTRAINT.
   record AlterTiming(String constraint, ConstraintTiming timing) implements OnTiming {}
 
+  /// A clause that places a new table or index.
+  sealed interface OnPlacement extends SchemaAction {}
+
+  /// TABLESPACE, of the new table or index.
+  record InTablespace(String name) implements OnPlacement {}
+
+  /// The option `replicated`.
+  record Replicate() implements OnPlacement {}
+
   /// VALIDATE CONSTRAINT.
   record Validate(String constraint) implements SchemaAction {}
 

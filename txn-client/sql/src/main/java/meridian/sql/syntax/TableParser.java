@@ -58,6 +58,9 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   }
 
   private void action() {
+    if (in.is("SET", "TABLESPACE")) {
+      throw PlacementParser.alone().at(in.offset());
+    }
     in.refuse("ENABLE REPLICA", "there is no logical replication");
     in.refuse("ENABLE ALWAYS", "write ENABLE TRIGGER");
     switch (in.takeAny(
@@ -96,6 +99,9 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
 
   private void refuseFurtherActions() {
     for (; !in.isAtEnd() && (out.isForH2() || in.is(",")); in.skip()) {
+      if (in.is(",", "SET", "TABLESPACE")) {
+        throw PlacementParser.alone().at(in.offset());
+      }
       if (in.is(",") && (!out.isForH2() || in.peek(1).isAny(Set.of("ADD", "DROP", "ALTER")))) {
         throw SqlError.unsupported(
                 "this combination of actions in ALTER TABLE", "write one statement for each")

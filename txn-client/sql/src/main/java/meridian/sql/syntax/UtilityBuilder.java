@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -96,8 +97,16 @@ final class UtilityBuilder {
 
   /// Reads a list of storage parameters. Those that only tune PostgreSQL's files are accepted.
   void storageParameters() {
+    storageParameters(() -> false);
+  }
+
+  /// @param other reads a parameter that has an effect, and returns whether one came next
+  void storageParameters(BooleanSupplier other) {
     in.enclosedList(
         () -> {
+          if (other.getAsBoolean()) {
+            return "";
+          }
           int at = in.offset();
           String name = in.qualifiedName().getLast();
           if (!name.matches(

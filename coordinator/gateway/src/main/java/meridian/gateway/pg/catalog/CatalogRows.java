@@ -20,6 +20,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SearchPath;
@@ -88,6 +89,14 @@ final class CatalogRows {
         .forEach(
             schema ->
                 rows.add("pg_namespace").set("oid", oid(schema)).set("nspname", schema.name()));
+    for (Definition.Tablespace tablespace : catalog.all(Definition.Tablespace.class)) {
+      rows.add("pg_tablespace")
+          .set("oid", oid(tablespace))
+          .set("spcname", tablespace.name())
+          .set(
+              "spcoptions",
+              tablespace.options().entrySet().stream().map(Object::toString).toArray());
+    }
     extensions();
     catalog.all(Definition.EnumType.class).forEach(this::enumType);
     catalog.all(Definition.Domain.class).forEach(this::domain);
@@ -291,6 +300,13 @@ final class CatalogRows {
                     .filter(check -> !SchemaChangeGuards.isGuard(check.name()))
                     .count());
     rows.comment(relation, 0, table.comment());
+    switch (table.placement()) {
+      case Placement.Copies copies when copies.isReplicated() ->
+          relation.set("reloptions", new Object[] {"replicated=true"});
+      case Placement.Copies copies when copies.primary() != Placement.DEFAULT_TABLESPACE ->
+          relation.set("reltablespace", oid(catalog.get(copies.primary())));
+      case Placement.Copies copies -> {}
+    }
     if (MaterializedViews.hasQuery(catalog, table)) {
       relation
           .set("relkind", "m")

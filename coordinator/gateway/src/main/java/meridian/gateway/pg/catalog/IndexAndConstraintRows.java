@@ -143,6 +143,7 @@ record IndexAndConstraintRows(
     Row own =
         rows.relation(oid, relation.number("relnamespace"), name, "i", keys.size())
             .set("relam", rows.find("pg_am", "amname", method).oid())
+            .set("reltablespace", relation.number("reltablespace"))
             .definedAs(
                 Stream.concat(
                         Stream.of(

@@ -19,7 +19,7 @@ public final class PgCommandParser {
       Token.words("select with values table ( insert update delete merge");
   private static final Set<String> OBJECTS =
       Token.words(
-          "table index view sequence schema type domain extension function trigger database");
+          "table index view sequence schema type domain extension function trigger database tablespace");
 
   private PgCommandParser() {}
 

@@ -6,9 +6,9 @@ pg_user
   from pg_roles where rolcanlogin
 
 pg_tables
-  select nspname schemaname, relname tablename, pg_get_userbyid(relowner) tableowner, relhasindex hasindexes,
-    relhasrules hasrules, relhastriggers hastriggers, relrowsecurity rowsecurity
-  from pg_class join pg_namespace n on n.oid = relnamespace where relkind = 'r'
+  select nspname schemaname, relname tablename, pg_get_userbyid(relowner) tableowner, spcname as tablespace,
+    relhasindex hasindexes, relhasrules hasrules, relhastriggers hastriggers, relrowsecurity rowsecurity
+  from pg_class join pg_namespace n on n.oid = relnamespace left join pg_tablespace t on t.oid = reltablespace where relkind = 'r'
 
 pg_views
   select nspname schemaname, relname viewname, pg_get_userbyid(relowner) viewowner, pg_get_viewdef(c.oid) definition

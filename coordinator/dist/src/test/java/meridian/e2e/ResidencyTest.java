@@ -1,0 +1,316 @@
+package meridian.e2e;
+
+import static meridian.e2e.InProcessCommand.run;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.backup.cli.BackupCommand;
+import meridian.backup.cli.ChangesCommand;
+import meridian.backup.cli.RestoreCommand;
+import meridian.cli.admin.AdminCommand;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.ReadOptions;
+import meridian.dev.DevCluster;
+import meridian.directory.Policy;
+import meridian.harness.cluster.LocalCluster;
+import meridian.model.Key;
+import meridian.server.host.HostedNode;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.codec.TupleWriter;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests tablespaces on three servers with real files, one in each region.
+@Tag("slow")
+class ResidencyTest {
+  private static final String MARKER = "resident-value";
+  private static final String EU =
+      "create tablespace eu with (regions = 'belgium', survive = 'none')";
+
+  @TempDir private Path folder;
+
+  private static Connection connect(LocalCluster cluster, String login) throws SQLException {
+    return DriverManager.getConnection("jdbc:meridian://" + login + cluster.endpoints());
+  }
+
+  /// Returns the first column of the last statement's rows.
+  private static List<String> sql(Connection c, String... statements) throws SQLException {
+    var rows = new ArrayList<String>();
+    try (Statement statement = c.createStatement()) {
+      for (String text : statements) {
+        rows.clear();
+        if (statement.execute(text)) {
+          for (ResultSet result = statement.getResultSet(); result.next(); ) {
+            rows.add(result.getString(1));
+          }
+        }
+      }
+    }
+    return rows;
+  }
+
+  private static SQLException refusal(Connection c, String statement) {
+    return assertThrows(SQLException.class, () -> sql(c, statement));
+  }
+
+  private static String insert(int rows) {
+    return "insert into t(id, email, n) select x, '%s' || x, x from system_range(1, %d)"
+        .formatted(MARKER, rows);
+  }
+
+  /// Returns the regions whose servers have the marker in any file.
+  private static Set<String> regionsWithMarker(LocalCluster cluster) throws IOException {
+    var regions = new TreeSet<String>();
+    for (var member : cluster.control().members()) {
+      try (Stream<Path> files =
+          Files.walk(DevCluster.folder(cluster.control().plan().data(), member.id()))) {
+        for (Path file : files.filter(Files::isRegularFile).toList()) {
+          try {
+            if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(MARKER)) {
+              regions.add(member.region().name());
+            }
+          } catch (NoSuchFileException replaced) {
+            // Its contents are in another file.
+          }
+        }
+      }
+    }
+    return regions;
+  }
+
+  private static void split(LocalCluster cluster, int id) {
+    try (Database db = Meridian.connect(cluster.endpoints())) {
+      Key rows =
+          db.read(ReadOptions.STRICT, Catalog::read)
+              .table("t")
+              .orElseThrow()
+              .keys()
+              .rows()
+              .getFirst()
+              .start();
+      Key at = Key.wrap(new TupleWriter().raw(rows.unsafeBytes()).integer(id).toBytes());
+      var shard = cluster.control().nodes().getFirst().map().map().shardMap().owner(at).id();
+      run(
+          0,
+          new AdminCommand(),
+          "split",
+          shard,
+          "0x" + HexFormat.of().formatHex(at.unsafeBytes()),
+          "--at",
+          cluster.endpoints());
+    }
+  }
+
+  @Test
+  void noOtherRegionStoresAValue() throws Exception {
+    String backup = folder.resolve("backup").toString();
+    try (LocalCluster cluster = LocalCluster.start(folder.resolve("first"), 3);
+        Connection c = connect(cluster, "")) {
+      sql(
+          c,
+          EU,
+          "create table t(id int primary key, email text unique, n int) tablespace eu",
+          insert(1_100),
+          "analyze t",
+          "create index by_both on t(email, n)",
+          "alter table t alter column n type text using email",
+          "truncate t",
+          insert(1_100),
+          "analyze t");
+      split(cluster, 500);
+      sql(c, "update t set n = email where id between 490 and 510");
+      run(0, new BackupCommand(), "-c", cluster.endpoints(), "--to", backup);
+      run(
+          0,
+          new RestoreCommand(),
+          "-c",
+          cluster.endpoints(),
+          "--from",
+          backup,
+          "--table",
+          "t",
+          "--as",
+          "u");
+      assertEquals(List.of("1100"), sql(c, "select count(*) from u where email like 'resident%'"));
+      assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
+    }
+    try (LocalCluster cluster = LocalCluster.start(folder.resolve("second"), 3)) {
+      String said =
+          run(
+              73,
+              new RestoreCommand(),
+              "-c",
+              cluster.endpoints(),
+              "--from",
+              backup,
+              "--table",
+              "t");
+      assertTrue(said.contains("tablespace \"eu\" does not exist"), said);
+      said =
+          run(
+              73,
+              new RestoreCommand(),
+              "-c",
+              cluster.endpoints(),
+              "--from",
+              backup,
+              "--under",
+              "x/");
+      assertTrue(said.contains("would take rows out of tablespace eu"), said);
+      run(
+          0,
+          new RestoreCommand(),
+          "-c",
+          cluster.endpoints(),
+          "--from",
+          backup,
+          "--with",
+          "settings");
+      try (Connection c = connect(cluster, "")) {
+        assertEquals(List.of("7"), sql(c, "select id from t where email = '" + MARKER + "7'"));
+      }
+      assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
+    }
+    try (LocalCluster cluster = LocalCluster.start(folder.resolve("third"), 1)) {
+      String said = run(73, new RestoreCommand(), "-c", cluster.endpoints(), "--from", backup);
+      assertTrue(said.contains("cannot place tablespace eu, so no key was written"), said);
+      assertEquals(Set.of(), regionsWithMarker(cluster));
+      String prefix = said.replaceAll("(?s).*admin policy (\\w+)`.*", "$1");
+      run(0, new AdminCommand(), "policy", prefix, "--replicas", "1", "--at", cluster.endpoints());
+      run(0, new RestoreCommand(), "-c", cluster.endpoints(), "--from", backup);
+      assertEquals(Set.of("oregon"), regionsWithMarker(cluster));
+    }
+  }
+
+  @Test
+  void grantsFeedsAndExpiryFollowATable() throws Exception {
+    Path events = Files.createFile(folder.resolve("events"));
+    try (LocalCluster cluster = LocalCluster.start(folder.resolve("cluster"), 3)) {
+      HostedNode node = cluster.control().nodes().getFirst();
+      node.addUser("root", "first-secret", true, List.of());
+      node.addUser("ada", "second-secret", false, List.of());
+      String login = "root:first-secret@";
+      try (Connection root = connect(cluster, login)) {
+        assertTrue(
+            refusal(root, "create tablespace x with (regions = 'mars')")
+                .getMessage()
+                .contains("no server is in 'mars'"));
+        assertTrue(
+            refusal(root, "create tablespace x with (regions = 'belgium')")
+                .getMessage()
+                .contains("add servers"));
+        sql(
+            root,
+            EU,
+            "create table t(id int primary key, email text, n int, due timestamptz)",
+            "create table hidden(a int) tablespace eu",
+            "grant all on t to ada",
+            insert(3));
+        try (Connection ada = connect(cluster, "ada:second-secret@");
+            var _ =
+                new InProcessCommand(
+                    new ChangesCommand(),
+                    "-c",
+                    login + cluster.endpoints(),
+                    "--table=t",
+                    "--snapshot",
+                    "--follow",
+                    "--to",
+                    events)) {
+          Look.await("the snapshot", () -> operations(events).equals("rrr"));
+          int id = 0;
+          for (String move : List.of("tablespace eu", "(replicated)", "tablespace eu")) {
+            sql(root, "alter table t set " + move);
+            sql(ada, "set meridian.home = eu", "update t set n = -1 where id = " + ++id);
+            assertEquals(
+                List.of(String.valueOf(id)), sql(ada, "select count(*) from t where n < 0"));
+          }
+          assertEquals("42501", refusal(ada, "select * from hidden").getSQLState());
+          assertEquals(
+              "42501", refusal(ada, "alter table t set tablespace pg_default").getSQLState());
+          assertEquals("42501", refusal(ada, EU.replace(" eu ", " other ")).getSQLState());
+          sql(root, "create index on t(due)", "alter table t set expiry (due)");
+          sql(root, "update t set due = now() where id = 1");
+          Look.await("the expiry", () -> operations(events).endsWith("d"));
+          assertEquals("rrruuuud", operations(events));
+        }
+        sql(root, "drop table t, hidden", "drop tablespace eu");
+        Look.await("no policy", () -> policies(node).isEmpty());
+      }
+    }
+  }
+
+  @Test
+  void aCreatedDatabaseHasItsOwnTablespaces() throws Exception {
+    String backup = folder.resolve("backup").toString();
+    try (LocalCluster cluster = LocalCluster.start(folder.resolve("first"), 3);
+        Connection first = connect(cluster, "")) {
+      sql(first, "create database shop");
+      try (Connection c =
+          DriverManager.getConnection("jdbc:meridian://" + cluster.endpoints() + "/shop")) {
+        sql(
+            c,
+            EU,
+            "create table t(id int primary key, email text, n int) tablespace eu",
+            insert(3));
+        sql(c, "create table r(a int) with (replicated)", "insert into r values (1)");
+        run(0, new BackupCommand(), "-c", cluster.endpoints(), "--to", backup);
+        run(
+            0,
+            new RestoreCommand(),
+            "-c",
+            cluster.endpoints(),
+            "--from",
+            backup,
+            "--database",
+            "shop",
+            "--table",
+            "r",
+            "--as",
+            "s");
+        assertEquals(List.of("1"), sql(c, "set meridian.home = eu", "select a from s"));
+        assertEquals(List.of("s"), sql(c, "check table s"));
+      }
+      assertEquals("42704", refusal(first, "create table t(a int) tablespace eu").getSQLState());
+      assertEquals("2BP01", refusal(first, "drop database shop").getSQLState());
+      assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
+    }
+    try (LocalCluster cluster = LocalCluster.start(folder.resolve("second"), 3)) {
+      run(0, new RestoreCommand(), "-c", cluster.endpoints(), "--from", backup);
+      assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
+    }
+  }
+
+  private static String operations(Path events) throws IOException {
+    return Pattern.compile("\"op\":\"(.)")
+        .matcher(Files.readString(events))
+        .results()
+        .map(found -> found.group(1))
+        .collect(Collectors.joining());
+  }
+
+  private static List<Policy> policies(HostedNode node) {
+    return List.copyOf(node.map().map().wishes().policies().values());
+  }
+}

@@ -1,0 +1,118 @@
+package meridian.sql;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import meridian.client.ReadOptions;
+import meridian.model.KeyRange;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.Tablespaces;
+import meridian.sql.h2.SqlDumpWriter;
+import meridian.txn.Entry;
+
+/// An in-memory store with the tablespaces `eu` and `us`. Its coordinator is in the region of `us`,
+/// and a step of a schema change covers 4 keys.
+final class PlacedStore implements AutoCloseable {
+  /// Simulates a client crash: the SQL layer does not catch this error, so it undoes nothing.
+  static final class Death extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  interface Action {
+    void run() throws SQLException;
+  }
+
+  static final Action DIE =
+      () -> {
+        throw new Death();
+      };
+
+  final Local local = new Local(3);
+  private final List<Connection> connections = new ArrayList<>();
+
+  PlacedStore() throws SQLException {
+    Local.each(
+        connect(),
+        "create tablespace eu with (regions = 'belgium')",
+        "create tablespace us with (regions = 'oregon, iowa', survive = 'none')");
+  }
+
+  Connection connect() throws SQLException {
+    connections.add(local.connect());
+    connections.getLast().unwrap(SqlSession.class).upkeep().steps().setRows(4);
+    return connections.getLast();
+  }
+
+  Catalog catalog() {
+    return local.database().read(ReadOptions.STRICT, Catalog::read);
+  }
+
+  /// Returns the tablespaces in which a key or a value contains a text.
+  Set<String> holdersOf(String marker) {
+    var tablespaces = new Tablespaces(catalog());
+    var names = new TreeSet<String>();
+    for (Entry entry : local.database().scan(KeyRange.prefix(SqlKeyLayout.root())).list()) {
+      if (text(entry.key().unsafeBytes()).contains(marker)
+          || text(entry.value().unsafeBytes()).contains(marker)) {
+        names.add(tablespaces.name(SqlKeyLayout.tablespaceOf(entry.key())));
+      }
+    }
+    return names;
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  /// Runs a statement on a new connection, and an action at its nth report of progress.
+  ///
+  /// @return whether the statement has got that far
+  boolean during(String statement, int nth, Action action) throws SQLException {
+    var reports = new AtomicInteger();
+    Connection c = connect();
+    c.unwrap(SqlSession.class)
+        .upkeep()
+        .steps()
+        .onProgress(
+            progress -> {
+              try {
+                if (reports.incrementAndGet() == nth) {
+                  action.run();
+                }
+              } catch (SQLException failed) {
+                throw new AssertionError(failed);
+              }
+            });
+    try {
+      Local.each(c, statement);
+    } catch (Death expected) {
+      // The action has ended the statement.
+    }
+    return reports.get() >= nth;
+  }
+
+  static String dump(Connection c) throws SQLException {
+    var text = new StringWriter();
+    c.unwrap(SqlSession.class)
+        .upkeep()
+        .withSnapshot(
+            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(text)).all());
+    return text.toString();
+  }
+
+  @Override
+  public void close() throws SQLException {
+    for (Connection connection : connections) {
+      connection.close();
+    }
+    local.close();
+  }
+}
