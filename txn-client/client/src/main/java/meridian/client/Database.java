@@ -82,6 +82,11 @@ public final class Database implements AutoCloseable {
     return new Database(driver, memory, other, recording, true);
   }
 
+  /// Whether a request of this [#counting] view has waited for another region.
+  public boolean hasLeftRegion() {
+    return memory.hasLeftRegion();
+  }
+
   /// Returns the region of the coordinator that this connection prefers, once that has answered.
   public Optional<RegionId> region() {
     return driver.query(Session::region);

@@ -3,9 +3,9 @@ package meridian.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
-import meridian.client.ReadTransaction;
 import meridian.client.Result;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
@@ -13,6 +13,7 @@ import meridian.client.Work;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.h2.lock.LockPolicy;
 
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
 /// a conflict. The client validates the reads of a failed statement too, so an error caused by
@@ -94,29 +95,35 @@ final class AutocommitExecutor {
     return plan.isOneRequest() && !locking.isReadCommitted()
         ? confirmed(
             kv.<T, SQLException>execute(
-                ReadOptions.STRICT, tx -> runLocking(tx, Optional.empty(), plan, work, cost)),
+                ReadOptions.STRICT,
+                tx ->
+                    runner.runLocking(tx, Optional.empty(), plan, work, cost, policy(plan, true))),
             cost)
         : transact(plan, work, cost);
   }
 
-  private <T> T runLocking(
-      ReadTransaction tx,
-      Optional<Transaction> writer,
-      ClassifiedStatement plan,
-      SqlSession.Work<T> work,
-      StatementStats cost)
-      throws SQLException {
-    return runner.runLocking(
-        tx, writer, plan, work, cost, locking.policy(locking.isReadCommitted(), true));
+  /// READ COMMITTED pays a round trip for each dependent read and for its locks. Across regions, a
+  /// statement therefore first runs as a serializable one, which needs only its commit. Leaders
+  /// refuse that if another transaction has locked a written row, and the retry waits (rule L11).
+  private LockPolicy policy(ClassifiedStatement plan, boolean isFirstAttempt) {
+    boolean isOptimistic =
+        isFirstAttempt
+            && kv.hasLeftRegion()
+            && !plan.isOneRequest()
+            && !plan.mayLockRows()
+            && locking.timeout().isZero();
+    return locking.policy(locking.isReadCommitted() && !isOptimistic, true);
   }
 
   private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
+    var isFirst = new AtomicBoolean(true);
     var body =
         new TimedBody<T>(
             tx -> {
               engine.deferred().begin();
-              T result = runLocking(tx, Optional.of(tx), plan, work, cost);
+              LockPolicy policy = policy(plan, isFirst.getAndSet(false));
+              T result = runner.runLocking(tx, Optional.of(tx), plan, work, cost, policy);
               runner.checkDeferred(tx, true);
               if (plan.kind() != ClassifiedStatement.Kind.QUERY) {
                 engine.advisoryLocks().fence(tx);

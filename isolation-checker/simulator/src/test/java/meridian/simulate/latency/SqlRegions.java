@@ -48,6 +48,7 @@ import meridian.simulate.kernel.Trace;
 import meridian.simulate.kernel.World;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.SharedSequences;
 import meridian.txn.ClientMessage;
 import meridian.txn.Session;
 import meridian.txn.SessionConfig;
@@ -167,13 +168,27 @@ final class SqlRegions {
 
   /// Runs statements on a region's connection.
   Cost run(String region, String... statements) throws SQLException {
+    start(region, statements);
+    return await(region);
+  }
+
+  void start(String region, String... statements) {
     Application application = applications.get(NAMES.indexOf(region));
     application.next = List.of(statements);
     application.cost = Optional.empty();
     application.failure = Optional.empty();
+  }
+
+  boolean isRunning(String region) {
+    Application application = applications.get(NAMES.indexOf(region));
+    return application.cost.isEmpty() && application.failure.isEmpty();
+  }
+
+  Cost await(String region) throws SQLException {
+    Application application = applications.get(NAMES.indexOf(region));
     long limit = world.nowMicros() + 120 * SECONDS;
-    while (application.cost.isEmpty() && application.failure.isEmpty()) {
-      assertTrue(world.nowMicros() < limit, "still running " + List.of(statements));
+    while (isRunning(region)) {
+      assertTrue(world.nowMicros() < limit, "still running in " + region);
       pause(1_000);
     }
     if (application.failure.isPresent()) {
@@ -240,6 +255,7 @@ final class SqlRegions {
       if (connection.isEmpty()) {
         Database database = Meridian.over(thread, Options.defaults());
         connection = Optional.of(MeridianDriver.connect(database));
+        connection.get().unwrap(SqlSession.class).shareSequences(SharedSequences.of(database));
       }
       return connection.get();
     }

@@ -138,6 +138,34 @@ class SqlRoundTripsTest {
   }
 
   @Test
+  void aStatementThatTriesWithoutLocksStillWaitsForTheirHolder() throws SQLException {
+    String increment = "update users set spent = spent + 1 where email = 'user1'";
+    regions.run("belgium", "set meridian.read_committed = on", increment);
+    regions.run(
+        "taiwan",
+        "set meridian.read_committed = on",
+        "begin",
+        "select * from users where id = 1 for update");
+    regions.start("belgium", increment);
+    regions.pause(15 * SqlRegions.ROUND_TRIP_MICROS);
+    assertTrue(regions.isRunning("belgium"));
+    regions.run("taiwan", "update users set spent = 10 * spent where id = 1", "commit");
+    regions.await("belgium");
+    // The replica in Taiwan has not heard of that commit yet.
+    assertEquals(
+        List.of("11"),
+        regions.run("taiwan", "select spent from users where email = 'user1'").rows());
+  }
+
+  @Test
+  void anIdleSequenceAddsNoRoundTrip() throws SQLException, InterruptedException {
+    String insert = "insert into invoices default values";
+    regions.run("belgium", "create table invoices(id bigserial primary key)", insert);
+    Thread.sleep(1_100); // a block's age is measured in real time
+    assertEquals(1, regions.run("belgium", insert).elapsed());
+  }
+
+  @Test
   void explainAnalyzeNamesTheCauses() throws SQLException {
     regions.run(
         "taiwan", "select * from users where id = 400", "select * from orders where id = 1");

@@ -70,8 +70,11 @@ public final class SharedSequences {
       checkedNanos = System.nanoTime();
     }
 
-    synchronized long nextSize(long most) {
-      size = Math.clamp(isTrusted() ? 2 * size : size / 2, 1, Math.min(most, BLOCK_MAX));
+    /// An idle sequence gets smaller blocks, and so smaller gaps, unless each costs a wide-area
+    /// round trip.
+    synchronized long nextSize(long most, boolean isDistant) {
+      long wanted = isTrusted() ? 2 * size : isDistant ? size : size / 2;
+      size = Math.clamp(wanted, 1, Math.min(most, BLOCK_MAX));
       return size;
     }
 
@@ -115,7 +118,8 @@ public final class SharedSequences {
       if (end.isEmpty()
           && block.has(count)
           && kv.<Boolean>reading(
-              ReadOptions.STRICT,
+              // A lagging replica delays the news of a change, which is cheaper than a round trip.
+              kv.hasLeftRegion() ? ReadOptions.NEAREST : ReadOptions.STRICT,
               tx -> tx.getEntry(counter).filter(block::isLastReservation).isPresent())) {
         block.trust();
         end = block.take(count);
@@ -124,7 +128,7 @@ public final class SharedSequences {
           block,
           end.orElseGet(
               () -> {
-                long size = Math.max(count, block.nextSize(blockMax));
+                long size = Math.max(count, block.nextSize(blockMax, kv.hasLeftRegion()));
                 long to = kv.add(counter, size);
                 return block.refillAndTake(to - size, to, count, kv.seen());
               }));
