@@ -3,6 +3,9 @@ package meridian.gateway.pg;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.h2.value.Value;
 
 /// Inserts the rows of one COPY in batches. Either all batches belong to the current transaction,
@@ -10,9 +13,16 @@ import org.h2.value.Value;
 final class CopyLoader {
   private static final int ROWS_MAX = 5_000;
   private static final int BYTES_MAX = 4 << 20;
+
+  /// For fewer rows, planning a long INSERT costs more than it saves.
+  private static final int GROUPED_ROWS_MIN = 1_000;
+
+  private static final int GROUP_VALUES_MAX = 200;
   private static final String TOO_LARGE = "54000";
 
+  /// The statement up to VALUES.
   private final String insert;
+
   private final Planner planner;
   private final TransactionBlock transaction;
   private final StatementCanceller canceller;
@@ -83,9 +93,7 @@ final class CopyLoader {
           rows,
           transaction.run(
               new ExecutableStatement(
-                  () -> planner.batch(insert, rows),
-                  ExecutableStatement.Effect.CHANGES_ROWS,
-                  batchBytes),
+                  () -> insert(rows), ExecutableStatement.Effect.CHANGES_ROWS, batchBytes),
               false));
     } catch (SQLException failure) {
       throw TOO_LARGE.equals(failure.getSQLState())
@@ -97,6 +105,29 @@ final class CopyLoader {
     }
   }
 
+  /// Inserts rows atomically. If they are many, each execution of INSERT takes an equal group.
+  private Result insert(List<List<Value>> rows) throws SQLException {
+    int columns = rows.getFirst().size();
+    int size = rows.size() < GROUPED_ROWS_MIN ? 1 : Math.max(1, GROUP_VALUES_MAX / columns);
+    while (rows.size() % size != 0) {
+      size--;
+    }
+    var groups = new ArrayList<List<Value>>();
+    for (int from = 0; from < rows.size(); from += size) {
+      var values = new ArrayList<Value>(size * columns);
+      rows.subList(from, from + size).forEach(values::addAll);
+      groups.add(values);
+    }
+    var text = new StringJoiner(", ", insert + " values ", "");
+    for (int row = 0; row < size; row++) {
+      text.add(
+          IntStream.rangeClosed(row * columns + 1, (row + 1) * columns)
+              .mapToObj(number -> "$" + number)
+              .collect(Collectors.joining(", ", "(", ")")));
+    }
+    return planner.batch(text.toString(), groups);
+  }
+
   private void count(List<List<Value>> rows, Result batchResult) {
     inserted += rows.size();
     skipped += rows.size() - Long.parseLong(batchResult.tag(0));
@@ -104,7 +135,7 @@ final class CopyLoader {
 
   private void commit(List<List<Value>> rows) throws SQLException {
     try {
-      count(rows, planner.batch(insert, rows));
+      count(rows, insert(rows));
       canceller.restartTimeout();
     } catch (SQLException failure) {
       if (!TOO_LARGE.equals(failure.getSQLState()) || rows.size() == 1) {

@@ -11,7 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.gateway.pg.command.Command;
@@ -60,17 +59,9 @@ record CopyProtocol(
     if (settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
       throw new SQLException("cannot execute COPY FROM in a read-only transaction", "25006");
     }
-    String insert =
-        "insert into %s(%s) overriding system value values (%s)"
-            .formatted(
-                table,
-                list,
-                IntStream.rangeClosed(1, names.size())
-                    .mapToObj(number -> "$" + number)
-                    .collect(Collectors.joining(", ")));
     var loader =
         new CopyLoader(
-            insert,
+            "insert into %s(%s) overriding system value".formatted(table, list),
             planner,
             transaction,
             canceller,

@@ -34,7 +34,7 @@ class PreparedCostTest {
       client.ask("create table account(id int primary key, balance int)");
       client.ask("insert into account values (1, 7)");
       long plain = bytesPerExecution(client, "plain", SELECT);
-      assertTrue(plain > 1_000 && plain < 23_000, plain + " bytes");
+      assertTrue(plain > 1_000 && plain < 22_000, plain + " bytes");
       // The parentheses add tokens, but nothing to the plan.
       String padded = SELECT.replace("$1", "(".repeat(100) + "$1" + ")".repeat(100));
       long more = bytesPerExecution(client, "padded", padded) - plain;

@@ -503,6 +503,10 @@ final class KvTable extends TableBase {
     if (isListingDependencies) {
       return; // an expression of this table references the table itself
     }
+    if (engine.run().isPresent() && !engine.isDefining()) {
+      dependencies.add(this); // H2 asks at each execution, only to find its own kind of tables
+      return;
+    }
     var all = new HashSet<DbObject>();
     isListingDependencies = true;
     try {

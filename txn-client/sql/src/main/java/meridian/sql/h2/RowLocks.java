@@ -69,6 +69,7 @@ public final class RowLocks implements AutoCloseable {
 
   private boolean readsSnapshots;
   private Set<Key> needed = Set.of();
+  private boolean hasRun;
   private boolean hasSucceeded;
 
   public RowLocks(Engine engine, ReadTransaction tx, LockPolicy policy) {
@@ -119,7 +120,8 @@ public final class RowLocks implements AutoCloseable {
   // --- during a run ---
 
   RunFootprint beginRun() {
-    footprint = new RunFootprint();
+    footprint = hasRun ? new RunFootprint() : footprint;
+    hasRun = true;
     footprint.knownTargets.addAll(knownTargets);
     return footprint;
   }

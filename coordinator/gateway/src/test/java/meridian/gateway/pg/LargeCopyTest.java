@@ -1,0 +1,122 @@
+package meridian.gateway.pg;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.rows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.sun.management.ThreadMXBean;
+import java.io.IOException;
+import java.io.StringReader;
+import java.lang.management.ManagementFactory;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.gateway.access.CallerConnectionPool;
+import meridian.sql.Local;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+
+/// COPY of so many rows that each execution of its INSERT takes a group of them.
+@Tag("slow")
+class LargeCopyTest {
+
+  private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+  private final Local store = new Local(1_000);
+  private final AtomicLong sessionThread = new AtomicLong();
+  private final TestGateway gateway =
+      new TestGateway(
+          new CallerConnectionPool(
+              (_, _) -> {
+                sessionThread.set(Thread.currentThread().threadId());
+                return store.database();
+              }));
+  private final Connection client = gateway.connect();
+
+  LargeCopyTest() throws IOException, SQLException {}
+
+  @AfterEach
+  void close() throws SQLException {
+    client.close();
+    gateway.close();
+  }
+
+  @Test
+  void aPieceCostsOneReadAndOneCommitAndARowAllocatesLittle() throws Exception {
+    each(
+        client,
+        "set meridian.copy = pieces",
+        "create table account(id int primary key, branch int, balance int, filler char(84))");
+    copy("account", 1, 5_000, id -> id + "\t1\t0\t");
+    store.resetRequests();
+    long before = THREADS.getThreadAllocatedBytes(sessionThread.get());
+    copy("account", 5_001, 25_000, id -> id + "\t1\t0\t");
+    long bytes = (THREADS.getThreadAllocatedBytes(sessionThread.get()) - before) / 20_000;
+    assertEquals("5 read, 4 commit", store.requests()); // the first read checks the schema
+    assertTrue(bytes < 4_400, bytes + " bytes");
+  }
+
+  /// 1,009 is a prime, so those rows are inserted one by one.
+  @ParameterizedTest
+  @ValueSource(ints = {1_009, 1_200})
+  void groupsDoNotChangeWhatTriggersDefaultsAndTypesDo(int count) throws Exception {
+    each(
+        client,
+        "create type mood as enum ('sad', 'ok')",
+        """
+        create table t(id int primary key, m mood, j jsonb, a int[], at timestamptz, d numeric,
+          number serial, previous int)""",
+        """
+        create function early() returns trigger language plpgsql as $$ begin
+          if new.id % 100 = 0 then return null; end if;
+          new.previous := (select id from t where id = new.id - 1);
+          return new;
+        end $$""",
+        "create trigger early before insert on t for each row execute function early()",
+        "set time zone 'UTC'");
+    long copied =
+        copy(
+            "t(id, m, j, a, at, d)",
+            1,
+            count,
+            id ->
+                id % 2 == 1
+                    ? id + "\t\\N".repeat(5)
+                    : id + "\tok\t{\"a\":1}\t{1,2}\t2020-01-01 00:00+01\t1." + id);
+    assertEquals(count - count / 100, copied);
+    assertEquals(
+        "7 null null null null null 7 6;"
+            + "998 ok {\"a\": 1} {1,2} 2019-12-31 23:00:00+00 1.998 998 997",
+        rows(client, "select id, m, j, a, at, d, number, previous from t where id in (7, 998)"));
+  }
+
+  @Test
+  void aFailedPieceNamesItsRowsAndKeepsTheEarlierOnes() throws SQLException {
+    each(client, "set meridian.copy = pieces", "create table t(id int primary key)");
+    SQLException duplicate =
+        assertThrows(
+            SQLException.class, () -> copy("t", 1, 15_000, id -> "" + (id == 7_000 ? 6_999 : id)));
+    assertEquals("23505", duplicate.getSQLState());
+    assertTrue(duplicate.getMessage().contains("rows 5001 to 10000"), duplicate.getMessage());
+    assertEquals("5000", rows(client, "select count(*) from t"));
+  }
+
+  private long copy(String target, int first, int last, IntFunction<String> row)
+      throws SQLException, IOException {
+    String data =
+        IntStream.rangeClosed(first, last).mapToObj(row).collect(Collectors.joining("\n"));
+    return client
+        .unwrap(PGConnection.class)
+        .getCopyAPI()
+        .copyIn("copy " + target + " from stdin", new StringReader(data));
+  }
+}
