@@ -532,11 +532,13 @@ public final class TxnBuffer {
 
   private static <T> Map<Key, T> within(NavigableMap<Key, T> map, KeyRange range) {
     if (map.isEmpty()) {
-      return Map.of();
+      return Collections.emptySortedMap();
     }
     if (range.isPoint()) { // the most frequent case, which needs no views of the tree
       T only = map.get(range.start());
-      return only == null ? Map.of() : Map.of(range.start(), only);
+      return only == null
+          ? Collections.emptySortedMap()
+          : Collections.singletonMap(range.start(), only);
     }
     NavigableMap<Key, T> tail = map.tailMap(range.start(), true);
     return range.end().isPresent() ? tail.headMap(range.end().get(), false) : tail;

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.h2.function.DateFunctions;
-import meridian.sql.h2.function.DecimalChecks;
+import meridian.sql.h2.function.DecimalMath;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.h2.internals.H2Internals;
@@ -71,7 +71,7 @@ public final class TextCoercion {
       return arrayOfColumn(value, element, column, session);
     }
     if (DataType.isNumericType(type.getValueType())) {
-      return DecimalChecks.checked(value);
+      return DecimalMath.inRange(value);
     }
     if (!DataType.isCharacterStringType(value.getValueType())) {
       return value;

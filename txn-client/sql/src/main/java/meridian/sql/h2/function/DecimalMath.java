@@ -4,11 +4,16 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.function.Function;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.types.NumberRange;
 import org.h2.message.DbException;
+import org.h2.value.DataType;
+import org.h2.value.Value;
+import org.h2.value.ValueDecfloat;
 
 /// Powers and logarithms of NUMERIC. A result has at least 16 significant digits, and at least the
 /// decimal places of its operand.
-final class DecimalMath {
+public final class DecimalMath {
   private static final int SIGNIFICANT = 16;
   private static final int GUARD_DIGITS = 15;
 
@@ -16,6 +21,20 @@ final class DecimalMath {
   private static final int DIGITS_MAX = 1_000;
 
   private DecimalMath() {}
+
+  /// Returns a value, unless it is a decimal or a text beyond the [NumberRange].
+  public static Value inRange(Value value) {
+    try {
+      if (value instanceof ValueDecfloat number && number.isFinite()) {
+        NumberRange.check(number.getBigDecimal());
+      } else if (DataType.isCharacterStringType(value.getValueType())) {
+        NumberRange.check(value.getString());
+      }
+      return value;
+    } catch (SqlError beyond) {
+      throw DbException.fromUser(beyond.state(), beyond.getMessage());
+    }
+  }
 
   static BigDecimal sqrt(BigDecimal x) {
     if (x.signum() < 0) {

@@ -23,7 +23,7 @@ final class NumberLibrary {
     strict("float-", in -> finite(in, in.get(0).getDouble() - in.get(1).getDouble()));
     strict("float*", in -> finite(in, in.get(0).getDouble() * in.get(1).getDouble()));
     strict("float/", in -> finite(in, in.get(0).getDouble() / divisor(in.get(1)).getDouble()));
-    strict("in_range", in -> DecimalChecks.checked(in.get(0)));
+    strict("in_range", in -> DecimalMath.inRange(in.get(0)));
     strict("float_to_whole", in -> FloatConversions.toWhole(in.get(0)));
     strict("float_to_real", in -> FloatConversions.toReal(in.get(0)));
     strict(

@@ -1,20 +1,19 @@
-package meridian.sql.h2.function;
+package meridian.sql.h2.correct;
 
 import java.lang.reflect.Field;
 import java.util.List;
+import meridian.sql.h2.function.DecimalMath;
+import meridian.sql.h2.function.Functions;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.MappedExpression;
-import meridian.sql.syntax.SqlError;
 import meridian.sql.types.NumberRange;
 import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.Operation1_2;
 import org.h2.expression.Operation2;
 import org.h2.expression.function.CastSpecification;
-import org.h2.message.DbException;
 import org.h2.value.DataType;
 import org.h2.value.Value;
-import org.h2.value.ValueDecfloat;
 
 /// Keeps the operands of a plan's decimal arithmetic and casts within the [NumberRange].
 public final class DecimalChecks {
@@ -53,20 +52,7 @@ public final class DecimalChecks {
         operand.getType(),
         value -> {
           Functions.checkCancelled(); // H2 itself checks only every 128 rows
-          return checked(value);
+          return DecimalMath.inRange(value);
         });
-  }
-
-  public static Value checked(Value value) {
-    try {
-      if (value instanceof ValueDecfloat number && number.isFinite()) {
-        NumberRange.check(number.getBigDecimal());
-      } else if (DataType.isCharacterStringType(value.getValueType())) {
-        NumberRange.check(value.getString());
-      }
-      return value;
-    } catch (SqlError beyond) {
-      throw DbException.fromUser(beyond.state(), beyond.getMessage());
-    }
   }
 }
