@@ -481,11 +481,7 @@ public final class ReadHandler {
   private void take(
       PendingShardRead ask, CoordinatorMessage.ReadReply reply, Now now, Effects out) {
     asked.remove(reply.id());
-    if (!ask.isSnapshot()) {
-      // Only now is it clear that these replicas were at fault. All refuse keys that are migrating,
-      // and the nearest must remain the first choice for other keys (rule S17).
-      ask.refusedBy.forEach(node -> router.refused(reply.shard(), node, now.monotonicMicros()));
-    }
+    avoidRefusers(ask, now);
     if (reply.turns().waitedMicros() > 0) {
       turnWaits++;
       turnWaitedMicros += reply.turns().waitedMicros();
@@ -496,6 +492,16 @@ public final class ReadHandler {
     }
     ask.fetch.take(ask.question, reply);
     advance(ask.fetch, now, out);
+  }
+
+  /// Counts a read's refusals against their replicas, once it has been answered or has expired.
+  /// Doing so earlier would send other keys' reads far away during a migration, since all replicas
+  /// briefly refuse the keys that move (rule S17).
+  private void avoidRefusers(PendingShardRead ask, Now now) {
+    if (!ask.isSnapshot()) {
+      ShardId shard = ask.question.shard().id();
+      ask.refusedBy.forEach(node -> router.refused(shard, node, now.monotonicMicros()));
+    }
   }
 
   public void on(LeaderlessMessage.QuorumReadReply m, NodeId from, Now now, Effects out) {
@@ -706,9 +712,12 @@ public final class ReadHandler {
   }
 
   private void giveUp(InFlightRead fetch, Now now, Effects out) {
-    asked.values().stream()
-        .filter(open -> open.fetch == fetch)
-        .forEach(open -> silent.probe(open.question.shard().id(), open.to, now, out));
+    for (PendingShardRead open : asked.values()) {
+      if (open.fetch == fetch) {
+        silent.probe(open.question.shard().id(), open.to, now, out);
+        avoidRefusers(open, now);
+      }
+    }
     asked.values().removeIf(other -> other.fetch == fetch);
     String why =
         "no replica that could answer was reached in time: "

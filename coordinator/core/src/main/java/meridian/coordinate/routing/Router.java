@@ -268,8 +268,8 @@ public final class Router {
     return proximity.roundTrip(node).orElse(0) / 2;
   }
 
-  /// The replicas of a shard, the nearest first, then those that were slow lately, and last those
-  /// that are down.
+  /// The replicas of a shard, the nearest first. Those that were slow lately, have refused a read,
+  /// are silent or are down come last, in that order.
   public List<NodeId> nearest(ShardId shard, long nowMicros) {
     List<NodeId> near = byDistance.computeIfAbsent(shard, this::byDistance);
     Map<NodeId, Long> refused =
@@ -280,11 +280,11 @@ public final class Router {
     }
     List<NodeId> order = new ArrayList<>(near);
     order.sort(Comparator.comparing(node -> slowUntilMicros.getOrDefault(node, 0L) > nowMicros));
-    order.sort(Comparator.comparing(node -> silentUntilMicros.getOrDefault(node, 0L) > nowMicros));
     if (hasRefusals) {
       refused.values().removeIf(until -> until <= nowMicros);
       order.sort(Comparator.comparing(refused::containsKey));
     }
+    order.sort(Comparator.comparing(node -> silentUntilMicros.getOrDefault(node, 0L) > nowMicros));
     order.sort(Comparator.comparing(this::isDown));
     return order;
   }

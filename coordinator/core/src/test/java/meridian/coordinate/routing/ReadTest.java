@@ -336,6 +336,32 @@ class ReadTest {
     assertEquals(nearest, firstAskedFor("d"));
   }
 
+  /// S17: otherwise every read whose timeout allows only one round trip would fail.
+  @Test
+  void aRefusalAlsoCountsIfTheReadExpires() {
+    NodeId nearest = firstAskedFor("b");
+    List<Reading.Range> ranges = List.of(range("b", "c", 0, false));
+    fixture.from(CLIENT, new ClientMessage.Read(1, ranges, Reading.Mode.NEAREST, 100_000));
+    var request = (ParticipantMessage.ReadRequest) requests().getFirst().message();
+    fixture.from(nearest, new CoordinatorMessage.ReadRefused(LOW, request.id(), "not yet"));
+    fixture.pass(40_000);
+    Effects.Send retry = requests().getFirst();
+    fixture.pass(80_000);
+    assertEquals(1, fixture.takeOne(ClientMessage.Refused.class).id());
+    reply(retry, false);
+
+    assertEquals(retry.to(), firstAskedFor("b"));
+  }
+
+  /// S17: a follower that has refused one damaged key can still confirm a leader's ballot.
+  @Test
+  void aSilentReplicaRanksBehindOneThatHasRefused() {
+    Router router = new Router(LAYOUT, new java.util.TreeMap<>());
+    router.silent(A, 100);
+    router.refused(LOW, B, 0);
+    assertEquals(List.of(C, B, A), router.nearest(LOW, 50));
+  }
+
   private NodeId firstAskedFor(String key) {
     List<Reading.Range> ranges = List.of(range(key, key + "~", 0, false));
     fixture.from(CLIENT, new ClientMessage.Read(2, ranges, Reading.Mode.NEAREST, 3_000_000));
