@@ -7,6 +7,7 @@ import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Now;
 import meridian.paxos.Replica;
@@ -202,11 +203,17 @@ final class StateSynchronizer {
         && shardState().barrier().configuration() == newest.number()
         && newest.isMember(receiving)
         && repairer.isUnrepairable(damaged)
-        && !Loops.any(
-            owner.unapplied(),
-            entry ->
-                entry.command() instanceof Command.Configure
-                    || entry.command() instanceof Command.Remap);
+        && !Loops.any(owner.unapplied(), entry -> changesMembersOrKeys(entry.command()));
+  }
+
+  /// A migration's plan or withdrawal changes neither. It must not prevent a gap, since it may not
+  /// be chosen until the receiver has caught up.
+  private boolean changesMembersOrKeys(Command command) {
+    return command instanceof Command.Configure
+        || (command instanceof Command.Remap(ShardMap map)
+            && map.find(owner.id())
+                .filter(next -> next.range().equals(owner.shard().range()))
+                .isEmpty());
   }
 
   /// Declares a gap, and answers the requests, that have waited for a flush.

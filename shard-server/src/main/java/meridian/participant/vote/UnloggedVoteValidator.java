@@ -23,7 +23,10 @@ public record UnloggedVoteValidator(
   ///
   /// @throws meridian.storage.CorruptRecord if a stored version is damaged
   public boolean allows(TxnPart part) {
-    return !isKnown(part.txn())
+    // This check reads no table, so damage cannot keep a lagging elector's old vote from being
+    // dismissed. That would prevent every election that needs this elector.
+    return part.ts().isAfter(tail.closedTimestamp())
+        && !isKnown(part.txn())
         && part.programs().stream().noneMatch(program -> tail.isOver(program.txn()))
         && !part.isolation().isSnapshot()
         && part.deletedRanges().isEmpty()
@@ -55,7 +58,7 @@ public record UnloggedVoteValidator(
     if (reads.complaint().isPresent()) {
       return Timestamp.MAX;
     }
-    Timestamp floor = Timestamp.max(reads.above(), tail.closedTimestamp());
+    Timestamp floor = reads.above();
     for (Write write : part.writes()) {
       floor = Timestamp.max(floor, floors.at(write.key()));
       floor = Timestamp.max(floor, shardState.floorAt(write.key()));

@@ -1,5 +1,6 @@
 package meridian.participant.recovery;
 
+import meridian.shard.Tuning;
 import static meridian.participant.LeaderFixture.COORDINATOR;
 import static meridian.participant.LeaderFixture.OTHER_PEER;
 import static meridian.participant.LeaderFixture.PEER;
@@ -181,6 +182,19 @@ class FastPathRecoveryTest {
     assertEquals(prepared.ts().next(), fixture.ts(prepared.txn()));
     assertEquals(1, fixture.about(prepared.txn()).size());
     assertFalse(fixture.isPrepared(refused.txn()));
+  }
+
+  /// M32: an elector that has lagged still holds old votes, and may be needed for a majority.
+  @Test
+  void aVoteBelowTheClosedTimestampIsDismissedDespiteDamagedOutcomes() {
+    TxnPart part = fixture.part(fixture.txn(), List.of(), put("a", "1"));
+    fixture.written("b", "1"); // A flushed outcome with a later id makes lookups read the disk.
+    fixture.pass(2 * Tuning.DEFAULT.flushMicros());
+    Ballot ballot = fixture.follow(PEER, TWO);
+    fixture.accept(ballot, new Command.ClosedTimestamp(part.ts()));
+    fixture.damageOutcomes();
+    fixture.leadAgain(OTHER_PEER, ballot, votes(ballot, part));
+    assertEquals(List.of(), fixture.about(part.txn()));
   }
 
   /// At most one of two conflicting transactions was chosen. Preparing both would violate their

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import meridian.codec.MessageCodec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Key;
@@ -31,6 +32,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
+import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
@@ -276,12 +278,41 @@ class GapTest {
   void theKeysDoNotMigrate() {
     damage(7);
     continueWithoutB();
-    var plan = new Migrations.Plan(SHARD, new ShardId(2), KeyRange.from(key(3)), List.of(A, B, C));
-    ShardMap map = fixture.machines.get(A).replica().group().map().planning(plan);
-    var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
-    List.of(A, C).forEach(node -> fixture.step(node, mapped));
+    planSplit();
     fixture.run(10_000_000, A, C);
     assertEquals(KeyRange.ALL, fixture.machines.get(A).replica().shard().range());
+  }
+
+  /// Only C can accept the plan's entry, and only after its transfer.
+  @Test
+  void aLoggedPlanDoesNotPreventAGap() {
+    damage(7);
+    planSplit();
+    continueWithoutB();
+    assertEquals(Optional.of(2), size(C, 8));
+  }
+
+  /// Once the handoff is chosen, B would discard the only intact copy.
+  @Test
+  void aLoggedHandoffPreventsAGap() {
+    damage(7);
+    var a = fixture.machines.get(A);
+    var out = new Effects();
+    a.replica().replica().propose(new Command.Remap(mapWithSplit().ceded(Timestamp.ZERO)), out);
+    a.log.commit(out.writes());
+    fixture.run(30_000_000, A, C);
+    assertEquals(List.of(), a.state.gaps(SHARD));
+  }
+
+  private ShardMap mapWithSplit() {
+    var plan = new Migrations.Plan(SHARD, new ShardId(2), KeyRange.from(key(3)), List.of(A, B, C));
+    return fixture.machines.get(A).replica().group().map().planning(plan);
+  }
+
+  private void planSplit() {
+    ShardMap map = mapWithSplit();
+    var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
+    List.of(A, C).forEach(node -> fixture.step(node, mapped));
   }
 
   @Test

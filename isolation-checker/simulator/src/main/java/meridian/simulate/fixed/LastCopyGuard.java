@@ -8,7 +8,8 @@ import meridian.shard.ShardReplica;
 import meridian.simulate.kernel.Fault;
 
 /// Keeps a damaged log on one server and a damaged table on another from destroying all copies of a
-/// chosen entry. They can do so only while a third replica lacks it. No protocol survives that.
+/// chosen entry. They can do so only while a third replica lacks it. The shard would continue with
+/// a gap that never heals (rule M32), but a run must end without damage.
 final class LastCopyGuard implements Predicate<Fault> {
   private final FixedCluster cluster;
 
