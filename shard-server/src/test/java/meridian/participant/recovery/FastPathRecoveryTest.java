@@ -1,6 +1,5 @@
 package meridian.participant.recovery;
 
-import meridian.shard.Tuning;
 import static meridian.participant.LeaderFixture.COORDINATOR;
 import static meridian.participant.LeaderFixture.OTHER_PEER;
 import static meridian.participant.LeaderFixture.PEER;
@@ -23,6 +22,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.participant.LeaderFixture;
 import meridian.participant.group.Settings;
+import meridian.shard.Tuning;
 import meridian.simulate.kernel.ExhaustiveChoices;
 import org.junit.jupiter.api.Test;
 
