@@ -119,6 +119,12 @@ final class MergeQueue {
     return begun;
   }
 
+  /// Ends all jobs, as a restart would. A job that lacks space would otherwise keep its runs for
+  /// ever from the collection of later deletions, which alone can free some (rule M34).
+  void abandonJobs() {
+    jobs.clear();
+  }
+
   /// Records a committed step of a job.
   ///
   /// @param keptBytes the size of the garbage that the step has kept

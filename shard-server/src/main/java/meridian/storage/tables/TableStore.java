@@ -241,6 +241,7 @@ public class TableStore extends TableReader implements StateStore {
     Optional<Merge.Written> written = merge.written.filter(step -> !isOvertaken(merge, step));
     if (merge.lacksSpace) {
       files.shrinkReserve(0);
+      queue(id).abandonJobs();
     }
     if (written.isEmpty()) {
       files.delete(merge.file);

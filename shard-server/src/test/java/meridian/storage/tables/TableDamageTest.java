@@ -233,6 +233,26 @@ class TableDamageTest {
     assertTrue(disk.freeBytes() > KEYS / 2 * 500, disk.freeBytes() + " bytes are free");
   }
 
+  /// The runs overlap, so their merge uses up the reserve before it can delete a file.
+  @Test
+  void aMergeThatLacksSpaceDoesNotDelayTheCollectionOfLaterDeletions() {
+    MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    disk.configure(new TableOptions(4_096, 32_000, 1.0 / 3), () -> false);
+    TableStore store = disk.openState();
+    for (int run = 0; run < 3; run++) {
+      store.flush(versions(run + 1, run, 3, Optional.of(Value.wrap(new byte[750]))));
+    }
+    disk.fillUp();
+    for (int next = 4; next < 7; next++) {
+      store.flush(new StateFlush(SHARD, List.of(), List.of(), List.of(), Samples.tables(next, 3)));
+    }
+    store.flush(versions(7, 1, Optional.empty()));
+    for (int next = 8; next < 11; next++) {
+      store.flush(new StateFlush(SHARD, List.of(), List.of(), List.of(), Samples.tables(next, 7)));
+    }
+    assertEquals(0, store.usage().runsMax());
+  }
+
   /// The reserve grows only every few seconds, and only while twice the difference is free.
   @Test
   void aReserveBelowItsFullSizeStillLetsDeletionsThrough() {
@@ -253,8 +273,12 @@ class TableDamageTest {
   }
 
   private static StateFlush versions(long slot, int keyStep, Optional<Value> value) {
+    return versions(slot, 0, keyStep, value);
+  }
+
+  private static StateFlush versions(long slot, int firstKey, int keyStep, Optional<Value> value) {
     List<SnapshotRow> rows = new ArrayList<>();
-    for (int number = 0; number < KEYS; number += keyStep) {
+    for (int number = firstKey; number < KEYS; number += keyStep) {
       rows.add(
           new SnapshotRow(key(number), List.of(new Version(new Timestamp(slot), slot, value))));
     }
