@@ -149,7 +149,8 @@ public final class Coordinator implements Node {
             rule,
             commitWait,
             activity,
-            failover);
+            failover,
+            isFederated);
   }
 
   public void giveHints(LeaderHintSource source) {

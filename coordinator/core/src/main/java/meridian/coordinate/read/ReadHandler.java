@@ -122,6 +122,7 @@ public final class ReadHandler {
   private final AdaptiveRetryTimeout lateness;
   private final ReplicaProber silent;
   private final Failover failover;
+  private final boolean isFederated;
   private final LargeReplyTracker largeReplies = new LargeReplyTracker();
   private final NavigableMap<Long, PendingShardRead> asked = new TreeMap<>();
 
@@ -147,7 +148,9 @@ public final class ReadHandler {
       ClockRule rule,
       CommitWait commitWait,
       IdleDetector activity,
-      Failover failover) {
+      Failover failover,
+      boolean isFederated) {
+    this.isFederated = isFederated;
     this.lockPoints =
         new MultiShardStrictReads(self, hlc, router, canvass, collector, limits, commitWait);
     this.self = self;
@@ -575,8 +578,9 @@ public final class ReadHandler {
     }
     ask.damaged.add(from);
     ShardId shard = ask.question.shard().id();
-    // The servers' own readers of the directory expect only failures that they can retry.
-    boolean mayFail = !shard.equals(ShardId.DIRECTORY);
+    // The servers' own readers of the directory expect only failures that they can retry. In a
+    // federation the only known replica is this server's, which the other members can repair.
+    boolean mayFail = !shard.equals(ShardId.DIRECTORY) && !isFederated;
     boolean isEverywhere = ask.damaged.containsAll(router.replicas(shard));
     boolean isStranded = mayFail && isUnrepairable && !isEverywhere;
     long waitedMicros = now.monotonicMicros() - ask.damagedSinceMicros;

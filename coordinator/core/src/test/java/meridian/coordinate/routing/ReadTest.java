@@ -362,6 +362,33 @@ class ReadTest {
     assertEquals(List.of(C, B, A), router.nearest(LOW, 50));
   }
 
+  /// M33: a federated coordinator cannot know that no other member has an intact copy.
+  @Test
+  void damageOnAllKnownReplicasIsPermanentExceptInAFederation() {
+    assertEquals(ClientMessage.Code.INVALID_ARGUMENT, afterLastingDamage(fixture));
+    assertEquals(
+        ClientMessage.Code.UNAVAILABLE, afterLastingDamage(CoordinatorFixture.federated()));
+  }
+
+  private static ClientMessage.Code afterLastingDamage(CoordinatorFixture coordinator) {
+    List<Reading.Range> ranges = List.of(range("b", "c", 0, false));
+    coordinator.from(CLIENT, new ClientMessage.Read(1, ranges, Reading.Mode.NEAREST, 10_000_000));
+    for (int step = 0; step < 100; step++) {
+      List<Effects.Send> sent = List.copyOf(coordinator.sent);
+      coordinator.sent.clear();
+      for (Effects.Send send : sent) {
+        if (send.message() instanceof ClientMessage.Refused refusal) {
+          return refusal.code();
+        } else if (send.message() instanceof ParticipantMessage.ReadRequest request) {
+          String why = CoordinatorMessage.ReadRefused.DAMAGED;
+          coordinator.from(send.to(), new CoordinatorMessage.ReadRefused(LOW, request.id(), why));
+        }
+      }
+      coordinator.pass(100_000);
+    }
+    throw new AssertionError("the read is not refused");
+  }
+
   private NodeId firstAskedFor(String key) {
     List<Reading.Range> ranges = List.of(range(key, key + "~", 0, false));
     fixture.from(CLIENT, new ClientMessage.Read(2, ranges, Reading.Mode.NEAREST, 3_000_000));
