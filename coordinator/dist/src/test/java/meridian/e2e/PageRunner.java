@@ -62,6 +62,11 @@ final class PageRunner {
     return free.getFirst();
   }
 
+  /// Replaces a port number in the manual with that of a process which has chosen its own.
+  void usePort(int printed, int actual) {
+    ports.put(printed, actual);
+  }
+
   String onFreePorts(String text) throws IOException {
     StringBuilder result = new StringBuilder();
     Matcher printed = PORT.matcher(text);

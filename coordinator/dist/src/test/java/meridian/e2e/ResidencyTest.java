@@ -275,7 +275,22 @@ class ResidencyTest {
             "create table t(id int primary key, email text, n int) tablespace eu",
             insert(3));
         sql(c, "create table r(a int) with (replicated)", "insert into r values (1)");
+        sql(
+            c,
+            "create table p(home text primary key, email text) with (tablespace_column = 'home')",
+            "create index on p(email)",
+            "insert into p values ('eu', '" + MARKER + "'), ('pg_default', '')");
         run(0, new BackupCommand(), "-c", cluster.endpoints(), "--to", backup);
+        run(
+            0,
+            new RestoreCommand(),
+            "-c",
+            cluster.endpoints(),
+            "--from",
+            backup,
+            "--database=shop",
+            "--table=p",
+            "--as=q");
         run(
             0,
             new RestoreCommand(),
@@ -291,6 +306,8 @@ class ResidencyTest {
             "s");
         assertEquals(List.of("1"), sql(c, "set meridian.home = eu", "select a from s"));
         assertEquals(List.of("s"), sql(c, "check table s"));
+        assertEquals(List.of("eu", "pg_default"), sql(c, "select home from q order by home"));
+        assertEquals(List.of("q"), sql(c, "check table q"));
       }
       assertEquals("42704", refusal(first, "create table t(a int) tablespace eu").getSQLState());
       assertEquals("2BP01", refusal(first, "drop database shop").getSQLState());

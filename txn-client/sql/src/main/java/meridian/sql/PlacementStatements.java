@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
@@ -16,6 +16,7 @@ import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.Definition.Tablespace;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.TableKeys;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.h2.Engine;
 import meridian.sql.syntax.Control;
@@ -68,6 +69,12 @@ record PlacementStatements(Database kv, Engine engine) {
     if (table.isMaterializedView()) {
       throw new SQLException("a materialized view cannot be placed: use a table", "0A000");
     }
+    if (table.placement() instanceof Placement.ByColumn) {
+      throw new SQLException(
+          "the rows of %s are placed by a column: update that, or copy them to a new table"
+              .formatted(stored),
+          "0A000");
+    }
     new TableMover(kv, engine, table.number(), target).run();
     reload();
     new DroppedDataSweeper(kv, engine).sweep(before);
@@ -96,10 +103,10 @@ record PlacementStatements(Database kv, Engine engine) {
       }
     }
     redefine(
-        stored ->
+        (tx, stored) ->
             stored.definitions().get(tablespace.number()) instanceof Tablespace now
                     && now.state() != Tablespace.State.DROPPING
-                ? stored.with(now.in(Tablespace.State.READY))
+                ? withAllHomes(stored.with(now.in(Tablespace.State.READY)))
                 : fail("55006", "another session has dropped tablespace " + tablespace.name()));
     for (TableDefinition table : reload().all(TableDefinition.class)) {
       if (table.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
@@ -176,20 +183,29 @@ record PlacementStatements(Database kv, Engine engine) {
     long number = tablespace.number();
     asAdministrator(() -> check(tablespace.policy().removal()));
     redefine(
-        stored ->
+        (tx, stored) ->
             stored.definitions().containsKey(number)
-                ? stored
-                    .mapTables(table -> without(table, tablespace))
-                    .with(tablespace.in(Tablespace.State.DROPPING))
+                ? withAllHomes(
+                    stored
+                        .mapTables(table -> without(tx, table, tablespace))
+                        .with(tablespace.in(Tablespace.State.DROPPING)))
                 : stored);
     // Without the policy, keys that are left could move to any region.
     new DroppedDataSweeper(kv, engine).sweepAll();
     asAdministrator(() -> kv.metadata().place(tablespace.policy().removal()));
-    redefine(stored -> stored.without(List.of(number)));
+    redefine((tx, stored) -> stored.without(List.of(number)));
     reload();
   }
 
-  private static TableDefinition without(TableDefinition table, Tablespace tablespace) {
+  /// Lets the tables that are placed by a column use exactly the tablespaces that are ready.
+  private static Catalog withAllHomes(Catalog catalog) {
+    Placement all = new Tablespaces(catalog).byColumn();
+    return catalog.mapTables(
+        table -> table.placement() instanceof Placement.ByColumn ? table.placed(all) : table);
+  }
+
+  private static TableDefinition without(
+      Transaction tx, TableDefinition table, Tablespace tablespace) {
     long number = tablespace.number();
     if (!table.placement().holders().contains(number)) {
       return table;
@@ -202,19 +218,25 @@ record PlacementStatements(Database kv, Engine engine) {
                   true,
                   copies.replicas().stream().filter(one -> one != number).toList(),
                   copies.filling().stream().filter(one -> one != number).toList()));
-      case Placement.Copies copies ->
+      case Placement.ByColumn byColumn when hasNoRows(tx, table, number) -> table;
+      case Placement other ->
           throw new SqlError(
               "2BP01",
-              "tablespace %s holds table %s: move or drop that first"
+              "tablespace %s holds table %s: move them, or drop the table"
                   .formatted(tablespace.name(), table.name()));
     };
   }
 
-  private void redefine(UnaryOperator<Catalog> change) {
+  private static boolean hasNoRows(Transaction tx, TableDefinition table, long tablespace) {
+    var part = new TableKeys(table.number(), Placement.Copies.in(tablespace));
+    return tx.scan(part.rows().getFirst()).limit(1).list().isEmpty();
+  }
+
+  private void redefine(BiFunction<Transaction, Catalog, Catalog> change) {
     kv.transact(
         tx -> {
           Catalog stored = engine.databaseId().catalog(tx);
-          Catalog edited = change.apply(stored);
+          Catalog edited = change.apply(tx, stored);
           if (!edited.equals(stored)) {
             stored.nextVersion(edited).write(tx, stored);
           }

@@ -16,6 +16,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.h2.SqlDumpWriter;
+import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
 
 /// An in-memory store with the tablespaces `eu` and `us`. Its coordinator is in the region of `us`,
@@ -97,6 +98,29 @@ final class PlacedStore implements AutoCloseable {
       // The action has ended the statement.
     }
     return reports.get() >= nth;
+  }
+
+  /// Returns the tablespaces of the keys that a statement reads.
+  Set<String> read(Connection c, String statement) throws SQLException {
+    var tablespaces = new Tablespaces(catalog());
+    var names = new TreeSet<String>();
+    local
+        .transport()
+        .lose(
+            0,
+            request -> {
+              if (request instanceof ClientMessage.Read read) {
+                read.ranges().stream()
+                    .map(range -> range.keys().start())
+                    .filter(key -> SqlKeyLayout.tableOf(key).isPresent())
+                    .forEach(key -> names.add(tablespaces.name(SqlKeyLayout.tablespaceOf(key))));
+              }
+              return false;
+            },
+            reply -> false);
+    Local.each(c, statement);
+    local.transport().lose(0, request -> false, reply -> false);
+    return names;
   }
 
   static String dump(Connection c) throws SQLException {

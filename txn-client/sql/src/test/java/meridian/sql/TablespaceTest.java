@@ -24,7 +24,6 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
-import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -213,30 +212,6 @@ class TablespaceTest {
     assertEquals(Set.of("asia", "pg_default"), store.holdersOf("late"));
   }
 
-  /// Returns the tablespaces of the keys that a statement reads.
-  private Set<String> read(String statement) throws SQLException {
-    var tablespaces = new Tablespaces(store.catalog());
-    var names = new TreeSet<String>();
-    store
-        .local
-        .transport()
-        .lose(
-            0,
-            request -> {
-              if (request instanceof ClientMessage.Read read) {
-                read.ranges().stream()
-                    .map(range -> range.keys().start())
-                    .filter(key -> SqlKeyLayout.tableOf(key).isPresent())
-                    .forEach(key -> names.add(tablespaces.name(SqlKeyLayout.tablespaceOf(key))));
-              }
-              return false;
-            },
-            reply -> false);
-    each(c, statement);
-    store.local.transport().lose(0, request -> false, reply -> false);
-    return names;
-  }
-
   @Test
   void aReplicatedTableIsReadAtHomeAndLockedInItsPrimaryCopy() throws SQLException {
     each(
@@ -246,11 +221,11 @@ class TablespaceTest {
         "create table child(id int primary key, t int references t on delete cascade) tablespace us",
         "insert into child values (1, 1)",
         "select * from t where email = 'secret3'");
-    assertEquals(Set.of("us"), read("select * from t where email = 'secret2'"));
-    assertEquals(Set.of("us"), read("insert into child values (2, 2)"));
+    assertEquals(Set.of("us"), store.read(c, "select * from t where email = 'secret2'"));
+    assertEquals(Set.of("us"), store.read(c, "insert into child values (2, 2)"));
     assertEquals("23506", state(c, "insert into child values (3, 99)"));
     each(c, "set meridian.home = eu");
-    assertEquals(Set.of("eu"), read("select * from t where email = 'secret2'"));
+    assertEquals(Set.of("eu"), store.read(c, "select * from t where email = 'secret2'"));
     each(c, "begin", "delete from t where id = 1", "update t set n = 0 where id = 2");
     assertEquals("2 0;3 3", rows(c, "select id, n from t where id < 4"));
     each(c, "commit");

@@ -82,10 +82,13 @@ public final class SqlWorkload implements Workload {
           "create index by_host on app.job(host)",
           "create unique index one_open on app.job(lower(name)) where state < 'done'",
           "create unique index if not exists by_abs on register(abs(alias)) where v is not null",
+          "create table if not exists guest(home text default meridian_home(), id int, n int default 0, parent int default 0 references parent, primary key(home, id), unique(id) using index tablespace pg_default) with (tablespace_column = 'home')",
           "create table if not exists tally(id int primary key, n int default 0)",
           "create index if not exists by_tally on tally(n)",
           "insert into tally(id) select x from system_range(1, 14) on conflict do nothing",
-          "insert into parent values (0, 0) on conflict do nothing");
+          "insert into parent values (0, 0) on conflict do nothing",
+          "insert into guest(id) select x from system_range(1, %d) on conflict do nothing"
+              .formatted(PARENTS));
 
   private static final List<String> READS =
       List.of(
@@ -102,6 +105,7 @@ public final class SqlWorkload implements Workload {
           "insert into child(parent, n) values (%d, %d)",
           "update child set n = n + 1, parent = %d where parent = %d",
           "delete from child where parent = %d and n <= %d",
+          "update guest set home = meridian_home() where id in (%d, %d)",
           "insert into app.job(id, name) values (%d, 'Job' || %d) on conflict (lower(name)) where state < 'done' do update set tags = array[excluded.name, null]",
           "update app.job set state = 'done', host = ('0:0::' || id)::inet, price = %d / -4.0 where lower(name) = 'job%d' and state < 'done'",
           "delete from app.job where id = %d or price = %d / -4.0",
@@ -125,6 +129,7 @@ public final class SqlWorkload implements Workload {
           "alter table child alter column n type numeric(12, 1)",
           "alter table child alter column n type int",
           "reindex table register",
+          "reindex table guest",
           "create index if not exists by_upper on register(upper(v)) where k > 5",
           "drop index if exists by_upper",
           "create index if not exists by_tags on app.job using gin(tags)",
@@ -208,6 +213,9 @@ public final class SqlWorkload implements Workload {
     if (chance.percent(2)) {
       return incrementInPieces();
     }
+    if (chance.percent(10)) {
+      return chance.flip() ? countGuests() : atReadCommitted(countGuests());
+    }
     if (chance.percent(30)) {
       return chance.flip()
           ? change(chance)
@@ -216,6 +224,17 @@ public final class SqlWorkload implements Workload {
     return chance.flip()
         ? step(chance)
         : together(List.of(step(chance), step(chance), step(chance)));
+  }
+
+  /// Moves a row to the session's home. A query must find each row in exactly one tablespace.
+  private Sql countGuests() {
+    return sql -> {
+      sql.execute("update guest set home = meridian_home() where id = " + (1 + values++ % PARENTS));
+      List<String> ids = sql.execute("select id from guest where n = 0");
+      if (ids.size() != PARENTS || Set.copyOf(ids).size() != PARENTS) {
+        faults.add("a query of rows that move between tablespaces has found " + ids);
+      }
+    };
   }
 
   private Sql countingSteps(Sql script) {
@@ -349,6 +368,7 @@ public final class SqlWorkload implements Workload {
         check("register"),
         check("child"),
         check("tally"),
+        check("guest"),
         check("room"),
         check("meter"),
         checkTallies(),

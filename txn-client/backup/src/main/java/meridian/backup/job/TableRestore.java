@@ -85,11 +85,16 @@ public final class TableRestore {
       var copied = new ArrayList<Long>();
       var target = new TableKeys(number, table.placementIn(before));
       for (int index : table.indexes()) {
-        var mapping =
-            new KeyMapping(
-                source.table().keys().entries(index).getFirst().start(),
-                target.entries(index).getFirst().start());
-        copied.add(new RestoreRun(database, state, mapping, err).runWith(writer(number, epoch)));
+        Key from = SqlKeyLayout.index(source.table().number(), index);
+        Key to = SqlKeyLayout.index(number, index);
+        long keys = 0;
+        for (var part : table.partsIn(before).entrySet()) {
+          var mapping =
+              new KeyMapping(
+                  SqlKeyLayout.in(part.getKey(), from), SqlKeyLayout.in(part.getValue(), to));
+          keys += new RestoreRun(database, state, mapping, err).runWith(writer(number, epoch));
+        }
+        copied.add(keys);
       }
       boolean isCopy = !name.equalsIgnoreCase(source.table().name());
       Catalog current = database.read(ReadOptions.STRICT, id::catalog);
@@ -267,6 +272,7 @@ public final class TableRestore {
                           .formatted(name, type.name()));
             });
     try (var engine = new RowDecoder()) {
+      var _ = table.partsIn(stored);
       Catalog next = table.addTo(stored, number);
       engine.install(next);
       return next;

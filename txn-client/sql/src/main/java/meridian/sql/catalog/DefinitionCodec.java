@@ -3,7 +3,10 @@ package meridian.sql.catalog;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -41,6 +44,7 @@ final class DefinitionCodec {
   private static final int TABLESPACE = 11;
 
   private static final int COPIES = 1;
+  private static final int BY_COLUMN = 2;
 
   private static final int NOTHING = 0;
   private static final int DEFAULT = 1;
@@ -170,6 +174,11 @@ final class DefinitionCodec {
         writeAll(out, copies.replicas(), out::integer);
         writeAll(out, copies.filling(), out::integer);
       }
+      case Placement.ByColumn(SortedMap<String, Long> homes) ->
+          writeAll(
+              out.integer(BY_COLUMN),
+              List.copyOf(homes.entrySet()),
+              home -> out.text(home.getKey()).integer(home.getValue()));
     }
   }
 
@@ -179,6 +188,12 @@ final class DefinitionCodec {
       case COPIES ->
           new Placement.Copies(
               in.integer(), in.bool(), readAll(in, in::integer), readAll(in, in::integer));
+      case BY_COLUMN -> {
+        var homes = new TreeMap<String, Long>();
+        readAll(in, () -> Map.entry(in.text(), in.integer()))
+            .forEach(home -> homes.put(home.getKey(), home.getValue()));
+        yield new Placement.ByColumn(homes);
+      }
       default -> throw new IllegalArgumentException("unknown kind of placement: " + kind);
     };
   }

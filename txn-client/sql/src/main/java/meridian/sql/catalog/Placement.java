@@ -1,6 +1,10 @@
 package meridian.sql.catalog;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Where a table's keys are. Each number is that of a [Definition.Tablespace], or
@@ -21,6 +25,44 @@ public sealed interface Placement {
 
   default boolean isDefault() {
     return equals(inDefault());
+  }
+
+  /// Each row is in the tablespace that the first column of its primary key names, and so are its
+  /// index entries, except those of [global][#isGlobal] indexes.
+  ///
+  /// @param homes the tablespaces by name, including `pg_default`
+  record ByColumn(SortedMap<String, Long> homes) implements Placement {
+    public ByColumn {
+      homes = Collections.unmodifiableSortedMap(new TreeMap<>(homes));
+    }
+
+    @Override
+    public long primary() {
+      return DEFAULT_TABLESPACE;
+    }
+
+    @Override
+    public List<Long> holders() {
+      return homes.values().stream().sorted().toList();
+    }
+
+    /// Returns the column that names a row's tablespace, unless the table lacks its primary key.
+    public static Optional<ColumnDefinition> column(TableDefinition table) {
+      return table.index(IndexDefinition.ROWS).map(key -> table.columnAt(key.places().getFirst()));
+    }
+
+    public static String keyRequirement(String table) {
+      return "the rows of %s are placed by a column: it must be a text, and the first of the primary key"
+          .formatted(table);
+    }
+
+    /// Whether an index is in `pg_default`, because it is unique across the tablespaces.
+    public static boolean isGlobal(TableDefinition table, IndexDefinition index) {
+      return table.placement() instanceof ByColumn
+          && index.kind() != IndexDefinition.Kind.PLAIN
+          && (index.computed().isPresent()
+              || column(table).orElseThrow().place() != index.places().getFirst());
+    }
   }
 
   /// Each holder has the whole table, and each commit writes to all (rule C27).

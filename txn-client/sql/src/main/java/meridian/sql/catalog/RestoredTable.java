@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
@@ -144,7 +146,25 @@ public final class RestoredTable {
               copies.isReplicated(),
               List.of(),
               List.of());
+      case Placement.ByColumn byColumn -> new Tablespaces(target).byColumn();
     };
+  }
+
+  /// Returns the tablespace to which the keys in each of the table's parts are copied.
+  ///
+  /// @throws meridian.sql.syntax.SqlError if the target lacks one
+  public SortedMap<Long, Long> partsIn(Catalog target) {
+    var parts = new TreeMap<Long, Long>();
+    for (long part : table.keys().parts()) {
+      String saved = new Tablespaces(source).name(part);
+      long live = new Tablespaces(target).number(saved);
+      // A row's column has the name in its exact spelling.
+      if (!new Tablespaces(target).name(live).equals(saved)) {
+        throw Tablespaces.unknown(saved);
+      }
+      parts.put(part, live);
+    }
+    return parts;
   }
 
   private List<Definition.UserType> types() {

@@ -31,9 +31,20 @@ public record TableKeys(long table, Placement placement) {
         .toList();
   }
 
-  /// Returns the ranges that have each entry of an index once, in key order.
+  /// Returns the tablespaces that together have each row once.
+  public List<Long> parts() {
+    return switch (placement) {
+      case Placement.Copies copies -> List.of(copies.primary());
+      case Placement.ByColumn byColumn -> byColumn.holders();
+    };
+  }
+
+  /// Returns the ranges that together have each entry of an index once.
   public List<KeyRange> entries(int index) {
-    return List.of(SqlKeyLayout.under(primary(SqlKeyLayout.index(table, index)).unsafeBytes()));
+    return parts().stream()
+        .map(part -> SqlKeyLayout.in(part, SqlKeyLayout.index(table, index)))
+        .map(prefix -> SqlKeyLayout.under(prefix.unsafeBytes()))
+        .toList();
   }
 
   public List<KeyRange> rows() {
@@ -47,6 +58,6 @@ public record TableKeys(long table, Placement placement) {
 
   /// Returns the tablespaces to which every write to the primary one is repeated.
   public List<Long> mirrors() {
-    return placement.holders().stream().skip(1).toList();
+    return placement.holders().stream().filter(one -> !parts().contains(one)).toList();
   }
 }

@@ -1,7 +1,9 @@
 package meridian.sql.catalog;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Definition.Tablespace;
 import meridian.sql.syntax.SqlError;
@@ -52,6 +54,13 @@ public record Tablespaces(Catalog catalog) {
     return Placement.Copies.replicatedIn(ready().stream().map(Tablespace::number).toList());
   }
 
+  /// Returns the placement of a table whose rows may be in any tablespace.
+  public Placement.ByColumn byColumn() {
+    var homes = new TreeMap<>(Map.of(Tablespace.DEFAULT_NAME, Placement.DEFAULT_TABLESPACE));
+    ready().forEach(one -> homes.put(one.name(), one.number()));
+    return new Placement.ByColumn(homes);
+  }
+
   /// Says where a table lives.
   public String describe(TableDefinition table) {
     return switch (table.placement()) {
@@ -59,6 +68,8 @@ public record Tablespaces(Catalog catalog) {
           (copies.isReplicated() ? "replicated in " : "")
               + names(copies.complete())
               + (copies.filling().isEmpty() ? "" : "; copying to " + names(copies.filling()));
+      case Placement.ByColumn byColumn ->
+          "by column " + Placement.ByColumn.column(table).orElseThrow().name();
     };
   }
 

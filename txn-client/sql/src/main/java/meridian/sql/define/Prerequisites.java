@@ -83,6 +83,7 @@ final class Prerequisites {
       case SchemaAction.OnSequence other -> Stream.empty();
       case SchemaAction.OnTiming other -> Stream.empty();
       case SchemaAction.OnPlacement other -> Stream.empty();
+      case SchemaAction.PlaceIndex other -> Stream.empty();
       case SchemaAction.RenameColumn other -> Stream.empty();
       case SchemaAction.Expect other -> Stream.empty();
       case SchemaAction.DropTable other -> Stream.empty();

@@ -11,6 +11,7 @@ import java.util.Set;
 import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.sql.catalog.SqlKeyLayout;
 
 /// Collects the keys that a speculative run of a statement assumes to be absent: those of its new
 /// rows and unique index entries.
@@ -49,7 +50,7 @@ final class AssumedAbsentKeys {
       Collections.sort(keys);
       int from = 0;
       for (int to = 1; to <= keys.size(); to++) {
-        if (to == keys.size() || !(withGaps || areNeighbours(keys.get(to - 1), keys.get(to)))) {
+        if (to == keys.size() || !canShare(keys.get(to - 1), keys.get(to), withGaps)) {
           List<Key> some = keys.subList(from, to);
           if (some.size() >= KEYS_PER_RANGE_MIN) {
             spans.add(new Span(some));
@@ -61,6 +62,13 @@ final class AssumedAbsentKeys {
       }
     }
     return spans;
+  }
+
+  /// A range across tablespaces would cover other tables.
+  private static boolean canShare(Key lower, Key higher, boolean withGaps) {
+    return withGaps
+        ? SqlKeyLayout.tablespaceOf(lower) == SqlKeyLayout.tablespaceOf(higher)
+        : areNeighbours(lower, higher);
   }
 
   /// Returns whether no index key can lie between two keys, such as those of 511 and 512: read as

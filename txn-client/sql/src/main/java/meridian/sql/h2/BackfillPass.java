@@ -5,12 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
 import meridian.txn.Entry;
@@ -82,9 +84,28 @@ final class BackfillPass {
     }
   }
 
+  /// A pass goes through the parts in order, so the last position is the farthest.
   private Optional<Key> storedPosition(KvTable table) {
-    return kv.get(table.layout().keys().primary(position))
+    return table.layout().keys().parts().reversed().stream()
+        .flatMap(part -> kv.get(SqlKeyLayout.in(part, position)).stream())
+        .findFirst()
         .map(stored -> Key.wrap(stored.unsafeBytes()));
+  }
+
+  /// Returns the rows that are left in each part.
+  private static List<KeyRange> left(TableKeys keys, Optional<Key> from) {
+    if (from.isEmpty()) {
+      return keys.rows();
+    }
+    // The table may have moved since the last step, or have lost an empty part.
+    Key start =
+        keys.placement() instanceof Placement.Copies ? keys.primary(from.get()) : from.get();
+    List<KeyRange> left = keys.rows().stream().dropWhile(rows -> !rows.contains(start)).toList();
+    return left.isEmpty()
+        ? keys.rows()
+        : Stream.concat(
+                Stream.of(new KeyRange(start, left.getFirst().end())), left.stream().skip(1))
+            .toList();
   }
 
   Optional<KvTable> table() {
@@ -92,10 +113,8 @@ final class BackfillPass {
   }
 
   private Step step(KvTable table, Optional<Key> from, PageWork work) throws SQLException {
-    KeyRange all = SqlKeyLayout.under(table.scan().prefix());
     TableKeys keys = table.layout().keys();
-    // The table may have moved since the last step.
-    KeyRange range = new KeyRange(from.map(keys::primary).orElse(all.start()), all.end());
+    List<KeyRange> left = left(keys, from);
     var isRetry = new AtomicBoolean();
     Step step =
         kv.<Step, SQLException>transact(
@@ -103,11 +122,13 @@ final class BackfillPass {
               stepRows = isRetry.getAndSet(true) ? Math.max(1, stepRows / 4) : stepRows;
               Optional<Value> stamp = tx.get(keys.stamp());
               return stamp.equals(Optional.of(Value.number(table.stamp())))
-                  ? write(tx, range, work)
+                  ? write(tx, left.getFirst(), work)
                   : new Step.Redefined();
             });
     stepRows = (int) Math.min(engine.steps().rows(), 2L * stepRows);
-    return step;
+    return step instanceof Step.AtEnd(int rows) && left.size() > 1
+        ? new Step.Done(left.get(1).start(), rows)
+        : step;
   }
 
   private Step write(Transaction tx, KeyRange range, PageWork work) throws SQLException {

@@ -68,6 +68,13 @@ public final class DdlScanLimiter {
     tablesScanned.add(table);
   }
 
+  /// Uses up the budget, if there is one, so that the change is tried in steps.
+  void exhaust() {
+    if (rowsMax != Long.MAX_VALUE) {
+      rows = Long.MAX_VALUE;
+    }
+  }
+
   /// Charges a page of a scan to the budget.
   void charge(List<Entry> page) {
     if (rowsMax == Long.MAX_VALUE) {

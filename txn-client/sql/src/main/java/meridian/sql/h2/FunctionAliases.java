@@ -55,6 +55,7 @@ final class FunctionAliases {
                   DateFunctions.class,
                   "MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_SHIFT MERIDIAN_SHIFT_CORRECTION"),
               of(DeclaredTypes.class, "MERIDIAN_DOMAIN"),
+              of(SessionPlacement.class, "MERIDIAN_HOME=nameOfHome"),
               of(Library.class, "MERIDIAN_CALL MERIDIAN_ARGUMENTS"),
               of(EffectFunctions.class, EffectFunctions.ALIAS),
               of(JsonOrder.class, "MERIDIAN_JSON_ORDER=sortKey"),
@@ -153,6 +154,7 @@ final class FunctionAliases {
         !one.name().startsWith("MERIDIAN_ENUM_")
             && !one.name().equals(EffectFunctions.ALIAS)
             && !one.name().equals(RoutineCatalog.CALL)
+            && !one.name().equals("MERIDIAN_HOME")
             && !one.name().equals("CLOCK_TIMESTAMP"));
     database.addSchemaObject(session, alias);
   }

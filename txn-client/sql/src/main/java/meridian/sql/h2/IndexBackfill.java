@@ -11,7 +11,6 @@ import meridian.client.Database;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -86,10 +85,9 @@ public final class IndexBackfill {
   /// deletes one of two duplicate rows removes their shared entry, even if it points to the other
   /// row.
   private boolean hasAllEntries(KvIndex index) throws SQLException {
-    KeyRange all = SqlKeyLayout.under(((KvTable) index.getTable()).scan().prefix());
     long done = 0;
     try (Snapshot then = kv.snapshotAt(Timestamp.max(kv.now(), kv.seen()))) {
-      for (List<Entry> page : then.scan(all).pages()) {
+      for (List<Entry> page : TablePages.ofRows(then, (KvTable) index.getTable())) {
         Map<Key, Row> expected = entries(index, page);
         Map<Key, Value> found = then.getAll(List.copyOf(expected.keySet()));
         if (found.size() < expected.size()) {

@@ -232,7 +232,11 @@ final class KvIndex extends Index {
         RowCodec.writeKey(out, row.getValue(column.getColumnId()), column.getType(), kv.session());
       }
     }
-    return Key.wrap(isUniqueFor(row) ? out.toBytes() : out.raw(rowSuffix).toBytes());
+    Key key = Key.wrap(isUniqueFor(row) ? out.toBytes() : out.raw(rowSuffix).toBytes());
+    Optional<RowHomes> homes = kv.format().homes();
+    return homes.isEmpty() || homes.get().isGlobal(this)
+        ? key
+        : homes.get().locate(key, kv.format().suffix(row));
   }
 
   /// Returns the duplicate-key error for a row.
@@ -289,9 +293,21 @@ final class KvIndex extends Index {
             && needsUniqueCheck(from);
     return isOneEntry
             && first.length <= Limits.KEY_BYTES_MAX
-            && !kv.deferred().mayHaveSpares(Key.wrap(first))
+            && stored(Key.wrap(first)).filter(kv.deferred()::mayHaveSpares).isEmpty()
         ? KeyRange.point(Key.wrap(first))
         : between(first, last);
+  }
+
+  /// Returns where a unique index stores a key that begins with its [#prefix], unless no row can
+  /// have it.
+  Optional<Key> stored(Key key) {
+    Optional<RowHomes> homes = kv.format().homes();
+    return homes.isEmpty() || homes.get().isGlobal(this)
+        ? Optional.of(key)
+        : homes
+            .get()
+            .homeAt(key.unsafeBytes(), prefix.length)
+            .map(home -> SqlKeyLayout.in(home, key));
   }
 
   /// Returns the keys from one prefix up to and including another.
@@ -317,8 +333,25 @@ final class KvIndex extends Index {
         ranges,
         range -> {
           expectRows(expected);
-          return new Rows(range, reverse, waits);
+          return open(range, reverse, waits);
         });
+  }
+
+  private Cursor open(KeyRange range, boolean reverse, boolean waits) {
+    if (kv.format().homes().isEmpty()) {
+      return new Rows(range, reverse, waits);
+    }
+    RowHomes homes = kv.format().homes().get();
+    int expected = rowsExpected;
+    List<Cursor> parts =
+        Loops.map(
+            homes.parts(this, range),
+            part -> {
+              expectRows(expected);
+              return new Rows(part, reverse, waits);
+            });
+    expectRows(Limits.PAGE_ROWS_MAX);
+    return homes.merged(this, parts, reverse);
   }
 
   /// Returns whether a search is for one value that is more precise than its column, such as 1.2
@@ -344,9 +377,7 @@ final class KvIndex extends Index {
     if (kv.indexes().existingRows().isHidden()) {
       kv.indexes().existingRows().scanned(kv.layout().number());
     }
-    return isHidden()
-        ? new SingleRowCursor(null)
-        : new Rows(SqlKeyLayout.under(prefix), false, true);
+    return isHidden() ? new SingleRowCursor(null) : open(SqlKeyLayout.under(prefix), false, true);
   }
 
   /// Returns a cursor over the rows from a key on, of which about `count` are needed.
@@ -354,7 +385,7 @@ final class KvIndex extends Index {
     expectRows(count);
     // The table may have moved since the key was chosen.
     Key first = start.isEmpty() ? start : kv.layout().keys().primary(start);
-    return new Rows(SqlKeyLayout.under(prefix).intersect(KeyRange.from(first)), false, true);
+    return open(SqlKeyLayout.under(prefix).intersect(KeyRange.from(first)), false, true);
   }
 
   private boolean isHidden() {

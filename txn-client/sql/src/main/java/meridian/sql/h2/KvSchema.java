@@ -123,6 +123,14 @@ final class KvSchema extends Schema {
       source.get().hide();
       return inheritedLayout(source.get(), data.columns);
     }
+    if (source.isPresent() && source.get().format().homes().isPresent()) {
+      // H2 adds the copy's primary key after its rows, which need that key to find their homes.
+      engine.existingRows().exhaust();
+      throw DbException.fromUser(
+          "0A000",
+          "a change that rewrites %s in one transaction is not supported, since its rows are placed by a column: send it alone, or add a nullable column and fill it with UPDATE"
+              .formatted(source.get().getName()));
+    }
     int[] places = new int[data.columns.size()];
     Arrays.setAll(places, i -> i);
     Value[] added = new Value[places.length];

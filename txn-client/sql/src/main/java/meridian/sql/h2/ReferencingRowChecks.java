@@ -2,7 +2,6 @@ package meridian.sql.h2;
 
 import java.util.Arrays;
 import meridian.client.Wanted;
-import meridian.sql.catalog.SqlKeyLayout;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintActionType;
 import org.h2.constraint.ConstraintReferential;
@@ -29,8 +28,9 @@ final class ReferencingRowChecks {
           && !child.equals(table)
           && child.checksForeignKeys()) {
         child.lock(table.session(), Table.READ_LOCK);
-        var anyRow = new Wanted(SqlKeyLayout.under(child.scan().prefix()), 1, false);
-        if (!child.run().rows(anyRow, true).rows().isEmpty()) {
+        if (child.layout().keys().rows().stream()
+            .anyMatch(
+                rows -> !child.run().rows(new Wanted(rows, 1, false), true).rows().isEmpty())) {
           throw DbException.fromUser(
               "0A000",
               "cannot truncate %s, which the rows of %s reference: truncate that first, or use DELETE"

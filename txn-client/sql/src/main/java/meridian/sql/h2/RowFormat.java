@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Placement;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import org.h2.result.Row;
@@ -32,6 +33,7 @@ final class RowFormat {
   /// The column at each position of a stored row; -1 for a dropped column.
   private final int[] columnAt;
 
+  private final Optional<RowHomes> homes;
   private final boolean hasArrays;
 
   /// The memory of a decoded row, apart from the contents of its values.
@@ -41,6 +43,10 @@ final class RowFormat {
     this.table = table;
     this.layout = layout;
     this.prefix = layout.keys().prefix(layout.placement().primary()).unsafeBytes();
+    this.homes =
+        layout.placement() instanceof Placement.ByColumn byColumn
+            ? Optional.of(new RowHomes(table, byColumn))
+            : Optional.empty();
     this.columnAt = new int[layout.placesUsed()];
     Arrays.fill(columnAt, -1);
     for (int i = 0; i < layout.places().length; i++) {
@@ -79,8 +85,14 @@ final class RowFormat {
 
   /// Returns the full row key for a suffix.
   Key key(byte[] suffix) {
-    return Key.wrap(
-        new TupleWriter().raw(prefix).integer(IndexDefinition.ROWS).raw(suffix).toBytes());
+    Key key =
+        Key.wrap(new TupleWriter().raw(prefix).integer(IndexDefinition.ROWS).raw(suffix).toBytes());
+    return homes.isPresent() ? homes.get().locate(key, suffix) : key;
+  }
+
+  /// Present if the table's rows are placed by a column.
+  Optional<RowHomes> homes() {
+    return homes;
   }
 
   Value encode(Row row) {

@@ -29,6 +29,7 @@ import org.h2.util.ParserUtil;
 
 /// Prints definitions as human-readable DDL that recreates them.
 public final class SchemaPrinter {
+  private static final String IN_DEFAULT = " TABLESPACE pg_default";
   private static final String NAMED_BY_H2 = "CONSTRAINT_";
 
   private static final Pattern SCHEMA_OR_QUOTED =
@@ -249,6 +250,9 @@ public final class SchemaPrinter {
 
   private String placement(TableDefinition table) {
     return switch (table.placement()) {
+      case Placement.ByColumn byColumn ->
+          " WITH (tablespace_column = %s)"
+              .formatted(literal(Placement.ByColumn.column(table).orElseThrow().name()));
       case Placement.Copies copies when copies.isReplicated() -> " WITH (replicated = true)";
       case Placement.Copies copies ->
           copies.primary() == Placement.DEFAULT_TABLESPACE
@@ -338,7 +342,7 @@ public final class SchemaPrinter {
             .map(all -> all.keys().stream().map(IndexExpressions.Term::source))
             .orElseGet(() -> index.places().stream().map(at -> name(table.columnAt(at).name())))
             .toList();
-    return "CREATE %sINDEX %s ON %s%s%s"
+    return "CREATE %sINDEX %s ON %s%s%s%s"
         .formatted(
             kind(index),
             name(
@@ -347,6 +351,7 @@ public final class SchemaPrinter {
                     : catalog.qualified(index.name()).name()),
             name(table.name()),
             index.shown().source(keys),
+            Placement.ByColumn.isGlobal(table, index) ? IN_DEFAULT : "",
             index.computed().map(IndexExpressions::condition).orElse(""));
   }
 
@@ -458,7 +463,10 @@ public final class SchemaPrinter {
           case ConstraintDefinition.Unique unique ->
               (unique.isPrimary() ? "PRIMARY KEY(" : unique(table, unique) + "(")
                   + columns(table, unique.places())
-                  + ")";
+                  + ")"
+                  + (Placement.ByColumn.isGlobal(table, table.index(unique.index()).orElseThrow())
+                      ? " USING INDEX" + IN_DEFAULT
+                      : "");
           case ConstraintDefinition.Check check -> "CHECK (" + check.expression() + ")";
           case ConstraintDefinition.ForeignKey key -> {
             var parent = (TableDefinition) catalog.get(key.parent());

@@ -1,5 +1,6 @@
 package meridian.sql.h2;
 
+import java.sql.Connection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -10,6 +11,9 @@ import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
+import org.h2.engine.SessionLocal;
+import org.h2.jdbc.JdbcConnection;
+import org.h2.message.DbException;
 
 /// A session's home tablespace, and the placement of the tables that it creates.
 public final class SessionPlacement {
@@ -57,6 +61,18 @@ public final class SessionPlacement {
     return resolved.orElseThrow();
   }
 
+  /// The SQL function `meridian_home`.
+  public static String nameOfHome(Connection h2) {
+    var session = (SessionLocal) ((JdbcConnection) h2).getSession();
+    if (!(session.getDatabase().findSchema(Engine.SCHEMA) instanceof KvSchema schema)) {
+      throw DbException.fromUser(
+          "0A000",
+          "meridian_home is not supported in a query of the system catalogs: call it separately");
+    }
+    Engine engine = schema.engine();
+    return new Tablespaces(engine.catalog()).name(engine.placement().home(engine));
+  }
+
   void beginChange(List<SchemaAction> clauses) {
     actions = clauses;
   }
@@ -82,6 +98,7 @@ public final class SessionPlacement {
     return switch ((SchemaAction.OnPlacement) clauses.getFirst()) {
       case SchemaAction.InTablespace(String name) -> Placement.Copies.in(tablespaces.number(name));
       case SchemaAction.Replicate() -> tablespaces.replicated();
+      case SchemaAction.PlaceRows rows -> tablespaces.byColumn();
     };
   }
 }

@@ -16,13 +16,11 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.StatementText;
 import meridian.txn.Entry;
 import org.h2.engine.SessionLocal;
@@ -197,11 +195,9 @@ public final class SqlDumpWriter {
                     .map(column -> SchemaPrinter.name(column.getName()))
                     .collect(Collectors.joining(", ")),
                 isForced ? " OVERRIDING SYSTEM VALUE" : "");
-    byte[] prefix =
-        new TupleWriter().raw(table.format().prefix()).integer(IndexDefinition.ROWS).toBytes();
     var rows = new ArrayList<String>();
     long chars = 0;
-    for (List<Entry> page : then.scan(SqlKeyLayout.under(prefix)).pages()) {
+    for (List<Entry> page : TablePages.ofRows(then, table)) {
       for (Entry entry : page) {
         String row = row(table.format().decode(entry.value()), columns);
         rows.add(row);

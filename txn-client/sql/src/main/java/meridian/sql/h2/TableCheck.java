@@ -74,9 +74,7 @@ public final class TableCheck {
 
   /// Runs the check, and returns at most the first 100 problems.
   public List<Problem> problems() {
-    byte[] ofRows =
-        new TupleWriter().raw(table.format().prefix()).integer(IndexDefinition.ROWS).toBytes();
-    for (List<Entry> page : then.scan(SqlKeyLayout.under(ofRows)).pages()) {
+    for (List<Entry> page : TablePages.ofRows(then, table)) {
       checkRows(page);
       rows += page.size();
       if (problems.size() >= PROBLEMS_MAX) {
@@ -94,7 +92,7 @@ public final class TableCheck {
                 index.getName(),
                 "is not filled: unless a session is building it, " + remedy + ", or drop it"));
       } else if (!index.isRows()) {
-        for (List<Entry> page : then.scan(SqlKeyLayout.under(index.prefix())).pages()) {
+        for (List<Entry> page : new TablePages(then, definition.keys().entries(index.number()))) {
           checkEntries(index, page);
         }
       }
@@ -163,7 +161,7 @@ public final class TableCheck {
   public Optional<String> firstViolation(String constraintName, DdlBatching steps, String activity)
       throws SQLException {
     Constraint constraint = table.getSchema().getConstraint(constraintName);
-    for (List<Entry> page : then.scan(SqlKeyLayout.under(table.scan().prefix())).pages()) {
+    for (List<Entry> page : TablePages.ofRows(then, table)) {
       var expected = new ArrayList<Expected>();
       for (Entry entry : page) {
         Row row = table.format().decode(entry.value());
@@ -331,7 +329,7 @@ public final class TableCheck {
         return Optional.empty();
       }
     }
-    return Optional.of(Key.wrap(out.toBytes()));
+    return index.stored(Key.wrap(out.toBytes()));
   }
 
   private void checkEntries(KvIndex index, List<Entry> page) {

@@ -35,13 +35,18 @@ final class TableCopies {
     this.replicas =
         switch (keys.placement()) {
           case Placement.Copies copies -> copies.replicas();
+          case Placement.ByColumn byColumn -> List.of();
         };
     this.stamp = keys.stamp();
   }
 
   /// Returns the nearest copy of the stamp. A schema change writes all (rule C27).
   Key stamp() {
-    return hasCopyAtHome() ? keys.stamp(home()) : stamp;
+    boolean isAtHome =
+        hasCopyAtHome()
+            || (keys.placement() instanceof Placement.ByColumn byColumn
+                && byColumn.homes().containsValue(home()));
+    return isAtHome ? keys.stamp(home()) : stamp;
   }
 
   private long home() {

@@ -18,6 +18,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
 import meridian.txn.Entry;
@@ -75,6 +76,9 @@ public final class Statistics {
 
   /// Returns a table's statistics, after up to two reads of the nearest replica.
   public TableStatistics of(TableKeys keys) {
+    if (!canHave(keys)) {
+      return TableStatistics.UNKNOWN;
+    }
     long table = keys.table();
     Cached known = cache.tables.get(table);
     if (known != null && kv.now().isBefore(known.until())) {
@@ -120,7 +124,7 @@ public final class Statistics {
     TableStatistics known = cached(table);
     boolean hasGrown = rows >= 2 * known.rows() + Limits.PAGE_ROWS_MAX;
     boolean hasShrunk = isAll && known.rows() >= 2 * rows + Limits.PAGE_ROWS_MAX;
-    if (known.isComplete() && (hasGrown || hasShrunk)) {
+    if (canHave(keys) && known.isComplete() && (hasGrown || hasShrunk)) {
       remember(table, new TableStatistics(rows, false, known.at(), known.columns()));
       refresh(keys);
     }
@@ -149,7 +153,14 @@ public final class Statistics {
 
   /// Reads all committed rows of a table, and stores its statistics.
   public void analyze(TableKeys keys) {
-    analyze(kv, keys, Long.MAX_VALUE, Long.MAX_VALUE);
+    if (canHave(keys)) {
+      analyze(kv, keys, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+  }
+
+  /// A sample of rows from several tablespaces could be stored in none of them.
+  private static boolean canHave(TableKeys keys) {
+    return keys.placement() instanceof Placement.Copies;
   }
 
   private void analyze(Database session, TableKeys keys, long rowsMax, long bytesMax) {

@@ -44,7 +44,9 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
     if (in.take("WITH")) {
       out.storageParameters();
     }
-    new PlacementParser(in).clause(out);
+    if (in.take("TABLESPACE")) {
+      out.act(new SchemaAction.PlaceIndex(in.name(), List.of()));
+    }
     UnsupportedFeatures.checkTableClause(in);
     out.replaceAll(
         new Statement.Index(

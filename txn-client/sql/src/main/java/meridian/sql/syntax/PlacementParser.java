@@ -86,6 +86,10 @@ record PlacementParser(Tokens in) {
 
   /// Reads an option of CREATE TABLE, and returns whether it was one of placement.
   boolean option(UtilityBuilder out) {
+    if (in.take("TABLESPACE_COLUMN", "=")) {
+      out.act(new SchemaAction.PlaceRows(in.next().value()));
+      return true;
+    }
     if (!in.take("REPLICATED")) {
       return false;
     }

@@ -141,14 +141,22 @@ public sealed interface SchemaAction {
   /// ALTER CONSTRAINT.
   record AlterTiming(String constraint, ConstraintTiming timing) implements OnTiming {}
 
-  /// A clause that places a new table or index.
+  /// A clause that places a new table.
   sealed interface OnPlacement extends SchemaAction {}
 
-  /// TABLESPACE, of the new table or index.
+  /// TABLESPACE.
   record InTablespace(String name) implements OnPlacement {}
+
+  /// The option `tablespace_column`.
+  record PlaceRows(String column) implements OnPlacement {}
 
   /// The option `replicated`.
   record Replicate() implements OnPlacement {}
+
+  /// TABLESPACE of CREATE INDEX, or USING INDEX TABLESPACE of a constraint.
+  ///
+  /// @param columns those of the constraint; empty for CREATE INDEX
+  record PlaceIndex(String tablespace, List<String> columns) implements SchemaAction {}
 
   /// VALIDATE CONSTRAINT.
   record Validate(String constraint) implements SchemaAction {}

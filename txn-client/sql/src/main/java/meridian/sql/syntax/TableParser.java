@@ -243,7 +243,10 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
       if (firstConstraint < 0 && (in.peek().isAny(CONSTRAINTS) || in.is("REFERENCES"))) {
         firstConstraint = out.position();
       }
-      if (in.take("USING")) {
+      if (out.omitAny("USING INDEX TABLESPACE")) {
+        List<String> columns = keys;
+        out.omit(() -> out.act(new SchemaAction.PlaceIndex(in.name(), columns)));
+      } else if (in.take("USING")) {
         out.add(() -> new Statement.Evaluated(expressions.expression(), column));
       } else if (in.is("DEFAULT")
           || in.is("GENERATED", "ALWAYS")

@@ -306,6 +306,12 @@ final class CatalogRows {
       case Placement.Copies copies when copies.primary() != Placement.DEFAULT_TABLESPACE ->
           relation.set("reltablespace", oid(catalog.get(copies.primary())));
       case Placement.Copies copies -> {}
+      case Placement.ByColumn byColumn ->
+          relation.set(
+              "reloptions",
+              new Object[] {
+                "tablespace_column=" + Placement.ByColumn.column(table).orElseThrow().name()
+              });
     }
     if (MaterializedViews.hasQuery(catalog, table)) {
       relation

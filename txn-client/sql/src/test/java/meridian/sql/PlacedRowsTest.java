@@ -1,0 +1,236 @@
+package meridian.sql;
+
+import static meridian.sql.Local.each;
+import static meridian.sql.Local.problems;
+import static meridian.sql.Local.rows;
+import static meridian.sql.Local.state;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Tests tables whose rows are placed by a column.
+@Tag("slow")
+class PlacedRowsTest {
+  private static final String COLUMNS =
+      "(home text default meridian_home(), id int, email text, n int, primary key(home, id))";
+  private static final String BY_HOME = " with (tablespace_column = 'home')";
+
+  private final PlacedStore store = new PlacedStore();
+  private final Connection c = store.connect();
+  private final Connection other = store.connect();
+
+  PlacedRowsTest() throws SQLException {}
+
+  @BeforeEach
+  void create() throws SQLException {
+    each(c, "create table t" + COLUMNS + BY_HOME, "create index by_n on t(n)");
+    fill("t");
+  }
+
+  private void fill(String table) throws SQLException {
+    for (String home : List.of("eu", "us", "pg_default")) {
+      each(
+          c,
+          "insert into %s select '%2$s', x, 'of %2$s ' || x, nullif(mod(x, 4), 0) from system_range(1, 9)"
+              .formatted(table, home));
+    }
+  }
+
+  @AfterEach
+  void close() throws SQLException {
+    store.close();
+  }
+
+  @Test
+  void statementsGiveTheResultsOfAnUnplacedTable() throws SQLException {
+    each(c, "create table model" + COLUMNS, "create index on model(n)");
+    fill("model");
+    for (String table : List.of("t", "model")) {
+      each(
+          c,
+          "create unique index on %s(email) tablespace pg_default".formatted(table),
+          "create index on %s(upper(email)) where id > 2".formatted(table),
+          "create index on %s(home, n)".formatted(table));
+    }
+    List<String> statements =
+        List.of(
+            "update $ set home = '@', id = id + 20 where n = # and id < 10",
+            "update $ set n = # where home = '@' and id > #",
+            "delete from $ where id = # and home > '@'",
+            "insert into $ values ('@', #, 'new @#', #) on conflict (home, id) do update set n = $.n + 1",
+            "insert into $ values ('@', # + 40, 'of eu #', #) on conflict (email) do update set n = null",
+            "insert into $ values ('@', #, 'of us #', #)",
+            "select * from $ order by home, id",
+            "select * from $ where home >= '@' order by home desc, id desc limit #",
+            "select * from $ where home in ('@', 'nowhere', 'e') and id <= # order by home, id",
+            "select n from $ order by n limit # + 10",
+            "select n from $ where n < # order by n desc",
+            "select n from $ where home = '@' order by n nulls last",
+            "select min(n), max(n), min(home), max(home), count(*) from $",
+            "select upper(email) from $ where id > 2 and upper(email) > 'OF' order by upper(email)",
+            "select id from $ where email = 'of @ #'",
+            "select count(*) from $ a join $ b on b.n = a.id and b.home = a.home");
+    var chance = new Random(1);
+    for (int i = 0; i < 250; i++) {
+      String statement =
+          statements
+              .get(chance.nextInt(statements.size()))
+              .replace("@", List.of("eu", "us", "pg_default").get(chance.nextInt(3)))
+              .replace("#", String.valueOf(1 + chance.nextInt(6)));
+      assertEquals(
+          outcome(statement.replace("$", "model")),
+          outcome(statement.replace("$", "t")),
+          statement);
+    }
+    assertEquals("", problems(c, "t"));
+  }
+
+  private String outcome(String statement) throws SQLException {
+    return statement.startsWith("select") ? rows(c, statement) : state(c, statement);
+  }
+
+  @Test
+  void aStatementThatNamesTheHomeStaysThere() throws SQLException {
+    each(
+        c,
+        "create table products(id int primary key) with (replicated)",
+        "insert into products values (1)",
+        "create table orders(home text default meridian_home(), id int, buyer int, product int references products, primary key(home, id), foreign key(home, buyer) references t on delete cascade)"
+            + BY_HOME);
+    for (String statement :
+        List.of(
+            "insert into orders(id, buyer, product) values (1, 1, 1)",
+            "select * from t where home = 'us' and id = 1",
+            "select * from t where home = meridian_home() and id = 1",
+            "select * from orders o join t on t.home = o.home and t.id = buyer join products p on p.id = product where o.home = 'us'",
+            "update t set n = 7 where home = 'us' and id < 3",
+            "delete from t where home = 'us' and id = 1")) {
+      each(c, "begin", statement, "rollback"); // the planner reads statistics once
+      assertEquals(Set.of("us"), store.read(c, statement), statement);
+    }
+    assertEquals(Set.of("eu", "us", "pg_default"), store.read(c, "select * from t where n = 1"));
+    each(c, "set meridian.home = eu", "insert into orders(id, buyer, product) values (2, 2, 1)");
+    assertEquals("eu 2", rows(c, "select home, id from orders"));
+    assertEquals("23506", state(c, "insert into orders values ('us', 3, 1, 1)"));
+    assertEquals("0A000", state(c, "truncate t"));
+    assertEquals("", problems(c, "t, orders"));
+  }
+
+  @Test
+  void valuesLeaveTheirTablespaceOnlyInAGlobalIndex() throws SQLException {
+    for (String change :
+        List.of(
+            "analyze t",
+            "create index by_email on t(email)",
+            "create unique index local on t(home, email)",
+            "alter table t add column extra int default 1",
+            "alter table t alter column n type numeric(9, 2)",
+            "update t set extra = n",
+            "alter table t rename column home to region",
+            "reindex table t",
+            "set meridian.large_changes = pieces; update t set n = id")) {
+      each(c, change);
+      assertEquals(Set.of("eu"), store.holdersOf("of eu"), change);
+      assertEquals("", problems(c, "t"), change);
+    }
+    assertEquals("135.00", rows(other, "select sum(n) from t"));
+    for (int step = 2;
+        store.during("create index if not exists late on t(email, n)", step, PlacedStore.DIE);
+        step += 2) {
+      assertEquals(Set.of("eu"), store.holdersOf("of eu"));
+    }
+    assertEquals("", problems(c, "t"));
+    each(c, "alter table t add unique(email) using index tablespace pg_default");
+    assertEquals(Set.of("eu", "pg_default"), store.holdersOf("of eu"));
+    assertEquals(
+        "23505", state(other, "insert into t(region, id, email) values ('us', 50, 'of eu 1')"));
+    // A small table is changed in steps too.
+    each(store.local.connect(), "alter table t alter column extra type numeric(9, 2)");
+    assertEquals("", problems(c, "t"));
+    each(c, "truncate t");
+    assertEquals(Set.of(), store.holdersOf("of eu"));
+  }
+
+  @Test
+  void aDeferredKeyMayBeViolatedWithinAHome() throws SQLException {
+    each(
+        c,
+        "alter table t add unique(home, email) deferrable initially deferred",
+        "begin",
+        "update t set email = 'of eu 2' where home = 'eu' and id = 1");
+    assertEquals("2", rows(c, "select count(*) from t where home = 'eu' and email = 'of eu 2'"));
+    each(c, "update t set email = 'of eu 1' where home = 'eu' and id = 2", "commit");
+    assertEquals("", problems(c, "t"));
+  }
+
+  @Test
+  void tablespacesComeAndGo() throws SQLException {
+    assertEquals("23514", state(other, "insert into t(home, id) values ('asia', 1)"));
+    each(c, "create tablespace asia with (regions = 'taiwan')");
+    each(other, "update t set home = 'asia' where home = 'eu' and id > 1");
+    assertEquals("2BP01", state(c, "drop tablespace eu"));
+    each(other, "update t set home = 'asia' where home = 'eu'");
+    each(c, "drop tablespace eu");
+    assertEquals("23514", state(other, "insert into t(home, id) values ('eu', 1)"));
+    assertEquals(Set.of("asia"), store.holdersOf("of eu"));
+    assertEquals("27", rows(c, "select count(*) from t"));
+  }
+
+  @Test
+  void aDumpRecreatesThePlacement() throws SQLException {
+    each(
+        c,
+        "alter table t add unique(email) using index tablespace pg_default",
+        "create unique index on t(lower(email)) tablespace pg_default where id > 1",
+        "create table mail(email text references t(email))");
+    String dump = PlacedStore.dump(c);
+    assertTrue(
+        dump.contains("WITH (tablespace_column = 'home')") && dump.contains("of us 9"), dump);
+    try (var empty = new Local(3);
+        Connection copy = empty.connect()) {
+      each(copy, dump.split(";\n"));
+      assertEquals(dump, PlacedStore.dump(copy));
+    }
+  }
+
+  @Test
+  void whatWouldMisplaceRowsIsRefused() throws SQLException {
+    String[][] cases = {
+      {"42P16", "create table u(home text, id int)" + BY_HOME},
+      {"42P16", "create table u(home text, id text, primary key(id, home))" + BY_HOME},
+      {"42P16", "create table u(home int primary key)" + BY_HOME},
+      {"42P16", "create table u(home text primary key, e text unique)" + BY_HOME},
+      {"42P16", "create table u" + BY_HOME + " as select * from t"},
+      {"42P16", "create table u(home text primary key)" + BY_HOME + " tablespace eu"},
+      {"42P16", "create unique index on t(email)"},
+      {"42P16", "alter table t add unique(email)"},
+      {"0A000", "alter table t drop primary key"},
+      {"0A000", "alter table t alter column n type text using email"},
+      {"0A000", "create index on t(email) tablespace pg_default"},
+      {"0A000", "create unique index on t(email) tablespace eu"},
+      {"0A000", "alter table t add unique(home, email) using index tablespace pg_default"},
+      {"0A000", "alter table t set tablespace eu"},
+      {"0A000", "alter table t set (tablespace_column = 'email')"},
+      {"23514", "update t set home = 'EU' where home = 'eu'"},
+    };
+    for (String[] one : cases) {
+      assertEquals(one[0], state(c, one[1]), one[1]);
+    }
+    assertEquals("", problems(c, "t"));
+    assertEquals(Set.of("eu"), store.holdersOf("of eu"));
+    for (String change :
+        List.of("alter table t drop column home", "alter table t drop column id")) {
+      assertNotEquals("ok", state(c, change), change);
+    }
+  }
+}
