@@ -1,55 +1,16 @@
 package meridian.txn;
 
-import java.util.ArrayList;
-import java.util.List;
-
-/// Counts the wide-area round trips for which one caller has waited. Requests that overlap in time
-/// count once. Thread-safe.
-public final class RoundTrips {
-  private static final int CAUSES_MAX = 16;
-
+/// Receives the wide-area round trips for which one caller has waited.
+public interface RoundTrips {
   /// The kinds of requests.
-  public enum Request {
+  enum Request {
     READ,
     COMMIT,
     PROGRAM
   }
 
-  /// A request that has added to the count.
-  public record Cause(Request request, Crossing crossing) {}
-
-  private long total;
-  private final List<Cause> causes = new ArrayList<>();
-
-  /// When the last counted request ended, and the total before it.
-  private long endedMicros = Long.MIN_VALUE;
-
-  private long totalBefore;
-
-  synchronized void add(Request request, Crossing crossing, long nowMicros) {
-    // Compare the middle of the request, since the reply has also spent time on its way here.
-    if (nowMicros - crossing.micros() / 2 > endedMicros) {
-      totalBefore = total;
-      endedMicros = nowMicros;
-    }
-    int added = (int) (totalBefore + crossing.trips() - total);
-    if (added > 0) {
-      total += added;
-      if (causes.size() < CAUSES_MAX) {
-        causes.add(new Cause(request, new Crossing(added, crossing.key(), crossing.micros())));
-      }
-    }
-  }
+  void add(Request request, Crossing crossing, long nowMicros);
 
   /// Returns the number of round trips so far.
-  public synchronized long total() {
-    return total;
-  }
-
-  /// Returns the first causes since the last call.
-  public synchronized List<Cause> takeCauses() {
-    List<Cause> taken = List.copyOf(causes);
-    causes.clear();
-    return taken;
-  }
+  long total();
 }

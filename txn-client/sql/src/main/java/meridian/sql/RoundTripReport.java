@@ -3,18 +3,18 @@ package meridian.sql;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import meridian.client.RoundTripCounter;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Tablespaces;
-import meridian.txn.RoundTrips;
 
 /// Says how many wide-area round trips a statement has taken, and why.
 final class RoundTripReport {
-  private final RoundTrips counter = new RoundTrips();
+  private final RoundTripCounter counter = new RoundTripCounter();
   private long totalBefore;
 
-  RoundTrips counter() {
+  RoundTripCounter counter() {
     return counter;
   }
 
@@ -24,7 +24,7 @@ final class RoundTripReport {
   }
 
   String describe(Catalog catalog) {
-    List<RoundTrips.Cause> causes = counter.takeCauses();
+    List<RoundTripCounter.Cause> causes = counter.takeCauses();
     String count = "wide-area round trips: " + (counter.total() - totalBefore);
     return causes.isEmpty()
         ? count
@@ -33,7 +33,7 @@ final class RoundTripReport {
             .collect(Collectors.joining(", ", count + " (", ")"));
   }
 
-  private static String describe(RoundTrips.Cause cause, Catalog catalog) {
+  private static String describe(RoundTripCounter.Cause cause, Catalog catalog) {
     String subject = subject(cause.crossing().key(), catalog).map(" of "::concat).orElse("");
     String what =
         switch (cause.request()) {
