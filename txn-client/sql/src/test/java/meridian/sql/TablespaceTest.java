@@ -253,6 +253,11 @@ class TablespaceTest {
       assertEquals("ok", state(c, "commit"));
       assertEquals("40001", state(other, "commit"), lock);
     }
+    // A serializable writer leaves no mark, so only the validation of the row can notice it.
+    String increment = "update t set n = n + 1 where id = 2";
+    each(c, "begin", increment);
+    each(other, "set meridian.read_committed = off", increment);
+    assertEquals("40001", state(c, "commit"));
   }
 
   @Test
