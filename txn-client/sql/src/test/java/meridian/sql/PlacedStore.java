@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import meridian.client.ReadOptions;
+import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -102,6 +104,10 @@ final class PlacedStore implements AutoCloseable {
 
   /// Returns the tablespaces of the keys that a statement reads.
   Set<String> read(Connection c, String statement) throws SQLException {
+    return read(c, statement, any -> true);
+  }
+
+  Set<String> read(Connection c, String statement, Predicate<Key> selected) throws SQLException {
     var tablespaces = new Tablespaces(catalog());
     var names = new TreeSet<String>();
     local
@@ -112,7 +118,7 @@ final class PlacedStore implements AutoCloseable {
               if (request instanceof ClientMessage.Read read) {
                 read.ranges().stream()
                     .map(range -> range.keys().start())
-                    .filter(key -> SqlKeyLayout.tableOf(key).isPresent())
+                    .filter(selected.and(key -> SqlKeyLayout.tableOf(key).isPresent()))
                     .forEach(key -> names.add(tablespaces.name(SqlKeyLayout.tablespaceOf(key))));
               }
               return false;

@@ -255,7 +255,9 @@ class TablespaceTest {
     }
     // A serializable writer leaves no mark, so only the validation of the row can notice it.
     String increment = "update t set n = n + 1 where id = 2";
-    each(c, "begin", increment);
+    List<Key> stamps = table("t").keys().stamps();
+    each(c, "begin");
+    assertEquals(Set.of("pg_default"), store.read(c, increment, key -> !stamps.contains(key)));
     each(other, "set meridian.read_committed = off", increment);
     assertEquals("40001", state(c, "commit"));
   }
