@@ -20,8 +20,8 @@ final class CatalogReadDetector {
 
   private CatalogReadDetector() {}
 
-  /// Returns whether a statement may rely on such a definition. A false match within a literal or a
-  /// longer name only costs a read.
+  /// Returns whether a statement may rely on such a definition. A false match, as within a literal,
+  /// costs a read, which conflicts with every schema change.
   static boolean occurIn(String sql, Catalog catalog) {
     return occurIn(sql, new ArrayList<>(catalog.all(ViewDefinition.class)), catalog);
   }
@@ -32,7 +32,7 @@ final class CatalogReadDetector {
     List<ViewDefinition> named =
         unvisited.stream()
             .filter(
-                view -> text.contains(view.name().replace("\"", "\"\"").toUpperCase(Locale.ROOT)))
+                view -> hasName(text, view.name().replace("\"", "\"\"").toUpperCase(Locale.ROOT)))
             .toList();
     unvisited.removeAll(named);
     return text.contains("INFORMATION_SCHEMA")
@@ -43,6 +43,22 @@ final class CatalogReadDetector {
         || named.stream()
             .anyMatch(
                 view -> readsNoTable(view, catalog) || occurIn(view.query(), unvisited, catalog));
+  }
+
+  /// Whether a name occurs other than as a part of a longer word.
+  private static boolean hasName(String text, String name) {
+    for (int at = text.indexOf(name); at >= 0; at = text.indexOf(name, at + 1)) {
+      if (!isInWord(text, at - 1) && !isInWord(text, at + name.length())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean isInWord(String text, int at) {
+    return at >= 0
+        && at < text.length()
+        && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_');
   }
 
   private static boolean readsNoTable(ViewDefinition view, Catalog catalog) {

@@ -216,6 +216,7 @@ class ClientsTest {
         Connection other = gateway.connect()) {
       var copy = loader.unwrap(PGConnection.class).getCopyAPI();
       Local.each(other, "create table t(a int)", "create table u(a int)");
+      Local.each(other, "create view v as select 1"); // its name is a part of VALUES
       Local.each(loader, "begin", "truncate table only t");
       copy.copyIn("copy t from stdin", new StringReader("1\n"));
       Local.each(other, "create index on u(a)");
