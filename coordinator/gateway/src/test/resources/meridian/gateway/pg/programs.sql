@@ -311,3 +311,28 @@ do $$ begin insert into owned values (null, 1), (null, 1); truncate owned; end $
 do $$ begin insert into owned values (1, 1); truncate keeper, owned; end $$
 do $$ begin insert into owned values (1, 1); truncate watched; insert into keeper values (1); end $$
 select * from owned
+
+-- A volatile value is computed once for each row, and so cannot be sought in an index
+create table sought(id int primary key, n int, s text)
+create index sought_n on sought(n)
+create index sought_s on sought(lower(s))
+insert into sought values (1, 1, '1'), (2, 2, '2'), (3, 3, '3')
+create table draws(n int)
+insert into draws values (0)
+create function draw() returns int language sql as 'update draws set n = n % 3 + 1 returning n'
+create sequence drawn
+select id from sought where id = draw()
+select id from sought where n = draw() + 0
+select id from sought where lower(s) = draw()::text
+select id from sought where id in (draw(), 0)
+select id from sought where id = any(array[draw(), 0])
+select id from sought where id = draw() or n = 0
+select id from sought where id <= draw()
+select id from (select id from sought) s where id = draw()
+select id from sought where id = nextval('drawn')
+update sought set s = s where id = draw() returning id
+select n, currval('drawn') from draws
+create function same(n int) returns int language sql as 'select nextval(''drawn'')::int * 0 + n'
+create view of_sought as select id from sought where id = same(2)
+select * from of_sought
+select currval('drawn')

@@ -24,7 +24,7 @@ import org.h2.expression.ValueExpression;
 import org.h2.expression.condition.CompareLike;
 import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionAndOr;
-import org.h2.expression.function.JavaFunction;
+import org.h2.expression.function.NamedExpression;
 import org.h2.expression.function.RandFunction;
 import org.h2.index.Index;
 import org.h2.index.IndexCondition;
@@ -54,12 +54,12 @@ final class IndexConditions {
   /// Removes inexact index conditions while a table is planned. H2 still evaluates them for each
   /// row.
   static void remove(TableFilter filter) {
-    conditions(filter).removeIf(IndexConditions::isInexact);
+    conditions(filter).removeIf(one -> isInexact(one) || seeksVolatile(one, filter));
   }
 
   /// Corrects the index conditions of a table, subquery or view after planning.
   static void correct(TableFilter filter) {
-    removePlanned(filter, IndexConditions::isInexact);
+    removePlanned(filter, one -> isInexact(one) || seeksVolatile(one, filter));
     if (filter.getIndex() instanceof KvIndex index && index.getColumns().length > 1) {
       conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
     }
@@ -69,19 +69,42 @@ final class IndexConditions {
   /// be tested once.
   static void postponeVolatile(TableFilter filter) {
     Expression early = filter.getFilterCondition();
-    if (early != null && isVolatile(early)) {
+    if (early != null && isVolatile(early, filter)) {
       filter.removeFilterCondition();
       RowConditions.operands(early, ConditionAndOr.AND).stream()
-          .filter(one -> !isVolatile(one))
+          .filter(one -> !isVolatile(one, filter))
           .forEach(one -> filter.addFilterCondition(one, false));
     }
   }
 
-  private static boolean isVolatile(Expression value) {
+  /// H2 would search for one value, and then compare each row that it finds with another.
+  private static boolean seeksVolatile(IndexCondition condition, TableFilter filter) {
+    List<Expression> list = condition.getExpressionList();
+    if (list == null) {
+      return condition.getExpression() != null && isVolatile(condition.getExpression(), filter);
+    }
+    // Iterating a list of `withoutDuplicates` would run its subquery.
+    return !(list instanceof AbstractSequentialList)
+        && list.stream().anyMatch(one -> isVolatile(one, filter));
+  }
+
+  private static boolean isVolatile(Expression value, TableFilter filter) {
+    if (value instanceof ValueExpression || value instanceof Parameter) {
+      return false;
+    }
+    String name = value instanceof NamedExpression named ? named.getName() : "";
     return value instanceof RandFunction
-        || (value instanceof JavaFunction call
-            && Set.of(EffectFunctions.ALIAS, RoutineCatalog.CALL).contains(call.getName()))
-        || PlanTree.operands(value).stream().anyMatch(IndexConditions::isVolatile);
+        || name.equals("NEXTVAL")
+        || name.equals(EffectFunctions.ALIAS)
+        || (name.equals(RoutineCatalog.CALL) && callsVolatile(value, filter))
+        || PlanTree.operands(value).stream().anyMatch(one -> isVolatile(one, filter));
+  }
+
+  private static boolean callsVolatile(Expression call, TableFilter filter) {
+    SessionLocal session = filter.getSession();
+    String signature = PlanTree.operands(call).getFirst().getValue(session).getString();
+    return session.getDatabase().findSchema(Engine.SCHEMA) instanceof KvSchema schema
+        && schema.engine().routines().isVolatile(signature);
   }
 
   /// Returns a column that must equal a value which changes from one scan of the table to the next.

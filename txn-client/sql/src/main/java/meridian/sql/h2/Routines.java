@@ -154,6 +154,13 @@ public final class Routines {
     return bySignature;
   }
 
+  /// Whether the function with a signature may return another value at each call.
+  boolean isVolatile(String signature) {
+    // A view is planned while its catalog is being installed, so this must not fill the cache.
+    return engine.catalog().all(Definition.Routine.class).stream()
+        .anyMatch(one -> one.signature().equals(signature) && one.source().isVolatile());
+  }
+
   private Definition.Routine function(String signature) throws SQLException {
     return Optional.ofNullable(bySignature().get(signature))
         .orElseThrow(() -> new SQLException("function " + signature + " does not exist", "42883"));
