@@ -59,7 +59,7 @@ final class MutantSets {
       Map.ofEntries(
           entry("READ COMMITTED does not validate the ranges of constraint checks", 8),
           entry("a read returns the oldest unlogged commit", 14),
-          entry("a row lock leaves no mark", 88),
+          entry("a row lock leaves no mark", 148),
           entry("a statement trusts any answer of a leader", 108));
 
   static final Map<String, Map<String, Integer>> SETS =
