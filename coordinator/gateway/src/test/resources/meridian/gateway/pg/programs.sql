@@ -336,3 +336,12 @@ create function same(n int) returns int language sql as 'select nextval(''drawn'
 create view of_sought as select id from sought where id = same(2)
 select * from of_sought
 select currval('drawn')
+select g from generate_series(1, 3) g where g = draw()
+
+-- A search for several values skips those that the column cannot hold
+select id from sought where id in (3000000000, 3000000001)
+select id from sought where n in (3000000000, 1, 2.5)
+select id from sought where n = any(array[3000000000, 2, null]::bigint[])
+select id from sought where id = any(array[1e30, 1.5, 2]::numeric[])
+select id from sought where id in (select n * 2000000000::bigint - 1999999999 from sought)
+delete from sought where id = any(array[3000000000, 3]::bigint[]) returning id

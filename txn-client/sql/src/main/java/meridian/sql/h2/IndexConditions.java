@@ -8,10 +8,13 @@ import java.util.ListIterator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.correct.CharComparisonBounds;
 import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
 import org.h2.command.query.Select;
@@ -30,13 +33,17 @@ import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RegularQueryExpressionIndex;
+import org.h2.message.DbException;
 import org.h2.result.ResultInterface;
 import org.h2.table.Column;
 import org.h2.table.PlanItem;
 import org.h2.table.TableFilter;
 import org.h2.table.TableType;
+import org.h2.value.DataType;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
+import org.h2.value.ValueNull;
 
 /// Corrects the conditions that H2 pushes down to an index.
 final class IndexConditions {
@@ -60,8 +67,77 @@ final class IndexConditions {
   /// Corrects the index conditions of a table, subquery or view after planning.
   static void correct(TableFilter filter) {
     removePlanned(filter, one -> isInexact(one) || seeksVolatile(one, filter));
-    if (filter.getIndex() instanceof KvIndex index && index.getColumns().length > 1) {
-      conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
+    if (filter.getIndex() instanceof KvIndex index) {
+      conditions(filter).replaceAll(one -> withinRange(one, filter.getSession()));
+      if (index.getColumns().length > 1) {
+        conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
+      }
+    }
+  }
+
+  /// Removes the searches of a planned series for volatile values.
+  static void removeVolatile(TableFilter filter) {
+    conditions(filter).removeIf(one -> seeksVolatile(one, filter));
+  }
+
+  /// Makes the search of an integer column for several values skip those that it cannot hold. H2
+  /// would fail to convert them.
+  private static IndexCondition withinRange(IndexCondition condition, SessionLocal session) {
+    if (condition.isCompoundColumns() || condition.isAlwaysFalse()) {
+      return condition;
+    }
+    TypeInfo type = condition.getColumn().getType();
+    if (type.getValueType() < Value.TINYINT || type.getValueType() > Value.BIGINT) {
+      return condition;
+    }
+    Predicate<TypeInfo> isWider =
+        other ->
+            DataType.isNumericType(other.getValueType())
+                && other.getValueType() > type.getValueType();
+    UnaryOperator<Value> narrowed = value -> narrowed(value, type, session);
+    var column = new ExpressionColumn(session.getDatabase(), condition.getColumn());
+    return switch (condition.getCompareType()) {
+      case Comparison.IN_LIST ->
+          condition.getExpressionList() instanceof AbstractSequentialList
+              ? condition
+              : IndexCondition.getInList(
+                  column,
+                  condition.getExpressionList().stream()
+                      .map(
+                          one ->
+                              isWider.test(one.getType())
+                                  ? new MappedExpression(one, type, narrowed)
+                                  : one)
+                      .toList());
+      case Comparison.IN_ARRAY ->
+          condition.getExpression().getType().getExtTypeInfo() instanceof TypeInfo element
+                  && isWider.test(element)
+              ? IndexCondition.getInArray(
+                  column,
+                  new MappedExpression(
+                      condition.getExpression(),
+                      TypeInfo.getTypeInfo(Value.ARRAY, -1, 0, type),
+                      all ->
+                          all instanceof ValueArray array
+                              ? ValueArray.get(
+                                  type,
+                                  Stream.of(array.getList()).map(narrowed).toArray(Value[]::new),
+                                  session)
+                              : all))
+              : condition;
+      case Comparison.IN_QUERY ->
+          isWider.test(condition.getExpressionQuery().getExpressions().getFirst().getType())
+              ? asList(condition, narrowed, session)
+              : condition;
+      default -> condition;
+    };
+  }
+
+  private static Value narrowed(Value number, TypeInfo type, SessionLocal session) {
+    try {
+      return number.convertTo(type, session);
+    } catch (DbException outOfRange) {
+      return ValueNull.INSTANCE;
     }
   }
 
@@ -83,7 +159,7 @@ final class IndexConditions {
     if (list == null) {
       return condition.getExpression() != null && isVolatile(condition.getExpression(), filter);
     }
-    // Iterating a list of `withoutDuplicates` would run its subquery.
+    // Iterating a list of `asList` would run its subquery.
     return !(list instanceof AbstractSequentialList)
         && list.stream().anyMatch(one -> isVolatile(one, filter));
   }
@@ -197,16 +273,22 @@ final class IndexConditions {
   /// failure, because H2 removes duplicates from lists.
   private static IndexCondition withoutDuplicates(IndexCondition condition, SessionLocal session) {
     Query query = condition.getExpressionQuery();
-    if (query == null || query.isStandardDistinct()) {
-      return condition;
-    }
+    return query == null || query.isStandardDistinct()
+        ? condition
+        : asList(condition, value -> value, session);
+  }
+
+  /// Returns a search for the mapped values of a condition's subquery, which runs when H2 asks.
+  private static IndexCondition asList(
+      IndexCondition condition, UnaryOperator<Value> mapping, SessionLocal session) {
+    Query query = condition.getExpressionQuery();
     List<Expression> values =
         new AbstractSequentialList<>() {
           @Override
           public ListIterator<Expression> listIterator(int start) {
             var current = new ArrayList<Expression>();
             for (ResultInterface rows = query.query(0); rows.next(); ) {
-              current.add(ValueExpression.get(rows.currentRow()[0]));
+              current.add(ValueExpression.get(mapping.apply(rows.currentRow()[0])));
             }
             return current.listIterator(start);
           }
@@ -250,7 +332,7 @@ final class IndexConditions {
     if (condition.isAlwaysFalse()) {
       return false;
     }
-    // Skip the lazy lists that `withoutDuplicates` creates: iterating one would run its subquery,
+    // Skip the lazy lists that `asList` creates: iterating one would run its subquery,
     // and the subquery's type has already been checked.
     if (condition.getCompareType() == Comparison.IN_LIST
         && !(condition.getExpressionList() instanceof AbstractSequentialList)

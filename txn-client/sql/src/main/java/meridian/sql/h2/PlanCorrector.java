@@ -281,6 +281,7 @@ final class PlanCorrector implements DatabaseEventListener {
       return List.of(prepared(PlanTree.change(changed)));
     }
     if (table.getTable() instanceof RangeTable series) {
+      IndexConditions.removeVolatile(table);
       SeriesIndex.install(table, series);
       return SeriesIndex.arguments(series, engine.session());
     }
