@@ -108,11 +108,13 @@ final class AutocommitExecutor {
   private LockPolicy policy(ClassifiedStatement plan, boolean isFirstAttempt) {
     boolean isOptimistic =
         isFirstAttempt
+            && locking.isReadCommitted()
             && kv.hasLeftRegion()
             && !plan.isOneRequest()
             && !plan.mayLockRows()
             && locking.timeout().isZero();
-    return locking.policy(locking.isReadCommitted() && !isOptimistic, true);
+    LockPolicy policy = locking.policy(locking.isReadCommitted(), true);
+    return isOptimistic ? policy.optimistic() : policy;
   }
 
   private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)

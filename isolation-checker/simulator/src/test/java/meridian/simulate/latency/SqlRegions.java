@@ -153,7 +153,11 @@ final class SqlRegions {
         id, new RegionId(NAMES.get(region(id))), layout, tuning, distances, ClockBound.NONE);
   }
 
-  /// Separates a region from the others for good.
+  void reconnect() {
+    List.copyOf(world.network().rules()).forEach(world.network()::remove);
+  }
+
+  /// Separates a region from the others.
   void cutOff(String region) {
     Map<Boolean, List<NodeId>> sides =
         world.machines().stream()

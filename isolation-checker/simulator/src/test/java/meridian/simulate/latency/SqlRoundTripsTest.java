@@ -1,6 +1,7 @@
 package meridian.simulate.latency;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -158,11 +159,43 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void anIdleSequenceAddsNoRoundTrip() throws SQLException, InterruptedException {
-    String insert = "insert into invoices default values";
-    regions.run("belgium", "create table invoices(id bigserial primary key)", insert);
+  void aLockWithinAFunctionWaitsAsLongAsItIsHeld() throws SQLException {
+    regions.run(
+        "belgium",
+        """
+        create function locked(wanted int) returns int language plpgsql as $$
+        declare result int;
+        begin
+          select spent into result from users where id = wanted for update;
+          return result;
+        end $$""",
+        "set meridian.read_committed = on");
+    regions.run(
+        "taiwan",
+        "set meridian.read_committed = on",
+        "begin",
+        "update users set spent = 7 where id = 1");
+    regions.start(
+        "belgium", "insert into events(note) values (locked(1))", "select note from events");
+    regions.pause(40 * SqlRegions.ROUND_TRIP_MICROS); // the default level waits for 5 seconds
+    regions.run("taiwan", "commit");
+    assertEquals(List.of("7"), regions.await("belgium").rows());
+  }
+
+  @Test
+  void anIdleSequenceNoticesARestartThatItsNearestReplicaLacks()
+      throws SQLException, InterruptedException {
+    String next = "select nextval('invoices')";
+    regions.run("taiwan", "create sequence invoices", next);
+    regions.pause(3 * SqlRegions.ROUND_TRIP_MICROS);
+    regions.cutOff("taiwan");
+    regions.run("oregon", "alter sequence invoices restart with 2");
+    assertEquals(List.of("2"), regions.run("oregon", next).rows());
     Thread.sleep(1_100); // a block's age is measured in real time
-    assertEquals(1, regions.run("belgium", insert).elapsed());
+    regions.start("taiwan", next);
+    regions.pause(5 * SqlRegions.ROUND_TRIP_MICROS);
+    regions.reconnect();
+    assertNotEquals(List.of("2"), regions.await("taiwan").rows());
   }
 
   @Test

@@ -70,11 +70,8 @@ public final class SharedSequences {
       checkedNanos = System.nanoTime();
     }
 
-    /// An idle sequence gets smaller blocks, and so smaller gaps, unless each costs a wide-area
-    /// round trip.
-    synchronized long nextSize(long most, boolean isDistant) {
-      long wanted = isTrusted() ? 2 * size : isDistant ? size : size / 2;
-      size = Math.clamp(wanted, 1, Math.min(most, BLOCK_MAX));
+    synchronized long nextSize(long most) {
+      size = Math.clamp(isTrusted() ? 2 * size : size / 2, 1, Math.min(most, BLOCK_MAX));
       return size;
     }
 
@@ -118,8 +115,7 @@ public final class SharedSequences {
       if (end.isEmpty()
           && block.has(count)
           && kv.<Boolean>reading(
-              // A lagging replica delays the news of a change, which is cheaper than a round trip.
-              kv.hasLeftRegion() ? ReadOptions.NEAREST : ReadOptions.STRICT,
+              ReadOptions.STRICT,
               tx -> tx.getEntry(counter).filter(block::isLastReservation).isPresent())) {
         block.trust();
         end = block.take(count);
@@ -128,7 +124,7 @@ public final class SharedSequences {
           block,
           end.orElseGet(
               () -> {
-                long size = Math.max(count, block.nextSize(blockMax, kv.hasLeftRegion()));
+                long size = Math.max(count, block.nextSize(blockMax));
                 long to = kv.add(counter, size);
                 return block.refillAndTake(to - size, to, count, kv.seen());
               }));
