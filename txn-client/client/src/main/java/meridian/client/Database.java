@@ -87,7 +87,13 @@ public final class Database implements AutoCloseable {
     return memory.hasLeftRegion();
   }
 
-  /// Returns the region of the coordinator that this connection prefers, once that has answered.
+  /// Returns the region of the first listed coordinator, if that has ever answered. Unlike
+  /// [#region], it stays the same after a failover.
+  public Optional<RegionId> firstRegion() {
+    return driver.query(Session::firstRegion);
+  }
+
+  /// Returns the region of the nearest coordinator that is connected.
   public Optional<RegionId> region() {
     return driver.query(Session::region);
   }

@@ -485,9 +485,14 @@ public final class Session {
     return organization;
   }
 
-  /// Returns the region of the preferred coordinator, once that has answered.
+  /// Returns the region of the nearest coordinator that is connected.
   public Optional<RegionId> region() {
     return requests.endpoints().nearestRegion();
+  }
+
+  /// Returns the region of the first coordinator, if that has ever answered.
+  public Optional<RegionId> firstRegion() {
+    return requests.endpoints().region(0);
   }
 
   /// Whether the session's only endpoint is a learner.

@@ -88,7 +88,7 @@ public final class SqlSession implements AutoCloseable {
                 : database.at(Isolation.STRICT_SERIALIZABLE))
             .counting(roundTrips.counter());
     this.engine = new Engine();
-    engine.placement().setRegion(kv::region);
+    engine.placement().setRegions(kv::region, kv::firstRegion);
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
     engine.setOwnDatabase(new DatabaseQualifiers(kv, engine, id));
     this.known = new CatalogCache(kv, engine);

@@ -13,6 +13,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import meridian.client.Database;
+import meridian.client.Meridian;
+import meridian.client.Options;
+import meridian.client.fake.FakeStore;
+import meridian.client.fake.InMemoryTransport;
+import meridian.jdbc.MeridianDriver;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -184,6 +190,49 @@ class PlacedRowsTest {
     assertEquals("23514", state(other, "insert into t(home, id) values ('eu', 1)"));
     assertEquals(Set.of("asia"), store.holdersOf("of eu"));
     assertEquals("27", rows(c, "select count(*) from t"));
+  }
+
+  @Test
+  void aFailoverKeepsTheHomeOfNewRows() throws SQLException {
+    var transport =
+        new InMemoryTransport(new FakeStore(3), "belgium", "oregon").acceptingTablespaces();
+    try (Database database = Meridian.connect(transport, Options.defaults());
+        Connection roaming = MeridianDriver.connect(database)) {
+      createInBothRegions(roaming);
+      transport.kill(0);
+      each(roaming, "insert into t(id) values (1)");
+      assertEquals("eu", rows(roaming, "select home from t"));
+    }
+  }
+
+  @Test
+  void anUnknownHomeIsNotGuessed() throws SQLException {
+    var transport =
+        new InMemoryTransport(new FakeStore(3), "belgium", "oregon").acceptingTablespaces();
+    transport.kill(0);
+    try (Database database = Meridian.connect(transport, Options.defaults());
+        Connection roaming = MeridianDriver.connect(database)) {
+      createInBothRegions(roaming);
+      assertEquals("55000", state(roaming, "insert into t(id) values (1)"));
+      each(roaming, "set meridian.home = eu", "insert into t(id) values (1)");
+      assertEquals("eu", rows(roaming, "select home from t"));
+    }
+  }
+
+  private static void createInBothRegions(Connection connection) throws SQLException {
+    each(
+        connection,
+        "create tablespace eu with (regions = 'belgium')",
+        "create tablespace us with (regions = 'oregon')",
+        "create table t" + COLUMNS + BY_HOME);
+  }
+
+  @Test
+  void anOpenSessionFindsItsNewHome() throws SQLException {
+    each(c, "delete from t", "drop tablespace us");
+    assertEquals("pg_default", rows(c, "select meridian_home()"));
+    each(other, "create tablespace west with (regions = 'oregon')");
+    assertEquals("west", rows(c, "select meridian_home()"));
   }
 
   @Test

@@ -17,7 +17,8 @@ import org.h2.message.DbException;
 
 /// A session's home tablespace, and the placement of the tables that it creates.
 public final class SessionPlacement {
-  private Supplier<Optional<RegionId>> region = Optional::empty;
+  private Supplier<Optional<RegionId>> nearestRegion = Optional::empty;
+  private Supplier<Optional<RegionId>> firstRegion = Optional::empty;
   private String home = "";
   private String defaultTablespace = "";
 
@@ -27,8 +28,13 @@ public final class SessionPlacement {
   /// The home of the current run, once it has been needed. A run must read one copy throughout.
   private Optional<Long> resolved = Optional.empty();
 
-  public void setRegion(Supplier<Optional<RegionId>> ofCoordinator) {
-    region = ofCoordinator;
+  /// The result of `meridian_home` in the current run, which may call it for each row.
+  private Optional<String> ofNewRows = Optional.empty();
+
+  /// Sets the regions of the nearest connected coordinator, and of the first listed one.
+  public void setRegions(Supplier<Optional<RegionId>> nearest, Supplier<Optional<RegionId>> first) {
+    nearestRegion = nearest;
+    firstRegion = first;
   }
 
   public void setHome(String tablespace) {
@@ -39,26 +45,27 @@ public final class SessionPlacement {
     defaultTablespace = tablespace;
   }
 
-  /// Returns the number of the home tablespace. By default, that is the oldest one that the
-  /// coordinator's region leads.
+  /// Returns the number of the tablespace whose copies the session reads. It follows a failover.
   long home(Engine engine) {
     if (resolved.isEmpty()) {
-      Optional<String> here = region.get().map(RegionId::name);
-      resolved =
-          Optional.of(
-              new Tablespaces(engine.catalog())
-                  .ready().stream()
-                      .filter(
-                          one ->
-                              home.isEmpty()
-                                  ? here.equals(Optional.of(one.regions().getFirst()))
-                                  : one.name().equalsIgnoreCase(home))
-                      .map(Tablespace::number)
-                      .findFirst()
-                      .orElse(Placement.DEFAULT_TABLESPACE));
+      resolved = Optional.of(homeIn(nearestRegion.get(), new Tablespaces(engine.catalog())));
       engine.afterRun(() -> resolved = Optional.empty());
     }
     return resolved.orElseThrow();
+  }
+
+  /// Returns the chosen tablespace, or else the oldest one that a region leads.
+  private long homeIn(Optional<RegionId> region, Tablespaces tablespaces) {
+    Optional<String> here = region.map(RegionId::name);
+    return tablespaces.ready().stream()
+        .filter(
+            one ->
+                home.isEmpty()
+                    ? here.equals(Optional.of(one.regions().getFirst()))
+                    : one.name().equalsIgnoreCase(home))
+        .map(Tablespace::number)
+        .findFirst()
+        .orElse(Placement.DEFAULT_TABLESPACE);
   }
 
   /// The SQL function `meridian_home`.
@@ -69,8 +76,27 @@ public final class SessionPlacement {
           "0A000",
           "meridian_home is not supported in a query of the system catalogs: call it separately");
     }
-    Engine engine = schema.engine();
-    return new Tablespaces(engine.catalog()).name(engine.placement().home(engine));
+    return schema.engine().placement().homeOfNewRows(schema.engine());
+  }
+
+  /// Ignores a failover, which would otherwise store new rows in another region.
+  private String homeOfNewRows(Engine engine) {
+    if (ofNewRows.isEmpty()) {
+      var tablespaces = new Tablespaces(engine.catalog());
+      Optional<RegionId> region = firstRegion.get();
+      if (home.isEmpty() && region.isEmpty() && !tablespaces.ready().isEmpty()) {
+        throw DbException.fromUser(
+            "55000",
+            "the session's home is unknown, since its first coordinator has not answered: set meridian.home");
+      }
+      long number = homeIn(region, tablespaces);
+      if (number == Placement.DEFAULT_TABLESPACE) {
+        engine.noteCatalogRead(); // the region may have got a tablespace since
+      }
+      ofNewRows = Optional.of(tablespaces.name(number));
+      engine.afterRun(() -> ofNewRows = Optional.empty());
+    }
+    return ofNewRows.orElseThrow();
   }
 
   void beginChange(List<SchemaAction> clauses) {
