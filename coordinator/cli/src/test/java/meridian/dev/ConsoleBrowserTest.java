@@ -170,7 +170,7 @@ class ConsoleBrowserTest {
       browser.press("Statements");
       browser.await(
           "#sessions", "idle in transaction .* ada .*\"<img src=x>\" from orders where city = \\?");
-      browser.await("#statement-list", "500 0 ada insert into orders");
+      browser.await("#statement-list", "500 0 \\d+ ada insert into orders");
       browser.screenshot("statements");
       cluster.kill(new NodeId(3));
       cluster.restart(new NodeId(3));
@@ -184,7 +184,7 @@ class ConsoleBrowserTest {
       browser.press("Browse");
       browser.await("#result", "orders\\(id=1\\)");
       browser.press("Tables");
-      browser.await("#table-list", "orders \\d+ KiB s\\d id, city, <img src=x> by_city");
+      browser.await("#table-list", "orders \\d+ KiB pg_default s\\d id, city, <img src=x> by_city");
       browser.screenshot("tables");
 
       browser.press("Events");
