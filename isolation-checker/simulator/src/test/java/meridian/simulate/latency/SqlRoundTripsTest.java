@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Measures the wide-area round trips of SQL in virtual time, and compares them with the manual's.
 @Tag("slow")
@@ -156,6 +158,20 @@ class SqlRoundTripsTest {
     assertEquals(
         List.of("11"),
         regions.run("taiwan", "select spent from users where email = 'user1'").rows());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"oregon", "taiwan"}) // a deposed leader, and a follower
+  void aStatementThatTriesWithoutLocksMissesNoCommit(String isolated) throws SQLException {
+    String query = "select sum(spent) from users where email in ('user1', 'user2')";
+    regions.run(isolated, "set meridian.read_committed = on", UPDATE.replace("#", "1"), query);
+    regions.cutOff(isolated);
+    regions.pause(25 * SqlRegions.ROUND_TRIP_MICROS);
+    regions.run("belgium", UPDATE.replace("#", "2"));
+    regions.start(isolated, query);
+    regions.pause(5 * SqlRegions.ROUND_TRIP_MICROS);
+    regions.reconnect();
+    assertEquals(List.of("2"), regions.await(isolated).rows());
   }
 
   @Test
