@@ -73,6 +73,10 @@ final class HeldTurns {
     return isFirm;
   }
 
+  void makeFirm() {
+    isFirm = true;
+  }
+
   boolean isClaiming() {
     return pending.isPresent();
   }

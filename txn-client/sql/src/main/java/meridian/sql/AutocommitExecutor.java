@@ -103,14 +103,15 @@ final class AutocommitExecutor {
   }
 
   /// READ COMMITTED pays a round trip for each dependent read and for its locks. Across regions, a
-  /// statement therefore first runs as a serializable one, which needs only its commit. Leaders
+  /// short write therefore first runs as a serializable one, which needs only its commit. Leaders
   /// refuse that if another transaction has locked a written row, and the retry waits (rule L11).
+  /// Other statements would repeat a scan of any length whenever one of its rows changes.
   private LockPolicy policy(ClassifiedStatement plan, boolean isFirstAttempt) {
     boolean isOptimistic =
         isFirstAttempt
             && locking.isReadCommitted()
             && kv.hasLeftRegion()
-            && !plan.isOneRequest()
+            && plan.isShortWrite()
             && !plan.mayLockRows()
             && locking.timeout().isZero();
     LockPolicy policy = locking.policy(locking.isReadCommitted(), true);

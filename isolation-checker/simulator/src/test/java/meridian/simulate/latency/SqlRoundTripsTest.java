@@ -142,7 +142,7 @@ class SqlRoundTripsTest {
 
   @Test
   void aStatementThatTriesWithoutLocksStillWaitsForTheirHolder() throws SQLException {
-    String increment = "update users set spent = spent + 1 where email = 'user1'";
+    String increment = UPDATE.replace("#", "1");
     regions.run("belgium", "set meridian.read_committed = on", increment);
     regions.run(
         "taiwan",
@@ -162,7 +162,7 @@ class SqlRoundTripsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"oregon", "taiwan"}) // a deposed leader, and a follower
-  void aStatementThatTriesWithoutLocksMissesNoCommit(String isolated) throws SQLException {
+  void aQueryMissesNoCommit(String isolated) throws SQLException {
     String query = "select sum(spent) from users where email in ('user1', 'user2')";
     regions.run(isolated, "set meridian.read_committed = on", UPDATE.replace("#", "1"), query);
     regions.cutOff(isolated);

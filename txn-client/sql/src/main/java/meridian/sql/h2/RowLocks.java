@@ -67,6 +67,7 @@ public final class RowLocks implements AutoCloseable {
   /// The replicated tables that a run has read at home before it turned out to lock them.
   private final Set<Long> knownTargets = new TreeSet<>();
 
+  private boolean locksWrites;
   private boolean readsSnapshots;
   private Set<Key> needed = Set.of();
   private boolean hasRun;
@@ -84,7 +85,11 @@ public final class RowLocks implements AutoCloseable {
     if (policy.isReadCommitted()) {
       scope.run(StatementReads::preferStrictReads);
     }
-    if (policy.locksWrites()) {
+    if (policy.isOptimistic()) {
+      scope.run(StatementReads::makeRetryFirm);
+    }
+    locksWrites = policy.locksWrites();
+    if (locksWrites) {
       claimWithReads(policy.terms().onlyIfNear(!policy.isFirm()));
     }
     engine.setRowLocks(Optional.of(this));
@@ -218,7 +223,11 @@ public final class RowLocks implements AutoCloseable {
     }
     locker.makeRoom(awaited);
     boolean isOptional = awaited.isEmpty() && !policy.isFirm();
-    if (!isResultProvisional && policy.locksWrites()) {
+    // Only a write makes the commit wait for a row's holder (rule L11).
+    locksWrites |=
+        policy.isOptimistic()
+            && (hasFailed || !footprint.written.containsAll(footprint.changedRows));
+    if (!isResultProvisional && locksWrites) {
       awaited.addAll(footprint.changedRows);
       awaited.addAll(insertsToLock());
     }

@@ -12,7 +12,8 @@ import meridian.txn.Turns;
 /// @param validatesSkippedRows whether SKIP LOCKED must be serializable too, at the cost of
 ///   conflicts
 /// @param isOptimistic whether a READ COMMITTED statement runs as a serializable one. Its writes
-///   take no locks, but FOR UPDATE in a function or trigger waits as that level promises
+///   take no locks, but its retry, and FOR UPDATE in a function or trigger, wait as that level
+///   promises
 public record LockPolicy(
     boolean isReadCommitted,
     Duration timeout,

@@ -1,0 +1,240 @@
+package meridian.simulate.latency;
+
+import static meridian.simulate.latency.SqlRegions.ROUND_TRIP_MICROS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A READ COMMITTED statement that first runs without locks must keep the promises of its level.
+@Tag("slow")
+class OptimisticStatementTest {
+  private static final String INCREMENT = "update account set n = n + 1 where id = 1";
+  private static final String BALANCE = "select n from account where id = 1";
+  private static final String LOCK = BALANCE + " for update";
+
+  private final SqlRegions regions = new SqlRegions();
+
+  @BeforeEach
+  void createAccounts() throws SQLException {
+    regions.run(
+        "oregon",
+        "create table account(id int primary key, n int check (n >= 0))",
+        "insert into account values (1, 0), (2, 0)");
+    for (String region : SqlRegions.NAMES) {
+      regions.run(
+          region, "set meridian.read_committed = on", "update account set n = n + 1 where id = 2");
+    }
+    pause(3);
+  }
+
+  private void pause(int roundTrips) {
+    regions.pause(roundTrips * ROUND_TRIP_MICROS);
+  }
+
+  /// Runs a statement in Belgium while Taiwan holds the first account, and then sets it to 10.
+  private void assertWaitsForHolder(String statement, String balance) throws SQLException {
+    regions.run("taiwan", "begin", LOCK);
+    regions.start("belgium", statement);
+    pause(40); // the default level waits for 5 seconds
+    assertTrue(regions.isRunning("belgium"), "it has passed the lock");
+    regions.run("taiwan", "update account set n = 10 where id = 1", "commit");
+    regions.await("belgium");
+    assertEquals(List.of(balance), regions.run("oregon", BALANCE).rows());
+  }
+
+  @Test
+  void aRetryDoesNotTakeOverTheLockOfASerializableHolder() throws SQLException {
+    regions.run("taiwan", "set meridian.read_committed = off");
+    assertWaitsForHolder(INCREMENT, "11");
+  }
+
+  @Test
+  void anUpdateToThePresentValueWaits() throws SQLException {
+    assertWaitsForHolder("update account set n = 0 where id = 1", "0");
+  }
+
+  @Test
+  void anUpdateThatFindsADuplicateWaits() throws SQLException {
+    regions.run("belgium", "create unique index on account(n)");
+    assertWaitsForHolder("update account set n = n + 3 where id = 1", "13");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        INCREMENT,
+        "insert into account values (1, 5), (4, 0) on conflict (id) do update set n = 5 where account.n > 0"
+      })
+  void aHolderThatHasLostItsLockToTheStatementFails(String statement) throws SQLException {
+    regions.run("taiwan", "begin", LOCK, "select count(*) from account");
+    regions.cutOff("taiwan");
+    regions.run("belgium", statement);
+    regions.reconnect();
+    var failed =
+        assertThrows(
+            SQLException.class,
+            () -> regions.run("taiwan", "insert into account values (3, 0)", "commit"));
+    assertEquals("40001", failed.getSQLState());
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotHideARow() throws SQLException {
+    regions.cutOff("oregon");
+    regions.run("belgium", "insert into account values (3, 0)");
+    regions.start("oregon", "delete from account where id = 3 returning id");
+    pause(5);
+    regions.reconnect();
+    assertEquals(List.of("3"), regions.await("oregon").rows());
+  }
+
+  @Test
+  void anUpsertWhoseConditionFailsWaits() throws SQLException {
+    assertWaitsForHolder(
+        "insert into account values (1, 5) on conflict (id) do update set n = 5 where account.n > 0",
+        "5");
+  }
+
+  @Test
+  void aStatementWithALockInAnotherShardWaits() throws SQLException {
+    regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
+    regions.run(
+        "belgium",
+        "create table rate(id int primary key, n int) tablespace eu",
+        "insert into rate values (1, 2)",
+        """
+        create function locked_rate() returns int language plpgsql as $$
+        declare result int;
+        begin
+          select n into result from rate where id = 1 for update;
+          return result;
+        end $$""");
+    assertWaitsForHolder("update account set n = n + locked_rate() where id = 1", "12");
+  }
+
+  @Test
+  void anInsertWaitsForAnUncommittedDuplicate() throws SQLException {
+    regions.run("taiwan", "begin", "insert into account values (3, 1)");
+    regions.start(
+        "belgium", "insert into account values (3, 2) on conflict do nothing returning n");
+    pause(40);
+    regions.run("taiwan", "commit");
+    assertEquals(List.of(), regions.await("belgium").rows());
+  }
+
+  @Test
+  void aWriterSeesThePreviousHolderOfItsAdvisoryLock() throws SQLException {
+    regions.run("oregon", "select pg_advisory_lock(7)");
+    regions.start("belgium", "select pg_advisory_lock(7)", INCREMENT + " returning n");
+    regions.run("oregon", INCREMENT, "select pg_advisory_unlock(7)");
+    assertEquals("2", regions.await("belgium").rows().getLast());
+  }
+
+  @Test
+  void anUnknownOutcomeIsReportedAndNotRepeated() throws SQLException {
+    regions.start("belgium", INCREMENT);
+    regions.pause(ROUND_TRIP_MICROS / 4);
+    regions.cutOff("belgium");
+    assertEquals(
+        "08007", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+    regions.reconnect();
+    pause(25);
+    assertEquals(List.of("1"), regions.run("belgium", BALANCE).rows());
+  }
+
+  @Test
+  void aLockTimeoutEndsTheWait() throws SQLException {
+    regions.run("taiwan", "begin", LOCK);
+    var failed =
+        assertThrows(
+            SQLException.class, () -> regions.run("belgium", "set lock_timeout = 900", INCREMENT));
+    assertEquals("55P03", failed.getSQLState());
+  }
+
+  /// A statement that runs again in a new attempt draws another number.
+  @Test
+  void aScanRunsOnceAlthoughItsRowsChange() throws SQLException {
+    regions.run("belgium", "create sequence runs", "create table copy(n bigint primary key)");
+    String query = "select nextval('runs') from account a, account b where a.id < b.id";
+    regions.run("belgium", query);
+    for (String statement : List.of(query, "insert into copy " + query)) {
+      regions.start("oregon", INCREMENT);
+      regions.pause(ROUND_TRIP_MICROS / 4);
+      regions.run("belgium", statement);
+      regions.await("oregon");
+      pause(3);
+    }
+    assertEquals(List.of("3"), regions.run("belgium", "select n from copy").rows());
+  }
+
+  @Test
+  void staleRowsCauseNeitherAnErrorNorAMissedChange() throws SQLException {
+    List<List<String>> races =
+        List.of(
+            List.of("insert into account values (3, 0)", "update account set n = 4 where id = 3"),
+            List.of("update account set n = 9 where id = 1", INCREMENT.replace("+", "-")),
+            List.of("delete from account where id = 2", "insert into account values (2, 6)"));
+    for (List<String> race : races) {
+      regions.cutOff("belgium");
+      regions.run("oregon", race.getFirst());
+      regions.start("belgium", race.getLast());
+      pause(1);
+      regions.reconnect();
+      regions.await("belgium");
+      pause(10);
+    }
+    assertEquals(
+        List.of("8", "6", "4"), regions.run("oregon", "select n from account order by id").rows());
+  }
+
+  @Test
+  void aPartitionDuringTheCommitAppliesTheStatementOnce() throws SQLException {
+    int applied = 0;
+    for (String isolated : List.of("belgium", "oregon")) {
+      for (int quarters = 1; quarters < 8; quarters += 2) {
+        regions.start("belgium", INCREMENT);
+        regions.pause(quarters * ROUND_TRIP_MICROS / 4);
+        regions.cutOff(isolated);
+        pause(15);
+        regions.reconnect();
+        regions.await("belgium");
+        pause(15);
+        assertEquals(List.of("" + ++applied), regions.run("taiwan", BALANCE).rows());
+      }
+    }
+  }
+
+  @Test
+  void aDistantWriterIsNotStarved() throws SQLException {
+    regions.start("oregon", Collections.nCopies(40, INCREMENT).toArray(String[]::new));
+    pause(2);
+    regions.run("belgium", INCREMENT);
+    assertTrue(regions.isRunning("oregon"));
+    regions.await("oregon");
+    assertEquals(List.of("41"), regions.run("taiwan", BALANCE).rows());
+  }
+
+  @Test
+  void aJobThatAWorkerHasLockedIsTakenOnce() throws SQLException {
+    String take = "update account set n = 1 where id = 1 and n = 0 returning id";
+    assertEquals(
+        List.of("1"),
+        regions
+            .run("taiwan", "begin", "select id from account where n = 0 for update skip locked")
+            .rows());
+    regions.start("belgium", take);
+    regions.start("oregon", "delete from account where id = 1 returning n");
+    pause(10);
+    assertEquals(List.of("1"), regions.run("taiwan", take, "commit").rows());
+    assertEquals(List.of(), regions.await("belgium").rows());
+    assertEquals(List.of("1"), regions.await("oregon").rows());
+  }
+}
