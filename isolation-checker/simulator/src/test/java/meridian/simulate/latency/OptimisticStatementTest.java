@@ -151,6 +151,27 @@ class OptimisticStatementTest {
   }
 
   @Test
+  void aDeadlockWithTheRetryEnds() throws SQLException {
+    regions.run("taiwan", "begin", "update account set n = 10 where id = 2");
+    regions.start(
+        "belgium",
+        "insert into account values (1, 0), (2, 0) on conflict (id) do update set n = account.n + 1");
+    pause(10);
+    regions.run("taiwan", "update account set n = 10 where id = 1", "commit");
+    regions.await("belgium");
+    assertEquals(List.of("11", "11"), regions.run("oregon", "select n from account").rows());
+  }
+
+  @Test
+  void aMoveOfTheTableLosesNoUpdate() throws SQLException {
+    regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
+    regions.start("taiwan", Collections.nCopies(20, INCREMENT).toArray(String[]::new));
+    regions.run("belgium", "alter table account set tablespace eu");
+    regions.await("taiwan");
+    assertEquals(List.of("20"), regions.run("oregon", BALANCE).rows());
+  }
+
+  @Test
   void aLockTimeoutEndsTheWait() throws SQLException {
     regions.run("taiwan", "begin", LOCK);
     var failed =
