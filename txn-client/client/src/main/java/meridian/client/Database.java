@@ -82,11 +82,6 @@ public final class Database implements AutoCloseable {
     return new Database(driver, memory, other, recording, true);
   }
 
-  /// Whether a request of this [#counting] view has waited for another region.
-  public boolean hasLeftRegion() {
-    return memory.hasLeftRegion();
-  }
-
   /// Returns the region of the first listed coordinator, if that has ever answered. Unlike
   /// [#region], it stays the same after a failover.
   public Optional<RegionId> firstRegion() {

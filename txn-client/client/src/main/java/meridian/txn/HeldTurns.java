@@ -73,10 +73,6 @@ final class HeldTurns {
     return isFirm;
   }
 
-  void makeFirm() {
-    isFirm = true;
-  }
-
   boolean isClaiming() {
     return pending.isPresent();
   }

@@ -92,12 +92,6 @@ public final class StatementReads {
     return awaited.filter(key::equals).isPresent() && isBusy(key);
   }
 
-  /// Makes a retry of the transaction wait for its turns as long as they are held, even if this
-  /// attempt claims none.
-  public void makeRetryFirm() {
-    run.turns().makeFirm();
-  }
-
   public void claimNothingWithReads() {
     claimsWithRead = key -> false;
   }

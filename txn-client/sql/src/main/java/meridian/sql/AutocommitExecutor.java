@@ -3,9 +3,9 @@ package meridian.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
 import meridian.client.Result;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
@@ -13,7 +13,6 @@ import meridian.client.Work;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
-import meridian.sql.h2.lock.LockPolicy;
 
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
 /// a conflict. The client validates the reads of a failed statement too, so an error caused by
@@ -95,38 +94,29 @@ final class AutocommitExecutor {
     return plan.isOneRequest() && !locking.isReadCommitted()
         ? confirmed(
             kv.<T, SQLException>execute(
-                ReadOptions.STRICT,
-                tx ->
-                    runner.runLocking(tx, Optional.empty(), plan, work, cost, policy(plan, true))),
+                ReadOptions.STRICT, tx -> runLocking(tx, Optional.empty(), plan, work, cost)),
             cost)
         : transact(plan, work, cost);
   }
 
-  /// READ COMMITTED pays a round trip for each dependent read and for its locks. Across regions, a
-  /// short write therefore first runs as a serializable one, which needs only its commit. Leaders
-  /// refuse that if another transaction has locked a written row, and the retry waits (rule L11).
-  /// Other statements would repeat a scan of any length whenever one of its rows changes.
-  private LockPolicy policy(ClassifiedStatement plan, boolean isFirstAttempt) {
-    boolean isOptimistic =
-        isFirstAttempt
-            && locking.isReadCommitted()
-            && kv.hasLeftRegion()
-            && plan.isShortWrite()
-            && !plan.mayLockRows()
-            && locking.timeout().isZero();
-    LockPolicy policy = locking.policy(locking.isReadCommitted(), true);
-    return isOptimistic ? policy.optimistic() : policy;
+  private <T> T runLocking(
+      ReadTransaction tx,
+      Optional<Transaction> writer,
+      ClassifiedStatement plan,
+      SqlSession.Work<T> work,
+      StatementStats cost)
+      throws SQLException {
+    return runner.runLocking(
+        tx, writer, plan, work, cost, locking.policy(locking.isReadCommitted(), true));
   }
 
   private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
       throws SQLException {
-    var isFirst = new AtomicBoolean(true);
     var body =
         new TimedBody<T>(
             tx -> {
               engine.deferred().begin();
-              LockPolicy policy = policy(plan, isFirst.getAndSet(false));
-              T result = runner.runLocking(tx, Optional.of(tx), plan, work, cost, policy);
+              T result = runLocking(tx, Optional.of(tx), plan, work, cost);
               runner.checkDeferred(tx, true);
               if (plan.kind() != ClassifiedStatement.Kind.QUERY) {
                 engine.advisoryLocks().fence(tx);

@@ -141,7 +141,7 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void aStatementThatTriesWithoutLocksStillWaitsForTheirHolder() throws SQLException {
+  void aDistantWriterWaitsForTheHolderOfItsRow() throws SQLException {
     String increment = UPDATE.replace("#", "1");
     regions.run("belgium", "set meridian.read_committed = on", increment);
     regions.run(

@@ -104,11 +104,6 @@ public record ClassifiedStatement(
     return translation.locksRows();
   }
 
-  /// Whether it writes only rows that it lists, and so is cheap to repeat.
-  public boolean isShortWrite() {
-    return isKeyedWrite || (text.verb().equals("INSERT") && !h2Sql().contains("SELECT"));
-  }
-
   /// Whether it is a CREATE TABLE.
   public boolean createsTable() {
     return kind == Kind.DEFINITION && h2Sql().matches("(?is)CREATE\\s+TABLE\\b.*");

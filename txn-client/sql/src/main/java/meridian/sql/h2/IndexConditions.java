@@ -165,8 +165,10 @@ final class IndexConditions {
   }
 
   private static boolean isVolatile(Expression value, TableFilter filter) {
-    if (value instanceof ValueExpression || value instanceof Parameter) {
-      return false;
+    if (value instanceof ValueExpression
+        || value instanceof Parameter
+        || value instanceof ExpressionColumn) {
+      return false; // The planner asks for each order of a join, and these are the usual cases.
     }
     String name = value instanceof NamedExpression named ? named.getName() : "";
     return value instanceof RandFunction

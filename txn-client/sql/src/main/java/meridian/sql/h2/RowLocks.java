@@ -67,7 +67,6 @@ public final class RowLocks implements AutoCloseable {
   /// The replicated tables that a run has read at home before it turned out to lock them.
   private final Set<Long> knownTargets = new TreeSet<>();
 
-  private boolean locksWrites;
   private boolean readsSnapshots;
   private Set<Key> needed = Set.of();
   private boolean hasRun;
@@ -85,11 +84,7 @@ public final class RowLocks implements AutoCloseable {
     if (policy.isReadCommitted()) {
       scope.run(StatementReads::preferStrictReads);
     }
-    if (policy.isOptimistic()) {
-      scope.run(StatementReads::makeRetryFirm);
-    }
-    locksWrites = policy.locksWrites();
-    if (locksWrites) {
+    if (policy.locksWrites()) {
       claimWithReads(policy.terms().onlyIfNear(!policy.isFirm()));
     }
     engine.setRowLocks(Optional.of(this));
@@ -223,11 +218,7 @@ public final class RowLocks implements AutoCloseable {
     }
     locker.makeRoom(awaited);
     boolean isOptional = awaited.isEmpty() && !policy.isFirm();
-    // Only a write makes the commit wait for a row's holder (rule L11).
-    locksWrites |=
-        policy.isOptimistic()
-            && (hasFailed || !footprint.written.containsAll(footprint.changedRows));
-    if (!isResultProvisional && locksWrites) {
+    if (!isResultProvisional && policy.locksWrites()) {
       awaited.addAll(footprint.changedRows);
       awaited.addAll(insertsToLock());
     }

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A READ COMMITTED statement that first runs without locks must keep the promises of its level.
+/// A READ COMMITTED statement keeps the promises of its level when its leader is in another region.
 @Tag("slow")
-class OptimisticStatementTest {
+class DistantReadCommittedTest {
   private static final String INCREMENT = "update account set n = n + 1 where id = 1";
   private static final String BALANCE = "select n from account where id = 1";
   private static final String LOCK = BALANCE + " for update";
@@ -52,7 +52,7 @@ class OptimisticStatementTest {
   }
 
   @Test
-  void aRetryDoesNotTakeOverTheLockOfASerializableHolder() throws SQLException {
+  void aStatementDoesNotTakeOverTheLockOfASerializableHolder() throws SQLException {
     regions.run("taiwan", "set meridian.read_committed = off");
     assertWaitsForHolder(INCREMENT, "11");
   }
@@ -141,7 +141,7 @@ class OptimisticStatementTest {
   @Test
   void anUnknownOutcomeIsReportedAndNotRepeated() throws SQLException {
     regions.start("belgium", INCREMENT);
-    regions.pause(ROUND_TRIP_MICROS / 4);
+    regions.pause(5 * ROUND_TRIP_MICROS / 4); // The first round trip takes the lock.
     regions.cutOff("belgium");
     assertEquals(
         "08007", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
@@ -151,15 +151,16 @@ class OptimisticStatementTest {
   }
 
   @Test
-  void aDeadlockWithTheRetryEnds() throws SQLException {
+  void aDeadlockEnds() throws SQLException {
     regions.run("taiwan", "begin", "update account set n = 10 where id = 2");
     regions.start(
         "belgium",
         "insert into account values (1, 0), (2, 0) on conflict (id) do update set n = account.n + 1");
     pause(10);
     regions.run("taiwan", "update account set n = 10 where id = 1", "commit");
-    regions.await("belgium");
-    assertEquals(List.of("11", "11"), regions.run("oregon", "select n from account").rows());
+    assertEquals(
+        "40P01", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+    assertEquals(List.of("10", "10"), regions.run("oregon", "select n from account").rows());
   }
 
   @Test
@@ -220,7 +221,7 @@ class OptimisticStatementTest {
   void aPartitionDuringTheCommitAppliesTheStatementOnce() throws SQLException {
     int applied = 0;
     for (String isolated : List.of("belgium", "oregon")) {
-      for (int quarters = 1; quarters < 8; quarters += 2) {
+      for (int quarters = 1; quarters < 12; quarters += 2) {
         regions.start("belgium", INCREMENT);
         regions.pause(quarters * ROUND_TRIP_MICROS / 4);
         regions.cutOff(isolated);
