@@ -219,6 +219,15 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
+  public boolean areCurrent(List<NodeId> members, Now now) {
+    return here.replica()
+        .leader()
+        .filter(
+            led -> members.stream().allMatch(one -> one.equals(self()) || led.isReady(one, now)))
+        .isPresent();
+  }
+
+  @Override
   public List<Parcel> parcels() {
     return here.parcels().stored();
   }

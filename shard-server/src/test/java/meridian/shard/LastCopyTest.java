@@ -22,7 +22,6 @@ import meridian.model.ShardMap;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
-import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,10 +48,10 @@ class LastCopyTest {
     put(TARGET, DAMAGED, A, B, C);
     fixture.run(1_000_000, A, B, C);
 
-    // C misses the merge at its source, and fails before it has fetched the keys.
+    // C loses the parcel of the merge, and fails before it has fetched the keys.
     Predicate<TransferFixture.Letter> slowFetch =
         letter -> letter.from().equals(C) && TransferFixture.isRepairRequest(letter);
-    fixture.lost = slowFetch.or(LastCopyTest::isOfSourceOnC);
+    fixture.lost = slowFetch.or(fixture.losingParcel(C)).or(LastCopyTest::isStateOfSourceOnC);
     var merge = new Migrations.Plan(SHARD, TARGET, KeyRange.of(Key.EMPTY, SPLIT), List.of());
     announce(target(A).shardState().map().orElseThrow().planning(merge));
     fixture.run(5_000_000, A, B, C);
@@ -73,10 +72,10 @@ class LastCopyTest {
     }
   }
 
-  private static boolean isOfSourceOnC(TransferFixture.Letter letter) {
+  private static boolean isStateOfSourceOnC(TransferFixture.Letter letter) {
     return (letter.to().equals(C) || letter.from().equals(C))
-        && ((letter.message() instanceof PaxosMessage m && m.shard().equals(SHARD))
-            || (letter.message() instanceof StateMessage s && s.shard().equals(SHARD)));
+        && letter.message() instanceof StateMessage s
+        && s.shard().equals(SHARD);
   }
 
   private void put(ShardId shard, Key key, NodeId... alive) {

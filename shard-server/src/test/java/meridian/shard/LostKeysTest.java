@@ -146,10 +146,13 @@ class LostKeysTest {
 
   private void isolateSourceOnC() {
     fixture.lost =
-        letter ->
-            (letter.to().equals(C) || letter.from().equals(C))
-                && ((letter.message() instanceof PaxosMessage m && m.shard().equals(SHARD))
-                    || (letter.message() instanceof StateMessage s && s.shard().equals(SHARD)));
+        fixture
+            .losingParcel(C)
+            .or(
+                letter ->
+                    (letter.to().equals(C) || letter.from().equals(C))
+                        && letter.message() instanceof StateMessage s
+                        && s.shard().equals(SHARD));
   }
 
   private void announce(ShardMap map) {

@@ -249,9 +249,12 @@ class ParcelMeetingsTest {
     start();
     planSplit();
     fixture.lost =
-        ofShard(SHARD, C).or(ofShard(TARGET, B)).or(is(ParticipantMessage.KeysMigrated.class));
+        fixture
+            .losingParcel(C)
+            .or(ofShard(TARGET, B))
+            .or(is(ParticipantMessage.KeysMigrated.class));
     runUntil(() -> target(A).shardState().attachedSlot() > 0);
-    fixture.lost = ofShard(SHARD, C);
+    fixture.lost = fixture.losingParcel(C);
     runUntil(() -> target(C).shardState().attachedSlot() > 0, B, C);
     assertValue("x", 1, B, C);
   }
@@ -279,7 +282,7 @@ class ParcelMeetingsTest {
             letter.message() instanceof ParticipantMessage.TargetReply m
                 && delivered(ParticipantMessage.AttachKeys.class)
                     .anyMatch(offer -> offer.id() == m.id());
-    fixture.lost = slow.or(acknowledgments).or(ofShard(SHARD, C));
+    fixture.lost = slow.or(acknowledgments).or(fixture.losingParcel(C));
     runUntil(() -> target(A).shardState().attachedSlot() > 0);
     long first = target(A).shardState().attachedSlot();
     fixture.run(4_500_000, A, B, C);
@@ -347,7 +350,7 @@ class ParcelMeetingsTest {
   @Test
   void aLeaderDoesNotHandOverToAReplicaThatWaitsForItsParcel() {
     start();
-    fixture.lost = ofShard(SHARD, C).or(is(StateMessage.SnapshotFetch.class));
+    fixture.lost = fixture.losingParcel(C).or(is(StateMessage.SnapshotFetch.class));
     announce(SPLIT);
     long millis = millisWithoutWritesAfterPinningC();
     assertTrue(millis <= 200, "writes failed for " + millis + " ms");
@@ -360,7 +363,7 @@ class ParcelMeetingsTest {
     for (int i = 0; i < 300; i++) {
       fixture.write(A, "y" + i, 64, A, B, C);
     }
-    fixture.lost = ofShard(SHARD, C);
+    fixture.lost = fixture.losingParcel(C);
     fixture.machines.get(C).isSlow = true;
     announce(SPLIT);
     runUntil(() -> !target(C).shardState().isComplete());
@@ -537,7 +540,7 @@ class ParcelMeetingsTest {
     planSplit();
     fixture.machines.get(B).isSlow = true;
     Predicate<Letter> onlyCRepairs =
-        ofShard(SHARD, C).or(chunksOfTarget().and(letter -> !letter.from().equals(C)));
+        fixture.losingParcel(C).or(chunksOfTarget().and(letter -> !letter.from().equals(C)));
     fixture.lost = onlyCRepairs;
     runUntil(() -> target(B).flusher().isFlushing(StateFlusher.FlushKind.ATTACH));
     fixture.endFlush(B);
@@ -563,7 +566,7 @@ class ParcelMeetingsTest {
   void aReplicaFetchesKeysThatItsPeersHaveAlreadyPassedOn() {
     start();
     put(SHARD, "n", 1);
-    fixture.lost = ofShard(SHARD, C);
+    fixture.lost = fixture.losingParcel(C);
     announce(SPLIT);
     awaitOwnership(MOVED, A, B);
     var third = new ShardId(3);

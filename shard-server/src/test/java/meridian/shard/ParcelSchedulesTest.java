@@ -30,7 +30,6 @@ import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Input;
 import meridian.participant.group.Settings;
-import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture.Letter;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
@@ -100,13 +99,6 @@ class ParcelSchedulesTest {
     return !fixture.machines.get(node).state.parcels().isEmpty();
   }
 
-  private static Predicate<Letter> ofShard(ShardId shard, NodeId to) {
-    return letter ->
-        letter.to().equals(to)
-            && letter.message() instanceof PaxosMessage m
-            && m.shard().equals(shard);
-  }
-
   private static Predicate<Letter> is(Class<?> type) {
     return letter -> type.isInstance(letter.message());
   }
@@ -148,7 +140,8 @@ class ParcelSchedulesTest {
     announce(planned);
     fixture.machines.get(B).isSlow = true;
     fixture.lost =
-        ofShard(SHARD, C)
+        fixture
+            .losingParcel(C)
             .or(letter -> letter.from().equals(A) && letter.message() instanceof StateMessage);
     runUntil(() -> target(B).flusher().isFlushing(StateFlusher.FlushKind.ATTACH));
     fixture.endFlush(B);
@@ -227,7 +220,7 @@ class ParcelSchedulesTest {
   @Test
   void aParcelThatIsStoredAfterAWithdrawalIsErased() {
     start();
-    fixture.lost = ofShard(SHARD, C).or(is(ParticipantMessage.AttachKeys.class));
+    fixture.lost = fixture.losingParcel(C).or(is(ParticipantMessage.AttachKeys.class));
     fixture.machines.get(C).isSlow = true;
     announce(SPLIT);
     runUntil(() -> hasParcel(A));

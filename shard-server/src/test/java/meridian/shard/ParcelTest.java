@@ -114,13 +114,6 @@ class ParcelTest {
         .sum();
   }
 
-  private static Predicate<Letter> ofShard(ShardId shard, NodeId to) {
-    return letter ->
-        letter.to().equals(to)
-            && letter.message() instanceof PaxosMessage m
-            && m.shard().equals(shard);
-  }
-
   private static Predicate<Letter> is(Class<?> type) {
     return letter -> type.isInstance(letter.message());
   }
@@ -240,7 +233,7 @@ class ParcelTest {
   @Test
   void aReplicaWithoutTheParcelFetchesTheKeysAndCannotLeadBefore() {
     start();
-    fixture.lost = ofShard(SHARD, C);
+    fixture.lost = fixture.losingParcel(C);
     announce(SPLIT);
     runUntil(() -> owns(A), A, B, C);
 
@@ -259,12 +252,13 @@ class ParcelTest {
   void aFetchWaitsForAPeerThatHasAttachedTheParcel() {
     fixture = new TransferFixture(); // A replica answers only once it has flushed.
     start();
-    fixture.lost = ofShard(SHARD, C).or(is(ParticipantMessage.AttachKeys.class));
+    fixture.lost = fixture.losingParcel(C).or(is(ParticipantMessage.AttachKeys.class));
     announce(SPLIT);
     runUntil(() -> !fixture.machines.get(B).state.parcels().isEmpty(), A, B, C);
     // B applies the entries before the attachment, and answers repairs from that state.
     fixture.lost =
-        ofShard(SHARD, C)
+        fixture
+            .losingParcel(C)
             .or(letter -> letter.from().equals(A) && letter.message() instanceof StateMessage)
             .or(
                 letter ->
@@ -277,13 +271,25 @@ class ParcelTest {
     assertTrue(owns(A));
     assertFalse(owns(C));
 
-    fixture.lost = ofShard(SHARD, C);
+    fixture.lost = fixture.losingParcel(C);
     awaitOwnership(A, B, C);
     assertValue("x", 1, A, B, C);
   }
 
   @Test
-  void aParcelOfAMinorityIsNotAttached() {
+  void keysAreCopiedWithoutASealWhileAMemberIsDown() {
+    start();
+    fixture.run(2_000_000, A, B);
+    announce(SPLIT);
+    awaitOwnership(A, B);
+
+    assertTrue(copiedRows() > 0);
+    assertEquals(List.of(), delivered(ParticipantMessage.ParcelStored.class));
+    assertValue("x", 1, A, B);
+  }
+
+  @Test
+  void aParcelThatAMemberLacksIsNotAttached() {
     start();
     fixture.lost = is(ParticipantMessage.AttachKeys.class);
     announce(SPLIT);
@@ -293,7 +299,7 @@ class ParcelTest {
     deliverTo(
         A,
         new ParticipantMessage.AttachKeys(
-            TARGET, SHARD, 7, 0, parcel, List.of(A, new NodeId(4)), Optional.empty()));
+            TARGET, SHARD, 7, 0, parcel, List.of(A, B, new NodeId(4)), Optional.empty()));
     fixture.run(200_000, A, B, C);
 
     assertEquals(0, target(A).shardState().attachedSeal());

@@ -8,9 +8,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import meridian.commit.ParticipantMessage;
+import meridian.entry.Command;
 import meridian.entry.Decision;
 import meridian.model.AbortReason;
 import meridian.model.Hlc;
@@ -29,6 +31,7 @@ import meridian.node.Effects;
 import meridian.node.Input;
 import meridian.node.Now;
 import meridian.participant.group.Settings;
+import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
@@ -143,6 +146,9 @@ public final class TransferFixture {
   /// Selects the messages that are never delivered.
   public Predicate<Letter> lost = _ -> false;
 
+  private Optional<NodeId> parcelLoser = Optional.empty();
+  private boolean hasSealed;
+
   public long micros = 1;
   private int txns;
 
@@ -205,12 +211,14 @@ public final class TransferFixture {
 
   public void deliver(Predicate<Letter> which) {
     for (int steps = 0; steps < 20_000; steps++) {
+      hasSealed |= parcelLoser.isPresent() && letters.stream().anyMatch(TransferFixture::isSeal);
       var next = letters.stream().filter(which.and(lost.negate())).findFirst();
       if (next.isEmpty()) {
         return;
       }
       letters.remove(next.get());
       delivered.add(next.get());
+      reportLostParcel(next.get());
       if (machines.containsKey(next.get().to())) {
         Letter letter = next.get();
         step(
@@ -378,5 +386,30 @@ public final class TransferFixture {
   /// Repairs a key from one peer.
   public void repair(NodeId node, NodeId peer, Key key) {
     step(node, new Input.Deliver(peer, Timestamp.ZERO, askForRepair(node, peer, key)));
+  }
+
+  /// Makes a node report parcels that it lacks, as if it had lost its disk since.
+  ///
+  /// @return the messages of its source replica from the next seal on, which the test must drop
+  public Predicate<Letter> losingParcel(NodeId node) {
+    parcelLoser = Optional.of(node);
+    return letter ->
+        hasSealed
+            && letter.to().equals(node)
+            && letter.message() instanceof PaxosMessage m
+            && m.shard().equals(SHARD);
+  }
+
+  private static boolean isSeal(Letter letter) {
+    return letter.message() instanceof PaxosMessage.Accept m
+        && m.entries().stream().anyMatch(entry -> entry.command() instanceof Command.Seal);
+  }
+
+  private void reportLostParcel(Letter letter) {
+    if (letter.message() instanceof ParticipantMessage.ParcelStored) {
+      parcelLoser
+          .filter(node -> !node.equals(letter.from()))
+          .ifPresent(node -> letters.add(new Letter(node, letter.to(), letter.message())));
+    }
   }
 }

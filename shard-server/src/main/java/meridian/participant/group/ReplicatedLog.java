@@ -7,6 +7,7 @@ import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.model.NodeId;
 import meridian.node.Effects;
+import meridian.node.Now;
 import meridian.paxos.Log;
 
 /// A shard's Paxos log, ballots and members, as one replica sees them.
@@ -63,6 +64,9 @@ public interface ReplicatedLog {
 
   /// Whether this replica leads the newest configuration, and no other is requested.
   boolean hasSettledMembers();
+
+  /// Whether this replica leads, and all these members answer and have nearly caught up.
+  boolean areCurrent(List<NodeId> members, Now now);
 
   /// The newest configuration that this replica knows.
   Configuration configuration();

@@ -62,6 +62,9 @@ final class MigrationSource {
   private Optional<ParcelOffer> offer = Optional.empty();
   private int offersLeft = OFFERS_MAX;
 
+  /// Since when a member has been unable to store a parcel promptly.
+  private OptionalLong laggingSinceMicros = OptionalLong.empty();
+
   /// The next chunk, while it waits for one in flight that has some of its keys.
   private Optional<Command.Import> held = Optional.empty();
 
@@ -254,7 +257,9 @@ final class MigrationSource {
 
   private void offer(ShardMap map, Migrations.Plan plan, Timestamp clock, Now now, Effects out) {
     if (!isClosed) {
-      closeIfTargetAnswers(map, plan, clock, now, out);
+      if (awaitMembers(plan, now)) {
+        closeIfTargetAnswers(map, plan, clock, now, out);
+      }
     } else if (now.monotonicMicros() >= turnMicros) {
       offer = Optional.empty();
       offersLeft--;
@@ -278,6 +283,20 @@ final class MigrationSource {
           .nextRequest(group, random.nextLong())
           .ifPresent(request -> targetClient.ask(request, now, out));
     }
+  }
+
+  /// Returns whether all of the target's members can store a parcel now. If one keeps lagging, the
+  /// keys are copied instead, without being closed in vain.
+  private boolean awaitMembers(Migrations.Plan plan, Now now) {
+    if (group.areCurrent(group.replicas(plan.target()), now)) {
+      laggingSinceMicros = OptionalLong.empty();
+      return true;
+    }
+    laggingSinceMicros = OptionalLong.of(laggingSinceMicros.orElse(now.monotonicMicros()));
+    if (now.monotonicMicros() - laggingSinceMicros.getAsLong() >= CLOSED_MICROS_MAX) {
+      offersLeft = 0;
+    }
+    return false;
   }
 
   /// Closes the keys only for a target that has just answered, so that clients do not wait for its

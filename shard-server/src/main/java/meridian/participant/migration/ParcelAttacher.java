@@ -9,7 +9,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
-import meridian.entry.Configuration;
 import meridian.entry.Parcel;
 import meridian.model.KeyRange;
 import meridian.model.ShardMap;
@@ -43,14 +42,15 @@ final class ParcelAttacher {
         && shardState.chain().isEmpty();
   }
 
-  /// Returns the offered parcel, if it can be attached and survives the loss of a minority.
+  /// Returns the offered parcel, if all members can attach it. One without it would accept entries
+  /// that it cannot apply, and the log could leave the last intact copy behind (rule M32).
   ///
   /// @throws meridian.storage.CorruptRecord if the keys' range is damaged
   Optional<Parcel> offeredBy(ParticipantMessage.AttachKeys request) {
     return group.parcels().stream()
         .filter(parcel -> parcel.id() == request.parcel())
         .filter(_ -> group.hasSettledMembers())
-        .filter(_ -> Configuration.hasMajority(group.configuration().members(), request.holders()))
+        .filter(_ -> request.holders().containsAll(group.configuration().members()))
         .filter(this::mayAttach)
         .findFirst();
   }

@@ -7,7 +7,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
-import meridian.entry.Configuration;
 import meridian.model.NodeId;
 import meridian.participant.group.Group;
 
@@ -41,9 +40,9 @@ final class ParcelOffer {
     return isAttached;
   }
 
-  /// Returns the request to attach the parcel, once a majority of the target's members hold it.
+  /// Returns the request to attach the parcel, once all of the target's members hold it.
   Optional<ParticipantMessage.AttachKeys> nextRequest(Group source, long id) {
-    if (!Configuration.hasMajority(source.replicas(seal.target()), holders)) {
+    if (!holders.containsAll(source.replicas(seal.target()))) {
       return Optional.empty();
     }
     request = OptionalLong.of(id);
