@@ -20,6 +20,11 @@ class ManualBudgetTest {
     check("the manual", words("docs", Integer.MAX_VALUE), 95_000);
   }
 
+  @Test
+  void theTopLevelPagesAreWithinTheirBudget() throws IOException {
+    check("the top level of docs", words("docs", 1), 3_000);
+  }
+
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "docs/concepts, 3000",
