@@ -283,6 +283,20 @@ class GapTest {
     assertEquals(KeyRange.ALL, fixture.machines.get(A).replica().shard().range());
   }
 
+  /// A copy fails on damaged keys anyway, so only the gap holds back intact ones.
+  @Test
+  void intactKeysMigrateOnlyOnceTheGapIsFilled() {
+    damage(1);
+    continueWithoutB();
+    planSplit();
+    fixture.run(10_000_000, A, C);
+    assertEquals(KeyRange.ALL, fixture.machines.get(A).replica().shard().range());
+
+    fixture.run(30_000_000, A, B, C);
+    assertEquals(KeyRange.of(Key.EMPTY, key(3)), fixture.machines.get(A).replica().shard().range());
+    assertEquals(Optional.of(2), size(A, 1));
+  }
+
   /// Only C can accept the plan's entry, and only after its transfer.
   @Test
   void aLoggedPlanDoesNotPreventAGap() {
