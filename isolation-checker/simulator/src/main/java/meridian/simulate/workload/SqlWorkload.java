@@ -87,7 +87,7 @@ public final class SqlWorkload implements Workload {
           "create index if not exists by_tally on tally(n)",
           "insert into tally(id) select x from system_range(1, 14) on conflict do nothing",
           "insert into parent values (0, 0) on conflict do nothing",
-          "insert into guest(id) select x from system_range(1, %d) on conflict do nothing"
+          "insert into guest(home, id) select 'pg_default', x from system_range(1, %d) on conflict do nothing"
               .formatted(PARENTS));
 
   private static final List<String> READS =
