@@ -54,6 +54,11 @@ final class Election {
     return running.filter(attempt -> attempt.isDue(now)).isPresent();
   }
 
+  /// Returns whether a majority has promised the running attempt.
+  boolean hasMajority() {
+    return running.filter(attempt -> !attempt.quorum().isEmpty()).isPresent();
+  }
+
   boolean isBeatenBy(Ballot promised) {
     return running.filter(attempt -> promised.isAbove(attempt.ballot)).isPresent();
   }

@@ -7,6 +7,9 @@ import meridian.node.Now;
 
 /// The randomized election timeout, after which a replica without contact to a leader campaigns.
 final class ElectionTimer {
+  /// The longest back-off is `suspect` doubled this often.
+  private static final int DOUBLINGS_MAX = 3;
+
   private final Membership membership;
   private final Timing timing;
   private final RandomGenerator random;
@@ -26,6 +29,9 @@ final class ElectionTimer {
   /// Since when this replica has let others campaign first. Their failed attempts do not reset it:
   /// this replica may be the only one that can lead.
   private long yieldingMicros;
+
+  /// How often this replica has won a majority but could not lead, since it last heard a leader.
+  private int wastedMajorities;
 
   ElectionTimer(Membership membership, Timing timing, RandomGenerator random, Acceptor acceptor) {
     this.membership = membership;
@@ -58,6 +64,13 @@ final class ElectionTimer {
     timeoutMicros = randomTimeoutMicros();
   }
 
+  /// Backs off after an attempt that a majority had promised, for example because of damage.
+  /// Otherwise near replicas that cannot lead would always preempt a distant one (rule B6).
+  void wastedMajority(Now now) {
+    yieldingMicros = now.monotonicMicros();
+    wastedMajorities = Math.min(wastedMajorities + 1, DOUBLINGS_MAX + 1);
+  }
+
   /// Returns a random election timeout. In a group that has never had a leader, the first replica
   /// gets the shortest, so that a new cluster's leaders are distributed like its replicas.
   private long randomTimeoutMicros() {
@@ -70,6 +83,7 @@ final class ElectionTimer {
 
   void heard(Now now) {
     lastMessageMicros = now.monotonicMicros();
+    wastedMajorities = 0;
     waitAgain(now);
   }
 
@@ -103,6 +117,9 @@ final class ElectionTimer {
     long more = room == DiskSpaceLevel.ENOUGH && isWhole ? 0 : 2 * timing.suspectMicros();
     if (acceptor.promised().equals(Ballot.ZERO)) {
       more *= 2; // Before the first ballot, election timeouts are doubled too.
+    }
+    if (wastedMajorities > 1) {
+      more += timing.suspectMicros() << (wastedMajorities - 1);
     }
     long fromMicros = Math.max(sinceMicros, yieldingMicros + more);
     return room.isWritable() && now.monotonicMicros() - fromMicros >= timeoutMicros;

@@ -381,6 +381,9 @@ public final class Replica {
     if (election.isRunning()) {
       election.repeatIfUnanswered(now, out);
       if (election.isDue(now)) {
+        if (election.hasMajority()) {
+          suspicion.wastedMajority(now);
+        }
         election.end();
         suspicion.tryLater(now);
       }
@@ -591,6 +594,7 @@ public final class Replica {
             : Optional.empty();
     if (reign.isEmpty()) {
       // Partial or damaged state prevents adoption. Another replica may succeed, or this one later.
+      suspicion.wastedMajority(now);
       stepDown(now, out);
       return;
     }

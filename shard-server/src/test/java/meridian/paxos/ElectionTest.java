@@ -37,6 +37,28 @@ class ElectionTest {
     assertFalse(group.get(B).leads || group.get(C).leads);
   }
 
+  /// B6: C never gets to campaign in these 30 timeouts, like a distant replica that B preempts.
+  @Test
+  void aCandidateThatKeepsFailingWithAMajorityLeavesOthersTimeToWin() {
+    HandGroup group = tenChosenOnAAndB();
+    group.get(B).cannotAdopt = true;
+    long step = Timing.WIDE_AREA.suspectMicros() / 10;
+    long longestPause = 0;
+    long pause = 0;
+    for (int i = 0; i < 300; i++) {
+      Ballot before = group.get(C).replica().ballot();
+      group.pass(step);
+      group.get(B).tick();
+      group.deliver(between(B, C));
+      pause = group.get(C).replica().ballot().equals(before) ? pause + step : 0;
+      longestPause = Math.max(longestPause, pause);
+    }
+
+    long timeouts = longestPause / Timing.WIDE_AREA.suspectMicros();
+    assertTrue(timeouts >= 8 && timeouts < 10, timeouts + " timeouts");
+    assertFalse(group.get(B).leads);
+  }
+
   @Test
   void aGroupOfOneLeadsItselfAndChoosesWhatIsOnItsOwnDisk() {
     HandGroup group = new HandGroup(A);

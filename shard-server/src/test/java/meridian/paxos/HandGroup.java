@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import meridian.entry.Ballot;
@@ -60,6 +61,19 @@ final class HandGroup {
 
   /// One replica, its disk, and a record of its calls to the state machine.
   final class Member implements StateMachine {
+    /// Whether damage keeps this member from adopting transactions, and so from leading.
+    boolean cannotAdopt;
+
+    @Override
+    public Optional<List<Command.Prepare>> adoptable(
+        Ballot logBallot,
+        List<LogEntry> suffix,
+        SortedMap<NodeId, PaxosMessage.Promise> promises,
+        Now now,
+        Effects out) {
+      return cannotAdopt ? Optional.empty() : Optional.of(List.of());
+    }
+
     final NodeId id;
     DurableLog disk = new DurableLog();
     final List<LogEntry> applied = new ArrayList<>();
