@@ -130,7 +130,8 @@ final class VersionLossFaults {
       task.sleep(POLL_MICROS);
     }
     cluster.count("rot in a long history");
-    while (victim.damage().repairsStored() == repairs) {
+    // A merge that has already read the block makes the repair unnecessary.
+    while (victim.damage().repairsStored() == repairs && !disk.findDamage().isEmpty()) {
       task.sleep(POLL_MICROS);
     }
     Timestamp first = cluster.oracles().versions().writtenAfter(KEY, Timestamp.ZERO).orElseThrow();
