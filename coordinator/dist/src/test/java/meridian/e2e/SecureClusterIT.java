@@ -56,6 +56,7 @@ class SecureClusterIT {
     }
     pages.remove(RecoveryIT.PAGE);
     pages.remove("operate/ledger.md"); // LedgerPageTest runs it.
+    pages.remove("operate/regional-shop.md"); // RegionalShopPageIT runs it.
   }
 
   @AfterEach
