@@ -5,6 +5,7 @@ import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
 import meridian.directory.Policy;
 import meridian.directory.PolicyChange;
+import meridian.directory.ReplicaPlanner;
 import meridian.entry.Period;
 import meridian.model.Key;
 import meridian.storage.Feature;
@@ -64,15 +65,27 @@ public final class PolicyAdmin {
       var placement =
           new PolicyChange.Placement(
               request.regions(), request.replicas(), request.survivesRegion());
-      set(
+      var change =
           new PolicyChange(
               prefix,
               Optional.of(placement),
               Optional.of(false),
-              Optional.of(request.regions().getFirst())),
-          isDry);
+              Optional.of(request.regions().getFirst()));
+      checkEnoughServers(change);
+      set(change, isDry);
     }
     return isMet(prefix);
+  }
+
+  /// Refuses for good a policy that all servers together cannot meet. A client would repeat a
+  /// temporary refusal until its timeout, and might then report only that.
+  private void checkEnoughServers(PolicyChange change) throws ChangeRefusedException {
+    local.refresh();
+    try {
+      new ReplicaPlanner(local.map(), _ -> true).check(change.policyIn(local.map()));
+    } catch (ChangeRefusedException refusal) {
+      throw new ChangeRefusedException(String.valueOf(refusal.getMessage()));
+    }
   }
 
   /// Whether a prefix has a policy, and its own shards with the required replicas.

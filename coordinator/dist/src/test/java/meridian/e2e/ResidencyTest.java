@@ -216,10 +216,9 @@ class ResidencyTest {
             refusal(root, "create tablespace x with (regions = 'mars')")
                 .getMessage()
                 .contains("no server is in 'mars'"));
-        assertTrue(
-            refusal(root, "create tablespace x with (regions = 'belgium')")
-                .getMessage()
-                .contains("add servers"));
+        String tooFew =
+            refusal(root, "create tablespace x with (regions = 'belgium')").getMessage();
+        assertTrue(tooFew.contains("add servers"), tooFew);
         sql(
             root,
             EU,
