@@ -252,7 +252,8 @@ class SourceRebuildTest {
         run -> {
           run.cluster.machine(run.survivor).setWithheld(Optional.of(NEW));
           run.drop((from, to, m) -> run.crossesPartition(from, to, m) || run.isVoteForLost(to, m));
-          var result = run.client.start(db -> db.add(OF_NEW, 1));
+          var result =
+              run.client.start(db -> db.withTimeout(Duration.ofSeconds(40)).add(OF_NEW, 1));
           run.awaitLostLeader();
           run.drop(
               (from, to, m) ->
