@@ -44,7 +44,8 @@ class StateInPiecesTest {
   void aCandidateThatFailsAgainAndAgainDoesNotKeepTheReplicaFromLeading() {
     group.get(B).replica().markPartialUntil(5);
     long tick = Timing.WIDE_AREA.suspectMicros() / 10;
-    for (int ticks = 0; ticks < 200 && !group.get(B).leads; ticks++) {
+    // B must not depend on the back-off of C, which begins later (rule B6).
+    for (int ticks = 0; ticks < 55 && !group.get(B).leads; ticks++) {
       group.pass(tick);
       group.get(C).tick();
       if (!group.get(B).replica().ballot().leader().equals(A)) {
