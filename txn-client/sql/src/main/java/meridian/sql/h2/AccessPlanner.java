@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -13,7 +12,7 @@ import java.util.WeakHashMap;
 import java.util.stream.Stream;
 import meridian.model.Limits;
 import meridian.model.Loops;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.stats.TableStatistics;
 import org.h2.expression.ExpressionVisitor;
 import org.h2.index.Index;
@@ -38,7 +37,7 @@ final class AccessPlanner {
   private static final double OTHER_ROWS = 100;
 
   private static final int SMALL_JOIN_TABLES = 4;
-  private static final Field COST = H2Internals.field(PlanItem.class, "cost");
+  private static final H2Field<Double> COST = H2Field.of(PlanItem.class, "cost");
 
   private final Engine engine;
 
@@ -237,8 +236,8 @@ final class AccessPlanner {
 
   static PlanItem item(Index index, double cost) {
     var item = new PlanItem();
-    H2Internals.write(IndexConditions.INDEX, item, index);
-    H2Internals.write(COST, item, cost);
+    IndexConditions.INDEX.set(item, index);
+    COST.set(item, cost);
     return item;
   }
 }

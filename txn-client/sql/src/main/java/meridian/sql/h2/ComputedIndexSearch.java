@@ -14,6 +14,7 @@ import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.RowConditions.Bound;
 import meridian.sql.h2.RowConditions.Relation;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.index.Cursor;
@@ -43,7 +44,7 @@ final class ComputedIndexSearch extends TransientIndex {
   private boolean hasNullsHighest;
 
   private ComputedIndexSearch(KvIndex index, RowConditions conditions) {
-    super((KvTable) index.getTable(), index.getName());
+    super(index.getTable(), index.getName());
     this.index = index;
     this.terms = index.terms().orElseThrow();
     List<String> keys = terms.definition().keys().stream().map(IndexExpressions.Term::sql).toList();

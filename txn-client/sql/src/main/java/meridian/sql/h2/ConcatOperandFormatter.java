@@ -1,14 +1,12 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.Arrays;
 import meridian.sql.h2.correct.PostgresImplicitConversions;
 import meridian.sql.h2.function.TextFunctions;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import org.h2.expression.ConcatenationOperation;
 import org.h2.expression.Expression;
-import org.h2.expression.Operation1_2;
 import org.h2.expression.OperationN;
 import org.h2.expression.Parameter;
 import org.h2.expression.function.CastSpecification;
@@ -24,8 +22,7 @@ import org.h2.value.ValueVarchar;
 /// `7.0`, `1E+2` and `TRUE`. The correction is applied to the plan, which alone has the type of
 /// every computed operand.
 final class ConcatOperandFormatter {
-  private static final Field OPERANDS = H2Internals.field(OperationN.class, "args");
-  private static final Field CAST_OPERAND = H2Internals.field(Operation1_2.class, "left");
+  private static final H2Field<Expression[]> OPERANDS = H2Field.of(OperationN.class, "args");
 
   private ConcatOperandFormatter() {}
 
@@ -41,7 +38,7 @@ final class ConcatOperandFormatter {
   }
 
   static void correct(OperationN join, Engine engine) {
-    Expression[] operands = H2Internals.<Expression[]>read(OPERANDS, join).orElseThrow();
+    Expression[] operands = OPERANDS.get(join);
     for (int i = 0; i < operands.length; i++) {
       Expression operand = operands[i];
       TypeInfo type = operand.getType();
@@ -60,13 +57,11 @@ final class ConcatOperandFormatter {
   /// Corrects the format of a number that is cast to VARCHAR, because H2 replaces `number || ''` by
   /// such a cast.
   static void correct(CastSpecification cast) {
-    Expression operand = cast.getSubexpression(0);
-    TypeInfo type = operand.getType();
+    TypeInfo type = cast.getSubexpression(0).getType();
     if (cast.getType().getValueType() == Value.VARCHAR
         && type != null
         && DataType.isNumericType(type.getValueType())) {
-      H2Internals.write(
-          CAST_OPERAND, cast, new MappedExpression(operand, type, TextFunctions::asText));
+      MappedExpression.installInCast(cast, TextFunctions::asText);
     }
   }
 

@@ -10,10 +10,9 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.NetworkLibrary;
+import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.types.Kind;
 import org.h2.command.query.Query;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.Column;
@@ -32,7 +31,7 @@ public final class DeclaredTypes {
   }
 
   static Engine engine(Connection h2) {
-    var session = (SessionLocal) ((JdbcConnection) h2).getSession();
+    var session = H2Internals.session(h2);
     return ((KvSchema) session.getDatabase().getSchema(Engine.SCHEMA)).engine();
   }
 

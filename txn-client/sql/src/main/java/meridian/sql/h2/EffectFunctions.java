@@ -10,9 +10,8 @@ import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.Notification;
+import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.PassThroughException;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueBoolean;
@@ -43,7 +42,7 @@ public final class EffectFunctions {
 
   /// The SQL function MERIDIAN_EFFECT.
   public static Value effect(Connection connection, Value name, Value... values) {
-    var session = (SessionLocal) ((JdbcConnection) connection).getSession();
+    var session = H2Internals.session(connection);
     if (!(session.getDatabase().findSchema(Engine.SCHEMA) instanceof KvSchema schema)
         || !(schema.engine().run().orElse(null) instanceof SpeculativeRun run)) {
       throw DbException.fromUser(

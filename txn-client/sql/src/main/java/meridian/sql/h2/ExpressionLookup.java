@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -9,9 +8,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import meridian.sql.h2.operator.JoinMemoryBudget;
 import meridian.sql.h2.operator.OperatorTable;
 import org.h2.command.query.Query;
@@ -43,8 +43,8 @@ final class ExpressionLookup extends TransientIndex {
   /// The rows that the repetitions may read before it keeps them.
   private static final int PLAIN_ROWS = 2_000;
 
-  private static final Field QUERY_PARAMETERS =
-      H2Internals.field(QueryExpressionIndex.class, "originalParameters");
+  private static final H2Field<List<Expression>> QUERY_PARAMETERS =
+      H2Field.of(QueryExpressionIndex.class, "originalParameters");
 
   private final Engine engine;
   private final Index search;
@@ -66,7 +66,7 @@ final class ExpressionLookup extends TransientIndex {
     this.sought = sides.sought;
     List<Expression> ofQuery =
         search instanceof QueryExpressionIndex
-            ? H2Internals.<List<Expression>>read(QUERY_PARAMETERS, search).orElse(List.of())
+            ? QUERY_PARAMETERS.find(search).orElse(List.of())
             : List.of();
     this.parameters =
         Stream.concat(nodes(key), ofQuery.stream()).filter(Parameter.class::isInstance).toList();
@@ -140,9 +140,7 @@ final class ExpressionLookup extends TransientIndex {
 
   /// Whether a condition is an equality whose operands have one order.
   private static boolean isEquality(Expression condition) {
-    if (!(condition instanceof Comparison)
-        || H2Internals.<Integer>read(RowConditions.OPERATOR, condition).orElseThrow()
-            != Comparison.EQUAL) {
+    if (RowConditions.operator(condition) != Comparison.EQUAL) {
       return false;
     }
     int left = condition.getSubexpression(0).getType().getValueType();
@@ -156,7 +154,7 @@ final class ExpressionLookup extends TransientIndex {
     return owners(equality.getSubexpression(side), filter).equals(List.of(true))
         && owners(equality.getSubexpression(1 - side), filter).equals(List.of(false))
         && equality.isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR)
-        && PlanTree.parts(equality, any -> List.of()).stream().noneMatch(Query.class::isInstance);
+        && PlanTree.all(Query.class, equality).findAny().isEmpty();
   }
 
   private static List<Boolean> owners(Expression value, TableFilter filter) {
@@ -287,9 +285,7 @@ final class ExpressionLookup extends TransientIndex {
       var positions = new ArrayList<>(byKey.getOrDefault(value, List.of()));
       positions.addAll(withInvalidKeys);
       positions.sort(Comparator.naturalOrder());
-      var found = positions.stream().map(rows::get).toList().iterator();
-      return new SupplierCursor(
-          () -> found.hasNext() ? Optional.of(found.next()) : Optional.empty());
+      return SupplierCursor.of(positions.stream().map(rows::get).toList().iterator());
     }
   }
 }

@@ -1,7 +1,6 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
 import org.h2.expression.condition.CompareLike;
@@ -20,7 +19,7 @@ final class FilterShares {
 
   private static final double BOUND = 1.0 / 3;
 
-  private static final Field IS_NOT_LIKE = H2Internals.field(CompareLike.class, "not");
+  private static final H2Field<Boolean> IS_NOT_LIKE = H2Field.of(CompareLike.class, "not");
 
   private FilterShares() {}
 
@@ -74,10 +73,9 @@ final class FilterShares {
       return parts.stream().mapToDouble(FilterShares::share).min().orElseThrow();
     }
     return switch (condition) {
-      case CompareLike like ->
-          H2Internals.<Boolean>read(IS_NOT_LIKE, like).orElseThrow() ? 1 : MATCH;
+      case CompareLike like -> IS_NOT_LIKE.get(like) ? 1 : MATCH;
       case Comparison comparison ->
-          switch (H2Internals.<Integer>read(RowConditions.OPERATOR, comparison).orElseThrow()) {
+          switch (RowConditions.operator(comparison)) {
             case Comparison.EQUAL, Comparison.EQUAL_NULL_SAFE -> MATCH;
             case Comparison.NOT_EQUAL, Comparison.NOT_EQUAL_NULL_SAFE -> 1;
             default -> BOUND;

@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,7 +8,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.model.Key;
 import meridian.model.Loops;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.h2.lock.RowSelection;
 import meridian.sql.lower.Source;
@@ -35,7 +34,7 @@ final class ForUpdateClause {
   /// The end of the alias of a table that the clause's `OF` list leaves out.
   static final String UNLOCKED = Source.UNLOCKED;
 
-  private static final Field CONDITION = H2Internals.field(Select.class, "condition");
+  private static final H2Field<Expression> CONDITION = H2Field.of(Select.class, "condition");
 
   private final Engine engine;
   private final Select select;
@@ -83,8 +82,7 @@ final class ForUpdateClause {
   /// Applies a further test to the rows that match a query's condition.
   static void filter(Select select, BooleanSupplier admitsRow) {
     Expression condition = Objects.requireNonNullElse(select.getCondition(), ValueExpression.TRUE);
-    H2Internals.write(
-        CONDITION,
+    CONDITION.set(
         select,
         new MappedExpression(
             condition,

@@ -51,8 +51,7 @@ final class Immutability {
         expression.isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR)
             || IndexTerms.text(expression).contains("MERIDIAN_ENUM_RANK(");
     if (!isDeterministic
-        || PlanTree.parts(expression, any -> List.of()).stream()
-            .anyMatch(part -> part instanceof Expression node && dependsOnSession(node))) {
+        || PlanTree.all(Expression.class, expression).anyMatch(Immutability::dependsOnSession)) {
       throw DbException.fromUser(
           "42P17",
           "an index expression must be immutable: "

@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.AbstractSequentialList;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.correct.CharComparisonBounds;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
@@ -52,9 +51,10 @@ final class IndexConditions {
   private static final Set<Integer> COARSE =
       Set.of(Value.DATE, Value.TIME, Value.TIMESTAMP, Value.REAL, Value.DOUBLE, Value.CHAR);
 
-  private static final Field CONDITIONS = H2Internals.field(TableFilter.class, "indexConditions");
+  private static final H2Field<List<IndexCondition>> CONDITIONS =
+      H2Field.of(TableFilter.class, "indexConditions");
 
-  static final Field INDEX = H2Internals.field(PlanItem.class, "index");
+  static final H2Field<Index> INDEX = H2Field.of(PlanItem.class, "index");
 
   private IndexConditions() {}
 
@@ -217,9 +217,7 @@ final class IndexConditions {
     if (filter.getSelect() != null) {
       lookedUp(filter)
           .ifPresent(
-              column ->
-                  H2Internals.write(
-                      INDEX, scan, new RepeatedScanCache(engine, scan.getIndex(), column)));
+              column -> INDEX.set(scan, new RepeatedScanCache(engine, scan.getIndex(), column)));
     }
   }
 
@@ -310,7 +308,7 @@ final class IndexConditions {
   }
 
   static List<IndexCondition> conditions(TableFilter filter) {
-    return H2Internals.<List<IndexCondition>>read(CONDITIONS, filter).orElseThrow();
+    return CONDITIONS.get(filter);
   }
 
   private static boolean ignoresBlanks(Column[] columns, Expression row) {

@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.Loops;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import org.h2.command.query.Select;
 import org.h2.expression.Expression;
@@ -25,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// @param keys the number of leading sort keys that are in order
 /// @param hasNullsHighest whether the search must read the NULLs of its first key separately
 record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
-  static final Field SORTED = H2Internals.field(Select.class, "indexSortedColumns");
+  static final H2Field<Integer> SORTED = H2Field.of(Select.class, "indexSortedColumns");
   private static final IndexOrder NONE = new IndexOrder(0, false, false);
 
   /// The assumed value of a parameter in LIMIT or OFFSET.
@@ -142,7 +141,7 @@ record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
   /// Switches to the path that leaves the least to sort, and returns its index if it has any of the
   /// order.
   private static Optional<KvIndex> sort(Select select, TableFilter filter, KvIndex planned) {
-    int sortedByH2 = H2Internals.<Integer>read(SORTED, select).orElseThrow();
+    int sortedByH2 = SORTED.get(select);
     int all = select.getSortOrder().getQueryColumnIndexes().length;
     Optional<Path> best =
         Stream.concat(
@@ -155,7 +154,7 @@ record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
     }
     IndexOrder order = best.get().order;
     filter.setIndex(best.get().search, order.isReverse);
-    H2Internals.write(SORTED, select, order.keys == all ? IndexSort.FULLY_SORTED : order.keys);
+    SORTED.set(select, order.keys == all ? IndexSort.FULLY_SORTED : order.keys);
     return Optional.of(best.get().stored);
   }
 

@@ -115,9 +115,7 @@ final class IndexTerms {
   }
 
   static Stream<ExpressionColumn> references(Object expressions) {
-    return PlanTree.parts(expressions, any -> List.of()).stream()
-        .filter(ExpressionColumn.class::isInstance)
-        .map(ExpressionColumn.class::cast);
+    return PlanTree.all(ExpressionColumn.class, expressions);
   }
 
   IndexExpressions definition() {

@@ -11,8 +11,8 @@ import java.util.Optional;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Loops;
-import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import org.h2.command.dml.Delete;
 import org.h2.command.dml.Update;
 import org.h2.command.query.Select;
@@ -28,6 +28,7 @@ import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.index.IndexCursor;
 import org.h2.result.SearchRow;
+import org.h2.table.Column;
 import org.h2.table.TableFilter;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,8 @@ final class IndexUnion extends TransientIndex {
 
   private record Search(Index index, List<IndexCondition> conditions, double rows) {}
 
-  private IndexUnion(KvTable table, List<Search> searches) {
-    super(table, "INDEX_UNION_BY_", searches.getFirst().index().getColumns()[0]);
+  private IndexUnion(KvTable table, List<Search> searches, Column first) {
+    super(table, "INDEX_UNION_BY_" + first.getName(), first);
     this.kv = table;
     this.searches = searches;
   }
@@ -62,7 +63,7 @@ final class IndexUnion extends TransientIndex {
         TableFilter first = select.getTopTableFilter();
         // Grouping may rely on the order of the index that H2 has chosen.
         if ((!select.isGroupQuery() || isScanned(first)) && install(first, select.getCondition())) {
-          H2Internals.write(IndexOrder.SORTED, select, 0);
+          IndexOrder.SORTED.set(select, 0);
         }
       }
       default -> {}
@@ -94,7 +95,8 @@ final class IndexUnion extends TransientIndex {
       if (searches.size() == alternatives.size()
           && searches.stream().mapToDouble(Search::rows).sum()
               < (isScanned(filter) ? REMEMBERED_MAX : Limits.PAGE_ROWS_MAX)) {
-        filter.setIndex(new IndexUnion((KvTable) filter.getTable(), searches), false);
+        Column first = searches.getFirst().index().getColumns()[0];
+        filter.setIndex(new IndexUnion((KvTable) filter.getTable(), searches, first), false);
         return true;
       }
     }

@@ -1,13 +1,12 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import meridian.sql.catalog.Definition;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.Sequence;
 import org.h2.value.Value;
@@ -17,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// Saves and restores the results of `lastval` and `currval`. A statement may run several times,
 /// and must not see the sequence values of a discarded run.
 public final class LastSequenceValues {
-  private static final Field CURRENT = H2Internals.field(SessionLocal.class, "currentValueFor");
+  private static final H2Field<Map<Sequence, Value>> CURRENT =
+      H2Field.of(SessionLocal.class, "currentValueFor");
 
   private final Engine engine;
   private Value last;
@@ -40,7 +40,7 @@ public final class LastSequenceValues {
   public LastSequenceValues(Engine engine) {
     this.engine = engine;
     last = engine.session().getLastIdentity();
-    Optional<Map<Sequence, Value>> current = H2Internals.read(CURRENT, engine.session());
+    Optional<Map<Sequence, Value>> current = CURRENT.find(engine.session());
     Map<Sequence, Value> values = current.orElse(Map.of());
     values.forEach(
         (sequence, value) -> numberOf(sequence).ifPresent(number -> saved.put(number, value)));
@@ -72,7 +72,7 @@ public final class LastSequenceValues {
   public void restore() {
     engine.session().setLastIdentity(last);
     if (saved.isEmpty()
-        && H2Internals.read(CURRENT, engine.session()).orElse(null) instanceof CurrentValues now
+        && CURRENT.find(engine.session()).orElse(null) instanceof CurrentValues now
         && now.lastUsed.isEmpty()
         && now.isEmpty()) {
       return;
@@ -88,6 +88,6 @@ public final class LastSequenceValues {
       values.lastUsed =
           values.keySet().stream().filter(one -> numberOf(one).equals(lastUsed)).findAny();
     }
-    H2Internals.write(CURRENT, engine.session(), values);
+    CURRENT.set(engine.session(), values);
   }
 }

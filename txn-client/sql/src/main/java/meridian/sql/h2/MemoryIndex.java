@@ -7,6 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.sql.h2.correct.CharComparisonBounds;
+import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import meridian.sql.h2.operator.JoinMemoryBudget;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
@@ -35,7 +37,7 @@ final class MemoryIndex extends TransientIndex {
   private Optional<Loaded> loaded = Optional.empty();
 
   MemoryIndex(KvTable table, Column column, JoinMemoryBudget memory) {
-    super(table, "IN_MEMORY_BY_", column);
+    super(table, "IN_MEMORY_BY_" + column.getName(), column);
     this.kv = table;
     this.column = column;
     this.memory = memory;
@@ -50,29 +52,31 @@ final class MemoryIndex extends TransientIndex {
       kv.afterRun(this::unload); // H2's cached plans would retain the rows
     }
     Loaded table = loaded.get();
-    if (!table.loadMore()) {
-      return table.stored.orElseThrow(this::tooLarge).find(session, first, last, false);
-    }
+    return table.loadMore()
+        ? SupplierCursor.of(matches(table, first, last).iterator())
+        : table.stored.orElseThrow(this::tooLarge).find(session, first, last, false);
+  }
+
+  private List<Row> matches(Loaded table, @Nullable SearchRow first, @Nullable SearchRow last) {
     Value from = first == null ? null : first.getValue(column.getColumnId());
     Value to = last == null ? null : last.getValue(column.getColumnId());
     // H2 rechecks the condition on each row.
     if (from == null || to == null) {
-      return new Rows(table.rows);
+      return table.rows;
     }
     // The bounds may differ, because H2 merges `column = value` and any range condition on the
     // column into one pair of bounds. A NULL value may survive only at the range's open end, so
     // look up NULL if either bound is NULL. A value outside the range gives `from > to`, which
     // matches no row.
     if (from.containsNull() || to.containsNull()) {
-      return new Rows(table.with(from.containsNull() ? from : to));
+      return table.with(from.containsNull() ? from : to);
     }
     if (CharComparisonBounds.areIgnored(column, from.getValueType())
         || CharComparisonBounds.areIgnored(column, to.getValueType())) {
-      return new Rows(CharComparisonBounds.between(table.filled(table.sorted), from, to));
+      return CharComparisonBounds.between(table.filled(table.sorted), from, to);
     }
-    int order = from.equals(to) ? 0 : session.compare(from, to);
-    return new Rows(
-        order == 0 ? table.with(from) : order > 0 ? List.of() : table.between(from, to));
+    int order = from.equals(to) ? 0 : kv.session().compare(from, to);
+    return order == 0 ? table.with(from) : order > 0 ? List.of() : table.between(from, to);
   }
 
   private void unload() {
@@ -160,35 +164,5 @@ final class MemoryIndex extends TransientIndex {
             || type == Value.BIGINT
             || type == Value.VARCHAR
             || type == Value.UUID);
-  }
-
-  private static final class Rows implements Cursor {
-    private final List<Row> rows;
-    private int at = -1;
-
-    Rows(List<Row> rows) {
-      this.rows = rows;
-    }
-
-    @Override
-    public Row get() {
-      return rows.get(at);
-    }
-
-    @Override
-    public SearchRow getSearchRow() {
-      return rows.get(at);
-    }
-
-    @Override
-    public boolean next() {
-      at++;
-      return at < rows.size();
-    }
-
-    @Override
-    public boolean previous() {
-      throw DbException.getUnsupportedException("previous");
-    }
   }
 }

@@ -1,9 +1,8 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.stream.IntStream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.stats.TableStatistics;
 import org.h2.command.query.Select;
@@ -19,9 +18,9 @@ final class NeedlessReads {
   /// So many groups fit into any heap that a connection needs anyway.
   private static final int GROUPS_FEW = 20_000;
 
-  private static final Field IS_GROUP_SORTED =
-      H2Internals.field(Select.class, "isGroupSortedQuery");
-  private static final Field GROUP_KEYS = H2Internals.field(Select.class, "groupIndex");
+  private static final H2Field<Boolean> IS_GROUP_SORTED =
+      H2Field.of(Select.class, "isGroupSortedQuery");
+  private static final H2Field<int[]> GROUP_KEYS = H2Field.of(Select.class, "groupIndex");
 
   private NeedlessReads() {}
 
@@ -29,7 +28,7 @@ final class NeedlessReads {
   /// but a lookup for each row. That pays only for many groups, or if LIMIT ends the query early.
   static void ofGroupOrder(Select select) {
     TableFilter filter = select.getTopTableFilter();
-    if (!H2Internals.<Boolean>read(IS_GROUP_SORTED, select).orElseThrow()
+    if (!IS_GROUP_SORTED.get(select)
         || select.getFetch() != null
         || !(filter.getIndex() instanceof KvIndex index)
         || index.isRows()
@@ -38,7 +37,7 @@ final class NeedlessReads {
     }
     var table = (KvTable) filter.getTable();
     TableStatistics statistics = table.statistics();
-    int keys = H2Internals.<int[]>read(GROUP_KEYS, select).orElseThrow().length;
+    int keys = GROUP_KEYS.get(select).length;
     double groups =
         IntStream.range(0, Math.min(keys, index.getColumns().length))
             .mapToDouble(
@@ -46,7 +45,7 @@ final class NeedlessReads {
             .reduce(1, (one, other) -> one * other);
     if (Math.min(groups, statistics.rows()) <= GROUPS_FEW) {
       filter.setIndex(table.scan(), false);
-      H2Internals.write(IS_GROUP_SORTED, select, false);
+      IS_GROUP_SORTED.set(select, false);
     }
   }
 

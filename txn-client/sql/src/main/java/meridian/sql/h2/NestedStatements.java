@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,7 +15,7 @@ import meridian.client.MeridianException;
 import meridian.client.Transaction;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.SearchPath;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.routine.Host;
 import meridian.sql.routine.Report;
@@ -37,8 +36,8 @@ import org.h2.value.Value;
 /// them. They share its reads, writes and locks, so a rerun undoes them too. They have PostgreSQL's
 /// syntax and types, whichever client has sent that statement.
 final class NestedStatements implements Host {
-  private static final Field CACHE_ID =
-      H2Internals.field(SessionLocal.class, "statementModificationDataId");
+  private static final H2Field<Object> CACHE_ID =
+      H2Field.of(SessionLocal.class, "statementModificationDataId");
   private static final int CACHED_MAX = 256;
 
   /// How many rounds of loops may pass on unconfirmed reads, which might keep a loop from ending.
@@ -93,7 +92,7 @@ final class NestedStatements implements Host {
         routines.gateway().isPresent() && sql.toLowerCase(Locale.ROOT).contains("current_setting")
             ? Optional.of(routines.gateway().get().facts())
             : engine.environment().session();
-    Object cacheId = H2Internals.read(CACHE_ID, session).orElseThrow();
+    Object cacheId = CACHE_ID.get(session);
     DefaultNullOrdering ordering = engine.database().getDefaultNullOrdering();
     Runnable resume = engine.suspend(isVolatile);
     engine.database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
@@ -107,7 +106,7 @@ final class NestedStatements implements Host {
     } finally {
       depth--;
       engine.database().setDefaultNullOrdering(ordering);
-      H2Internals.write(CACHE_ID, session, cacheId);
+      CACHE_ID.set(session, cacheId);
       resume.run();
     }
   }
@@ -172,7 +171,7 @@ final class NestedStatements implements Host {
     }
     engine.willExecute(plan, values);
     // H2 reuses the results of subqueries only if they are older than its statement.
-    H2Internals.write(CACHE_ID, engine.session(), engine.executionId());
+    CACHE_ID.set(engine.session(), engine.executionId());
     engine.time().apply();
     List<Integer> numbers = plan.translation().text().parameters();
     statement

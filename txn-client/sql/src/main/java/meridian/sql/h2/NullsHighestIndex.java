@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.util.Optional;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.correct.CharComparisonBounds;
+import meridian.sql.h2.internals.TransientIndex;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.result.SearchRow;

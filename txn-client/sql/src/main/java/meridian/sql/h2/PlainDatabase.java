@@ -1,11 +1,11 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import meridian.sql.bind.Translation;
 import meridian.sql.h2.correct.FilteredAggregates;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.operator.JoinMemoryBudget;
 import meridian.sql.h2.operator.OperatorHost;
@@ -22,7 +22,7 @@ import org.h2.value.Value;
 /// Runs bound queries in an H2 database that has its own tables, such as a gateway's system
 /// catalogs.
 public final class PlainDatabase {
-  private static final Field COMMAND = H2Internals.field(JdbcPreparedStatement.class, "command");
+  private static final H2Field<Object> COMMAND = H2Field.of(JdbcPreparedStatement.class, "command");
 
   private PlainDatabase() {}
 
@@ -52,9 +52,8 @@ public final class PlainDatabase {
       throw refused.getSQLException();
     }
     PreparedStatement statement = connection.prepareStatement(query.text().sql());
-    if (H2Internals.read(COMMAND, statement).orElseThrow() instanceof CommandContainer command) {
-      FilteredAggregates.correctAll(
-          H2Internals.<Prepared>read(PlanCorrector.PREPARED, command).orElseThrow());
+    if (COMMAND.get(statement) instanceof CommandContainer command) {
+      FilteredAggregates.correctAll(PlanCorrector.PREPARED.get(command));
     }
     for (int i = 0; i < query.text().parameters().size(); i++) {
       statement.setObject(i + 1, parameters.get(query.text().parameters().get(i) - 1));

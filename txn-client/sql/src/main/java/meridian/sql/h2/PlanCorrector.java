@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,7 +24,7 @@ import meridian.sql.h2.correct.ValuesAndFunctionTables;
 import meridian.sql.h2.correct.WindowCancellation;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.JsonOrder;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.h2.operator.SeriesIndex;
@@ -72,27 +71,25 @@ import org.jspecify.annotations.Nullable;
 /// Corrects H2's plan of a statement before its first execution. It listens for the start of each
 /// statement, which H2 reports only after it has prepared the statement again, if necessary.
 final class PlanCorrector implements DatabaseEventListener {
-  static final Field PREPARED = H2Internals.field(CommandContainer.class, "prepared");
-  private static final Field AS_QUERY = H2Internals.field(CreateTable.class, "asQuery");
-  private static final Field QUERY = H2Internals.field(QueryExpressionIndex.class, "query");
-  private static final Field PARAMETERS = H2Internals.field(CTE.class, "originalParameters");
-  private static final Field DISTINCT = H2Internals.field(Query.class, "distinct");
-  private static final Field OUTPUTS = H2Internals.field(Query.class, "expressionArray");
-  private static final Field ROWS = H2Internals.field(TableValueConstructor.class, "rows");
-  private static final Field KEYS = H2Internals.field(Select.class, "groupIndex");
-  private static final Field HAVING = H2Internals.field(Select.class, "havingIndex");
-  private static final Field SOUGHT = H2Internals.field(ConditionInQuery.class, "left");
-  private static final Field SEARCHED =
-      H2Internals.field(ConditionInQuery.class.getSuperclass(), "query");
-  private static final List<Field> OPERANDS =
+  static final H2Field<Prepared> PREPARED = H2Field.of(CommandContainer.class, "prepared");
+  private static final H2Field<Query> AS_QUERY = H2Field.of(CreateTable.class, "asQuery");
+  private static final H2Field<Query> QUERY = H2Field.of(QueryExpressionIndex.class, "query");
+  private static final H2Field<ArrayList<Parameter>> PARAMETERS =
+      H2Field.of(CTE.class, "originalParameters");
+  private static final H2Field<Boolean> DISTINCT = H2Field.of(Query.class, "distinct");
+  private static final H2Field<Expression[]> OUTPUTS = H2Field.of(Query.class, "expressionArray");
+  private static final H2Field<int[]> KEYS = H2Field.of(Select.class, "groupIndex");
+  private static final H2Field<Integer> HAVING = H2Field.of(Select.class, "havingIndex");
+  private static final H2Field<Expression> SOUGHT = H2Field.of(ConditionInQuery.class, "left");
+  private static final H2Field<Query> SEARCHED =
+      H2Field.of(ConditionInQuery.class.getSuperclass(), "query");
+  private static final List<H2Field<Expression>> OPERANDS =
+      List.of(H2Field.of(Comparison.class, "left"), H2Field.of(Comparison.class, "right"));
+  private static final List<H2Field<Expression>> RANGE_OPERANDS =
       List.of(
-          H2Internals.field(Comparison.class, "left"),
-          H2Internals.field(Comparison.class, "right"));
-  private static final List<Field> RANGE_OPERANDS =
-      List.of(
-          H2Internals.field(BetweenPredicate.class, "left"),
-          H2Internals.field(BetweenPredicate.class, "a"),
-          H2Internals.field(BetweenPredicate.class, "b"));
+          H2Field.of(BetweenPredicate.class, "left"),
+          H2Field.of(BetweenPredicate.class, "a"),
+          H2Field.of(BetweenPredicate.class, "b"));
 
   private final Engine engine;
 
@@ -137,7 +134,7 @@ final class PlanCorrector implements DatabaseEventListener {
       try {
         engine.time().apply();
         recursions.reset();
-        switch (H2Internals.read(PREPARED, command).orElseThrow()) {
+        switch (PREPARED.get(command)) {
           case Query query -> apply(query);
           case DataChangeStatement change -> {
             apply(change);
@@ -150,11 +147,12 @@ final class PlanCorrector implements DatabaseEventListener {
               NeedlessReads.ofGroupOrder(select);
               IndexOrder.apply(select);
             }
-            refineSearches(PlanTree.parts(explain.getCommand(), any -> List.of()));
+            refineSearches(PlanTree.parts(explain.getCommand()));
           }
           case CreateTable table -> {
             ConstraintOrder.apply(table);
-            H2Internals.<Query>read(AS_QUERY, table)
+            AS_QUERY
+                .find(table)
                 .ifPresent(
                     query -> {
                       ComputedColumnScaleGuard.define(table, query, engine.session());
@@ -263,8 +261,7 @@ final class PlanCorrector implements DatabaseEventListener {
     for (Object part : parts) {
       if (part instanceof TableFilter table) {
         ExpressionLookup.install(table, engine);
-      } else if (part instanceof ExistsPredicate
-          && H2Internals.read(SEARCHED, part).orElseThrow() instanceof Select select) {
+      } else if (part instanceof ExistsPredicate && SEARCHED.get(part) instanceof Select select) {
         NeedlessReads.ofExists(select);
       }
     }
@@ -296,22 +293,17 @@ final class PlanCorrector implements DatabaseEventListener {
         && index.getQuery() == null) {
       var parser = new Parser(engine.session());
       parser.setRightsChecked(true);
-      parser.setSuppliedParameters(
-          H2Internals.<ArrayList<Parameter>>read(PARAMETERS, with).orElse(null));
+      parser.setSuppliedParameters(PARAMETERS.find(with).orElse(null));
       parser.setQueryScope(with.getQueryScope());
       var query = (Query) parser.prepare(with.getQuerySQL());
       query.setNeverLazy(true);
-      H2Internals.write(QUERY, index, query);
+      QUERY.set(index, query);
     }
     recursions.add(table);
     if (index.getQuery() == null) {
       return List.of();
     }
-    for (Object part : PlanTree.parts(index.getQuery(), inner -> List.of())) {
-      if (part instanceof CompareLike like) {
-        IndexConditions.removeOutdated(like);
-      }
-    }
+    PlanTree.all(CompareLike.class, index.getQuery()).forEach(IndexConditions::removeOutdated);
     return List.of(index.getQuery());
   }
 
@@ -335,14 +327,13 @@ final class PlanCorrector implements DatabaseEventListener {
         && query.isStandardDistinct()
         && query.getOffset() == null
         && query.getFetch() == null) {
-      H2Internals.write(PlanTree.SORT, query, null);
+      PlanTree.SORT.set(query, null);
     }
     boolean isDistinct = query.isStandardDistinct();
     if (query instanceof SelectUnion union) {
       isDistinct |= union.getUnionType() != SelectUnion.UnionType.UNION_ALL;
       if (union.getUnionType() == SelectUnion.UnionType.INTERSECT) {
-        H2Internals.write(
-            DISTINCT, union, true); // H2 keeps the duplicates of an operand with a limit
+        DISTINCT.set(union, true); // H2 keeps the duplicates of an operand with a limit
       } else if (!isDistinct) {
         convertOperands(union);
       }
@@ -373,11 +364,11 @@ final class PlanCorrector implements DatabaseEventListener {
   }
 
   private void correctGroups(Select select) {
-    int[] keys = H2Internals.<int[]>read(KEYS, select).orElse(new int[0]);
+    int[] keys = KEYS.find(select).orElse(new int[0]);
     for (int key : keys) {
       unifyJson(select, key);
     }
-    int having = H2Internals.<Integer>read(HAVING, select).orElseThrow();
+    int having = HAVING.get(select);
     if (keys.length == 0 && having >= 0 && select.isWindowQuery()) {
       // Without GROUP BY, the query has a single group. If HAVING rejects it, H2 would continue
       // with an empty group instead of returning no rows, so raise an error.
@@ -404,27 +395,21 @@ final class PlanCorrector implements DatabaseEventListener {
     }
   }
 
-  private void compareJsonValues(Expression comparison, List<Field> operands) {
+  private void compareJsonValues(Expression comparison, List<H2Field<Expression>> operands) {
     if (isJson(comparison.getSubexpression(0))
         && isJson(comparison.getSubexpression(1))
         && corrected.add(comparison)) {
-      for (int i = 0; i < operands.size(); i++) {
-        var key =
-            new MappedExpression(
-                comparison.getSubexpression(i), TypeInfo.TYPE_JSON, this::comparable);
-        H2Internals.write(operands.get(i), comparison, key);
-      }
+      operands.forEach(operand -> MappedExpression.install(operand, comparison, this::comparable));
     }
   }
 
   /// Makes IN, ANY and ALL compare JSON by value. The subquery must already be corrected, so that
   /// no later correction replaces the comparison keys.
   private void searchJsonValues(ConditionInQuery search) {
-    Expression sought = H2Internals.<Expression>read(SOUGHT, search).orElseThrow();
-    Query query = H2Internals.<Query>read(SEARCHED, search).orElseThrow();
-    if (isJson(sought) && isJson(query.getExpressions().getFirst())) {
-      H2Internals.write(
-          SOUGHT, search, new MappedExpression(sought, TypeInfo.TYPE_JSON, this::comparable));
+
+    Query query = SEARCHED.get(search);
+    if (isJson(SOUGHT.get(search)) && isJson(query.getExpressions().getFirst())) {
+      MappedExpression.install(SOUGHT, search, this::comparable);
       map(query, 0, TypeInfo.TYPE_JSON, this::comparable);
     }
   }
@@ -463,15 +448,14 @@ final class PlanCorrector implements DatabaseEventListener {
         map(union.getRight(), column, type, function);
       }
       case TableValueConstructor values -> {
-        for (List<Expression> row :
-            H2Internals.<List<List<Expression>>>read(ROWS, values).orElseThrow()) {
+        for (List<Expression> row : PlanTree.ROWS.get(values)) {
           row.set(column, new MappedExpression(row.get(column), type, function));
         }
       }
       default -> {
         var mapped = new MappedExpression(query.getExpressions().get(column), type, function);
         query.getExpressions().set(column, mapped);
-        H2Internals.<Expression[]>read(OUTPUTS, query).orElseThrow()[column] = mapped;
+        OUTPUTS.get(query)[column] = mapped;
       }
     }
   }

@@ -1,13 +1,13 @@
 package meridian.sql.h2;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import meridian.sql.h2.correct.CharComparisonBounds;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
@@ -38,7 +38,7 @@ final class RepeatedScanCache extends TransientIndex {
   }
 
   RepeatedScanCache(Engine engine, Index scan, Column column) {
-    super(scan.getTable(), "SCAN_BY_", column);
+    super(scan.getTable(), "SCAN_BY_" + column.getName(), column);
     this.engine = engine;
     this.scan = scan;
     this.column = column;
@@ -80,11 +80,11 @@ final class RepeatedScanCache extends TransientIndex {
       }
       known.isLoaded = true;
     }
-    Iterator<Row> rows =
+    List<Row> rows =
         CharComparisonBounds.areIgnored(column, sought.getValueType())
-            ? CharComparisonBounds.between(known.byValue, sought, sought).iterator()
-            : known.byValue.getOrDefault(sought, List.of()).iterator();
-    return new SupplierCursor(() -> rows.hasNext() ? Optional.of(rows.next()) : Optional.empty());
+            ? CharComparisonBounds.between(known.byValue, sought, sought)
+            : known.byValue.getOrDefault(sought, List.of());
+    return SupplierCursor.of(rows.iterator());
   }
 
   private Supplier<Optional<Row>> scanned(SessionLocal session, Value sought, ScanCache known) {

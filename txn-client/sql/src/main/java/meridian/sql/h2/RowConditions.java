@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -8,7 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionVisitor;
 import org.h2.expression.condition.Comparison;
@@ -21,9 +20,9 @@ import org.h2.table.TableFilter;
 /// The conditions that every row of a table must satisfy in a statement, matched by their text
 /// against the terms of an index.
 final class RowConditions {
-  private static final Field PAIR = H2Internals.field(ConditionAndOr.class, "andOrType");
-  private static final Field CHAIN = H2Internals.field(ConditionAndOrN.class, "andOrType");
-  static final Field OPERATOR = H2Internals.field(Comparison.class, "compareType");
+  private static final H2Field<Integer> PAIR = H2Field.of(ConditionAndOr.class, "andOrType");
+  private static final H2Field<Integer> CHAIN = H2Field.of(ConditionAndOrN.class, "andOrType");
+  private static final H2Field<Integer> OPERATOR = H2Field.of(Comparison.class, "compareType");
 
   enum Relation {
     EQUAL,
@@ -49,13 +48,15 @@ final class RowConditions {
   static List<Expression> operands(Expression condition, int operator) {
     boolean isChain =
         (condition instanceof ConditionAndOr || condition instanceof ConditionAndOrN)
-            && H2Internals.<Integer>read(
-                        condition instanceof ConditionAndOr ? PAIR : CHAIN, condition)
-                    .orElseThrow()
-                == operator;
+            && (condition instanceof ConditionAndOr ? PAIR : CHAIN).get(condition) == operator;
     return isChain
         ? parts(condition, 0).stream().flatMap(one -> operands(one, operator).stream()).toList()
         : List.of(condition);
+  }
+
+  /// Returns the operator of a comparison, such as [Comparison#EQUAL], or -1 for another condition.
+  static int operator(Expression condition) {
+    return condition instanceof Comparison ? OPERATOR.get(condition) : -1;
   }
 
   private static List<Expression> parts(Expression whole, int first) {
@@ -69,7 +70,7 @@ final class RowConditions {
       facts.add(normalized(condition));
     }
     if (condition instanceof Comparison) {
-      switch (H2Internals.<Integer>read(OPERATOR, condition).orElseThrow()) {
+      switch (operator(condition)) {
         case Comparison.EQUAL -> addComparison(condition, Relation.EQUAL, Relation.EQUAL);
         case Comparison.EQUAL_NULL_SAFE ->
             addComparison(condition, Relation.NOT_DISTINCT, Relation.NOT_DISTINCT);

@@ -298,11 +298,9 @@ public final class TableCheck {
     return value.isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR)
         && column.getType().getValueType() != org.h2.value.Value.TIMESTAMP_TZ
         && !value.getTraceSQL().matches("(?s).*(SELECT|TIME ZONE).*")
-        && PlanTree.parts(value, any -> List.of()).stream()
+        && PlanTree.all(Expression.class, value)
             .noneMatch(
-                part ->
-                    part instanceof Expression operand
-                        && operand.getType().getValueType() == org.h2.value.Value.TIMESTAMP_TZ);
+                operand -> operand.getType().getValueType() == org.h2.value.Value.TIMESTAMP_TZ);
   }
 
   private boolean fits(ConstraintCheck check, Row row) {

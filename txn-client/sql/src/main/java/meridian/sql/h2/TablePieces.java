@@ -10,6 +10,7 @@ import meridian.model.Key;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import meridian.sql.syntax.Statement;
 import org.h2.command.Prepared;
 import org.h2.command.dml.DataChangeStatement;
@@ -69,7 +70,7 @@ public final class TablePieces implements AutoCloseable {
         };
     return isPlain
         && !cascadesFrom(table).contains(table)
-        && PlanTree.parts(change, any -> List.of()).stream()
+        && PlanTree.parts(change).stream()
             .noneMatch(
                 part ->
                     part instanceof Rownum

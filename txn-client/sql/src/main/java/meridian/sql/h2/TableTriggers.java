@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -12,8 +11,9 @@ import java.util.stream.Stream;
 import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import meridian.sql.routine.Firing;
 import meridian.sql.syntax.TriggerSource.Event;
 import meridian.sql.types.Type;
@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Fires the triggers of a table. Every change of a row passes through here, also that of a cascade
 /// or an upsert. Schema changes fire none.
 final class TableTriggers {
-  private static final Field SKIPS_CHECK =
-      H2Internals.field(ConstraintReferential.class, "skipOwnTable");
+  private static final H2Field<Boolean> SKIPS_CHECK =
+      H2Field.of(ConstraintReferential.class, "skipOwnTable");
 
   private final KvTable table;
   private final Engine engine;
@@ -163,10 +163,9 @@ final class TableTriggers {
       throws SQLException {
     List<Constraint> suspended = new ArrayList<>();
     for (Constraint one : isCascading() ? table.getConstraints() : List.<Constraint>of()) {
-      if (one instanceof ConstraintReferential
-          && H2Internals.<Boolean>read(SKIPS_CHECK, one).orElseThrow()) {
+      if (one instanceof ConstraintReferential && SKIPS_CHECK.get(one)) {
         suspended.add(one);
-        H2Internals.write(SKIPS_CHECK, one, false);
+        SKIPS_CHECK.set(one, false);
       }
     }
     try {
@@ -178,7 +177,7 @@ final class TableTriggers {
       }
       return proceeds;
     } finally {
-      suspended.forEach(key -> H2Internals.write(SKIPS_CHECK, key, true));
+      suspended.forEach(key -> SKIPS_CHECK.set(key, true));
     }
   }
 

@@ -1,16 +1,15 @@
 package meridian.sql.h2;
 
-import java.lang.reflect.Field;
 import java.time.Instant;
 import java.util.Optional;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import org.h2.engine.SessionLocal;
 import org.h2.util.DateTimeUtils;
 
 /// Keeps `now()` and `current_timestamp` at the start of the transaction. H2 reads the clock for
 /// each of its own transactions, and those end with every statement.
 public final class TransactionTime {
-  private static final Field CURRENT = H2Internals.field(SessionLocal.class, "currentTimestamp");
+  private static final H2Field<Object> CURRENT = H2Field.of(SessionLocal.class, "currentTimestamp");
 
   private final Engine engine;
   private Optional<Instant> start = Optional.empty();
@@ -33,7 +32,7 @@ public final class TransactionTime {
 
   public void end() {
     start = Optional.empty();
-    H2Internals.write(CURRENT, engine.session(), null);
+    CURRENT.set(engine.session(), null);
   }
 
   /// Sets H2's current timestamp to the transaction's start time. H2 keeps that value only until
@@ -41,8 +40,7 @@ public final class TransactionTime {
   void apply() {
     if (start.isPresent()) {
       SessionLocal session = engine.session();
-      H2Internals.write(
-          CURRENT, session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), start.get()));
+      CURRENT.set(session, DateTimeUtils.currentTimestamp(session.currentTimeZone(), start.get()));
     }
   }
 }

@@ -11,8 +11,7 @@ import java.util.regex.Pattern;
 import meridian.admin.SqlActivity;
 import meridian.gateway.activity.ActivityView;
 import meridian.gateway.activity.StatementNormalizer;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
+import meridian.sql.h2.internals.H2Internals;
 import org.h2.message.DbException;
 
 /// The functions behind `pg_stat_activity`, `pg_stat_statements`, `pg_cancel_backend` and
@@ -88,8 +87,7 @@ public final class ActivityFunctions {
   }
 
   private boolean signal(Connection connection, int pid, boolean terminate) throws SQLException {
-    refuseLimit(
-        ((SessionLocal) ((JdbcConnection) connection).getSession()).getCurrentCommand().toString());
+    refuseLimit(H2Internals.session(connection).getCurrentCommand().toString());
     beforeCancel.run();
     SqlActivity found = view.cancel(pid, terminate);
     if (found.sessions().isEmpty()) {

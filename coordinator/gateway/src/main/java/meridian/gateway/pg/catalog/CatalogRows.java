@@ -28,9 +28,9 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.H2Environment;
+import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.syntax.Profile;
 import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.table.Column;
 import org.h2.util.HasSQL;
 
@@ -54,7 +54,7 @@ final class CatalogRows {
   /// @param session one with the same definitions, which supplies the types of views and
   ///   expressions
   CatalogRows(RowCollector rows, VisibleNames names, SqlSession session) {
-    this.engine = (SessionLocal) ((JdbcConnection) session.h2()).getSession();
+    this.engine = H2Internals.session(session.h2());
     this.environment =
         new H2Environment(
             engine,

@@ -1,20 +1,18 @@
 package meridian.gateway.pg.catalog;
 
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.sql.h2.internals.SupplierCursor;
+import meridian.sql.h2.internals.TransientIndex;
 import meridian.sql.types.Kind;
 import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
 import org.h2.index.IndexCondition;
-import org.h2.index.IndexType;
-import org.h2.message.DbException;
 import org.h2.result.SearchRow;
 import org.h2.result.SortOrder;
 import org.h2.table.Column;
@@ -56,17 +54,11 @@ final class RowsTable extends VirtualTable {
   }
 
   /// A hash index, which H2 does not expect to be sorted.
-  private final class Lookup extends Index {
+  private final class Lookup extends TransientIndex {
     private final Column column;
 
     Lookup(Column column) {
-      super(
-          RowsTable.this,
-          0,
-          column.getName(),
-          IndexColumn.wrap(new Column[] {column}),
-          0,
-          IndexType.createNonUnique(false, true, false));
+      super(RowsTable.this, column.getName(), IndexColumn.wrap(new Column[] {column}), true);
       this.column = column;
     }
 
@@ -79,10 +71,8 @@ final class RowsTable extends VirtualTable {
       Value key = first == null ? null : first.getValue(column.getColumnId());
       boolean isPoint =
           key != null && last != null && key.equals(last.getValue(column.getColumnId()));
-      Iterator<Row> found =
-          (key != null && isPoint ? matches(session, key) : rows().all().stream()).iterator();
-      return new SupplierCursor(
-          () -> found.hasNext() ? Optional.of(found.next().forH2()) : Optional.empty());
+      Stream<Row> found = key != null && isPoint ? matches(session, key) : rows().all().stream();
+      return SupplierCursor.of(found.map(Row::forH2).iterator());
     }
 
     private Stream<Row> matches(SessionLocal session, Value key) {
@@ -99,8 +89,8 @@ final class RowsTable extends VirtualTable {
         int @Nullable [] masks,
         TableFilter[] filters,
         int filter,
-        SortOrder order,
-        AllColumnsForPlan all,
+        @Nullable SortOrder order,
+        @Nullable AllColumnsForPlan all,
         boolean isSelect) {
       return masks != null
               && (masks[column.getColumnId()] & IndexCondition.EQUALITY) != 0
@@ -108,48 +98,6 @@ final class RowsTable extends VirtualTable {
           ? 1 + rows().rowsPerValue(column.getName())
           : 2 + getRowCountApproximation(session);
     }
-
-    @Override
-    public long getRowCount(SessionLocal session) {
-      return rows().all().size();
-    }
-
-    @Override
-    public long getRowCountApproximation(SessionLocal session) {
-      return RowsTable.this.getRowCountApproximation(session);
-    }
-
-    @Override
-    public boolean needRebuild() {
-      return false;
-    }
-
-    @Override
-    public void close(SessionLocal session) {}
-
-    @Override
-    public void add(SessionLocal session, org.h2.result.Row row) {
-      throw readOnly();
-    }
-
-    @Override
-    public void remove(SessionLocal session, org.h2.result.Row row) {
-      throw readOnly();
-    }
-
-    @Override
-    public void remove(SessionLocal session) {
-      throw readOnly();
-    }
-
-    @Override
-    public void truncate(SessionLocal session) {
-      throw readOnly();
-    }
-  }
-
-  private static DbException readOnly() {
-    return DbException.getUnsupportedException("changing a system table");
   }
 
   @Override

@@ -1,15 +1,13 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.ArrayConstructorByQuery;
 import org.h2.expression.ConcatenationOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionList;
-import org.h2.expression.Operation1_2;
 import org.h2.expression.OperationN;
 import org.h2.expression.aggregate.AbstractAggregate;
 import org.h2.expression.function.ArrayFunction;
@@ -23,12 +21,11 @@ import org.h2.value.ValueTime;
 /// length can be too small: it ignores parameters, so `array['a', ?]` would keep one character of
 /// the value. It also ignores the fraction of a second that an interval adds to a timestamp.
 public final class ArrayElementTypeCorrector {
-  private static final Field LIST = H2Internals.field(ExpressionList.class, "type");
-  private static final Field OPERAND = H2Internals.field(Operation1_2.class, "left");
-  private static final Field OPERATION = H2Internals.field(OperationN.class, "type");
-  private static final Field AGGREGATE = H2Internals.field(AbstractAggregate.class, "type");
-  private static final Field ELEMENT =
-      H2Internals.field(ArrayConstructorByQuery.class, "componentType");
+  private static final H2Field<TypeInfo> LIST = H2Field.of(ExpressionList.class, "type");
+  private static final H2Field<TypeInfo> OPERATION = H2Field.of(OperationN.class, "type");
+  private static final H2Field<TypeInfo> AGGREGATE = H2Field.of(AbstractAggregate.class, "type");
+  private static final H2Field<TypeInfo> ELEMENT =
+      H2Field.of(ArrayConstructorByQuery.class, "componentType");
 
   private ArrayElementTypeCorrector() {}
 
@@ -50,13 +47,8 @@ public final class ArrayElementTypeCorrector {
 
   /// Makes a cast to an array parse string operands as PostgreSQL does.
   public static void readTexts(CastSpecification cast, SessionLocal session) {
-    Expression operand = cast.getSubexpression(0);
     if (isArray(cast) && cast.getType().getExtTypeInfo() instanceof TypeInfo element) {
-      H2Internals.write(
-          OPERAND,
-          cast,
-          new MappedExpression(
-              operand, operand.getType(), value -> TextCoercion.array(value, element, session)));
+      MappedExpression.installInCast(cast, value -> TextCoercion.array(value, element, session));
     }
   }
 
@@ -64,9 +56,8 @@ public final class ArrayElementTypeCorrector {
     return expression.getType() != null && expression.getType().getValueType() == Value.ARRAY;
   }
 
-  private static void widen(Field field, Expression owner, boolean hasParameters) {
-    H2Internals.<TypeInfo>read(field, owner)
-        .ifPresent(type -> H2Internals.write(field, owner, widened(type, hasParameters)));
+  private static void widen(H2Field<TypeInfo> field, Expression owner, boolean hasParameters) {
+    field.find(owner).ifPresent(type -> field.set(owner, widened(type, hasParameters)));
   }
 
   private static TypeInfo widened(TypeInfo type, boolean hasParameters) {

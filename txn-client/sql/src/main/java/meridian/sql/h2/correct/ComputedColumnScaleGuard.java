@@ -1,11 +1,10 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
 import java.util.stream.IntStream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import org.h2.command.ddl.CreateTable;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.command.query.Query;
@@ -35,7 +34,7 @@ import org.h2.value.Value;
 /// A computed time or timestamp gets microsecond precision, and a computed text any length, as in
 /// PostgreSQL.
 public final class ComputedColumnScaleGuard {
-  private static final Field DATA = H2Internals.field(CreateTable.class, "data");
+  private static final H2Field<CreateTableData> DATA = H2Field.of(CreateTable.class, "data");
 
   /// A column with at least this scale is not marked, and may round: PostgreSQL rounds a quotient
   /// too, to at least this many digits.
@@ -53,7 +52,7 @@ public final class ComputedColumnScaleGuard {
   /// @param query the statement's query, which must not be prepared yet: preparing replaces a cast
   ///   of a constant by its value
   public static void define(CreateTable table, Query query, SessionLocal session) {
-    List<Column> columns = H2Internals.<CreateTableData>read(DATA, table).orElseThrow().columns;
+    List<Column> columns = DATA.get(table).columns;
     List<Boolean> isDeclared =
         IntStream.range(0, query.getColumnCount()).mapToObj(i -> isDeclared(query, i)).toList();
     query.prepare();

@@ -1,9 +1,8 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Select;
 import org.h2.engine.SessionLocal;
@@ -24,7 +23,8 @@ import org.h2.value.ValueBoolean;
 /// that they need during the scan. But it overlooks references in aggregates, windows and outer
 /// joins. Without this condition, those references would get the values of the last row scanned.
 public final class CorrelatedColumnsCondition extends Operation0 {
-  private static final Field RESOLVER = H2Internals.field(ExpressionColumn.class, "columnResolver");
+  private static final H2Field<Object> RESOLVER =
+      H2Field.of(ExpressionColumn.class, "columnResolver");
 
   private final List<ExpressionColumn> columns;
 
@@ -45,14 +45,13 @@ public final class CorrelatedColumnsCondition extends Operation0 {
       return;
     }
     var saved = new ArrayList<ExpressionColumn>();
-    for (Object part : PlanTree.parts(subquery, table -> List.of())) {
+    for (Object part : PlanTree.parts(subquery)) {
       if (part instanceof ExpressionColumn column
-          && H2Internals.read(RESOLVER, column).orElse(null) instanceof TableFilter table
+          && RESOLVER.find(column).orElse(null) instanceof TableFilter table
           && (table.getSelect() == null || owners.contains(table.getSelect()))) {
         var copy = new ExpressionColumn(subquery.getSession().getDatabase(), column.getColumn());
-        H2Internals.write(RESOLVER, copy, table);
-        H2Internals.write(
-            RESOLVER, column, new Outer(table, copy, new Select(subquery.getSession(), null)));
+        RESOLVER.set(copy, table);
+        RESOLVER.set(column, new Outer(table, copy, new Select(subquery.getSession(), null)));
         if (table.getSelect() != null) {
           saved.add(copy);
         }

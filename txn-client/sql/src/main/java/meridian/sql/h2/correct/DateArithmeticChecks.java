@@ -1,9 +1,7 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.math.BigInteger;
-import java.util.function.UnaryOperator;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
@@ -23,7 +21,7 @@ import org.h2.value.ValueInterval;
 /// truncates its products and quotients to whole days. Non-integer factors and divisors are
 /// rejected.
 public final class DateArithmeticChecks {
-  private static final Field RIGHT = H2Internals.field(Operation2.class, "right");
+  private static final H2Field<Expression> RIGHT = H2Field.of(Operation2.class, "right");
   private static final BigInteger DAY = BigInteger.valueOf(DateTimeUtils.NANOS_PER_DAY);
 
   private DateArithmeticChecks() {}
@@ -52,10 +50,10 @@ public final class DateArithmeticChecks {
   }
 
   public static void refuseFraction(IntervalOperation operation) {
-    Expression right = operation.getSubexpression(1);
-    UnaryOperator<Value> check =
-        dropsTime(operation) ? DateArithmeticChecks::wholeDays : DateArithmeticChecks::integer;
-    H2Internals.write(RIGHT, operation, new MappedExpression(right, right.getType(), check));
+    MappedExpression.install(
+        RIGHT,
+        operation,
+        dropsTime(operation) ? DateArithmeticChecks::wholeDays : DateArithmeticChecks::integer);
   }
 
   private static Value integer(Value factor) {

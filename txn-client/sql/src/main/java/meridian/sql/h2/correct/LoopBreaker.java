@@ -1,13 +1,12 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
 import org.h2.expression.aggregate.Aggregate;
@@ -28,10 +27,10 @@ public final class LoopBreaker {
   public static final String STATE = "HY000";
 
   private static final int INVALID = -1;
-  private static final Field PATTERN = H2Internals.field(CompareLike.class, "patternTypes");
-  private static final Field OF_AGGREGATE = H2Internals.field(Aggregate.class, "orderBySort");
-  private static final Field OF_WINDOW =
-      H2Internals.field(DataAnalysisOperation.class, "overOrderBySort");
+  private static final H2Field<int[]> PATTERN = H2Field.of(CompareLike.class, "patternTypes");
+  private static final H2Field<SortOrder> OF_AGGREGATE = H2Field.of(Aggregate.class, "orderBySort");
+  private static final H2Field<SortOrder> OF_WINDOW =
+      H2Field.of(DataAnalysisOperation.class, "overOrderBySort");
 
   /// The sort orders and patterns of the session's plans.
   private final Set<Object> loops = Collections.newSetFromMap(new WeakHashMap<>());
@@ -42,13 +41,13 @@ public final class LoopBreaker {
   /// Registers the loops of a plan node, once no correction will replace them.
   public void add(Object part) {
     if (part instanceof Query) {
-      H2Internals.read(PlanTree.SORT, part).ifPresent(this::addLoop);
+      PlanTree.SORT.find(part).ifPresent(this::addLoop);
     } else if (part instanceof CompareLike) {
       addLoop(part);
     } else if (part instanceof DataAnalysisOperation) {
-      H2Internals.read(OF_WINDOW, part).ifPresent(this::addLoop);
+      OF_WINDOW.find(part).ifPresent(this::addLoop);
       if (part instanceof Aggregate) {
-        H2Internals.read(OF_AGGREGATE, part).ifPresent(this::addLoop);
+        OF_AGGREGATE.find(part).ifPresent(this::addLoop);
       }
     }
   }
@@ -63,7 +62,7 @@ public final class LoopBreaker {
       Optional<int[]> steps =
           loop instanceof SortOrder order
               ? Optional.of(order.getQueryColumnIndexes())
-              : H2Internals.read(PATTERN, loop);
+              : PATTERN.find(loop);
       steps.ifPresent(
           array -> {
             originals.computeIfAbsent(array, int[]::clone);

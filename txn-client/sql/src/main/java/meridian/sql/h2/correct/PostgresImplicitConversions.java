@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FloatConversions;
-import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
@@ -16,7 +15,6 @@ import org.h2.expression.aggregate.AggregateType;
 import org.h2.expression.function.CoalesceFunction;
 import org.h2.expression.function.JavaFunction;
 import org.h2.message.DbException;
-import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.Table;
 import org.h2.value.DataType;
@@ -104,7 +102,7 @@ public final class PostgresImplicitConversions {
   private static boolean ordersJson(Object part) {
     return switch (part) {
       case Query query when !query.isInPredicateResult() ->
-          H2Internals.<SortOrder>read(PlanTree.SORT, query).stream()
+          PlanTree.SORT.find(query).stream()
               .flatMapToInt(order -> Arrays.stream(order.getQueryColumnIndexes()))
               .mapToObj(query.getExpressions()::get)
               .anyMatch(PostgresImplicitConversions::isJson);

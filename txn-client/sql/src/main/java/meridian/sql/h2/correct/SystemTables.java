@@ -1,10 +1,9 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import org.h2.engine.Database;
 import org.h2.engine.SessionLocal;
 import org.h2.schema.MetaSchema;
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// An `information_schema` that does not list the tables which PostgreSQL lacks. They can still be
 /// queried, but a search for an application's table `users` or `settings` does not find them.
 public final class SystemTables extends MetaSchema {
-  private static final Field SCHEMAS = H2Internals.field(Database.class, "schemas");
+  private static final H2Field<Map<String, Schema>> SCHEMAS = H2Field.of(Database.class, "schemas");
 
   private static final Set<String> UNLISTED =
       Set.of(
@@ -46,9 +45,7 @@ public final class SystemTables extends MetaSchema {
 
   public static void install(Database database) {
     var schema = new SystemTables(database, database.getSchema("INFORMATION_SCHEMA"));
-    H2Internals.<Map<String, Schema>>read(SCHEMAS, database)
-        .orElseThrow()
-        .put(schema.getName(), schema);
+    SCHEMAS.get(database).put(schema.getName(), schema);
   }
 
   /// Returns the system tables by name, or none for a null session, which H2 passes when it wants

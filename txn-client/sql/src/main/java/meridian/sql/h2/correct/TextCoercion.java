@@ -1,6 +1,5 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -12,7 +11,6 @@ import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.DecimalMath;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.TextFunctions;
-import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.syntax.Literals;
 import meridian.sql.types.PostgresTimeZones;
@@ -20,7 +18,6 @@ import org.h2.engine.CastDataProvider;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
-import org.h2.expression.Operation1_2;
 import org.h2.expression.function.CastSpecification;
 import org.h2.message.DbException;
 import org.h2.result.Row;
@@ -38,7 +35,6 @@ import org.h2.value.ValueVarchar;
 /// of `\x00ff`, turn `{"a": 1}` into a JSON string, and place `04-03-21` in the year 4. It also
 /// formats values for text columns, where H2 would write `TRUE` and `5.0`.
 public final class TextCoercion {
-  private static final Field OPERAND = H2Internals.field(Operation1_2.class, "left");
   private static final Pattern SLASHES = Pattern.compile("^(\\d{4})/(\\d\\d?)/");
 
   private TextCoercion() {}
@@ -138,18 +134,11 @@ public final class TextCoercion {
   ///
   /// @param replacesColumn whether the statement discards the original values
   public static void checkOperand(CastSpecification cast, boolean replacesColumn) {
-    Expression operand = cast.getSubexpression(0);
     int type = cast.getType().getValueType();
     if (DataType.isDateTimeType(type)) {
-      H2Internals.write(
-          OPERAND,
-          cast,
-          new MappedExpression(operand, operand.getType(), DateFunctions::checkedYear));
+      MappedExpression.installInCast(cast, DateFunctions::checkedYear);
     } else if (replacesColumn && DataType.isCharacterStringType(type)) {
-      H2Internals.write(
-          OPERAND,
-          cast,
-          new MappedExpression(operand, operand.getType(), TextCoercion::checkedBytes));
+      MappedExpression.installInCast(cast, TextCoercion::checkedBytes);
     }
   }
 

@@ -1,9 +1,8 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.stream.Stream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.Prepared;
 import org.h2.command.query.Select;
@@ -19,16 +18,16 @@ import org.h2.value.Value;
 /// Inspects and checks tables whose rows come from expressions: `VALUES` after FROM, and functions
 /// such as `unnest`.
 public final class ValuesAndFunctionTables {
-  private static final Field FUNCTION = H2Internals.field(FunctionTable.class, "function");
-  private static final Field ROWS = H2Internals.field(TableValueConstructorTable.class, "rows");
+  private static final H2Field<Object> FUNCTION = H2Field.of(FunctionTable.class, "function");
+  private static final H2Field<Object> ROWS = H2Field.of(TableValueConstructorTable.class, "rows");
 
   private ValuesAndFunctionTables() {}
 
   /// The parts of the plan that supply a table's rows; none for other kinds of tables.
   public static List<?> parts(TableFilter filter) {
     return switch (filter.getTable()) {
-      case FunctionTable table -> List.of(H2Internals.read(FUNCTION, table).orElseThrow());
-      case TableValueConstructorTable table -> List.of(H2Internals.read(ROWS, table).orElseThrow());
+      case FunctionTable table -> List.of(FUNCTION.get(table));
+      case TableValueConstructorTable table -> List.of(ROWS.get(table));
       default -> List.of();
     };
   }

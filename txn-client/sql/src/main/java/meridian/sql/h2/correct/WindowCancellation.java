@@ -1,11 +1,11 @@
 package meridian.sql.h2.correct;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import org.h2.command.query.QueryOrderBy;
 import org.h2.engine.SessionLocal;
@@ -26,8 +26,8 @@ import org.h2.value.ValueInteger;
 /// Makes window frames without an offset cancellable. Their cost can be quadratic: H2 searches for
 /// the peers of each row, and aggregates each frame anew if it excludes rows.
 public final class WindowCancellation {
-  private static final Field ORDER = H2Internals.field(Window.class, "orderBy");
-  private static final Field FRAME = H2Internals.field(Window.class, "frame");
+  private static final H2Field<List<QueryOrderBy>> ORDER = H2Field.of(Window.class, "orderBy");
+  private static final H2Field<WindowFrame> FRAME = H2Field.of(Window.class, "frame");
 
   private static final Set<WindowFunctionType> READ_DEFAULT_FRAME =
       Set.of(
@@ -52,8 +52,7 @@ public final class WindowCancellation {
       if (frame.getExclusion() != WindowFrameExclusion.EXCLUDE_NO_OTHERS) {
         var start =
             new WindowFrameBound(WindowFrameBoundType.PRECEDING, checking(Integer.MAX_VALUE));
-        H2Internals.write(
-            FRAME,
+        FRAME.set(
             window,
             new WindowFrame(
                 WindowFrameUnits.ROWS, start, frame.getFollowing(), frame.getExclusion()));
@@ -78,7 +77,7 @@ public final class WindowCancellation {
     keys.add(new QueryOrderBy());
     keys.getFirst().expression = checking(0);
     Optional.ofNullable(window.getOrderBy()).ifPresent(keys::addAll);
-    H2Internals.write(ORDER, window, keys);
+    ORDER.set(window, keys);
     function.optimize(session);
   }
 

@@ -2,15 +2,16 @@ package meridian.sql.h2.internals;
 
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
-import java.util.Optional;
 import java.util.Set;
 import org.h2.engine.Constants;
 import org.h2.engine.Mode;
+import org.h2.engine.SessionLocal;
+import org.h2.jdbc.JdbcConnection;
 import org.h2.value.DataType;
 import org.h2.value.Value;
-import org.jspecify.annotations.Nullable;
 
 /// Checks H2's version and accesses its internals by reflection. An application's build may
 /// substitute another release of H2.
@@ -32,33 +33,12 @@ public final class H2Internals {
     }
   }
 
-  /// A private field of one of H2's classes.
-  public static Field field(Class<?> owner, String name) {
-    try {
-      Field field = owner.getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (NoSuchFieldException changed) {
-      throw new LinkageError("H2 " + Constants.VERSION + " is not " + REQUIRED, changed);
-    }
+  static LinkageError incompatible(ReflectiveOperationException cause) {
+    return new LinkageError("H2 " + Constants.VERSION + " is not " + REQUIRED, cause);
   }
 
-  /// Returns the value of a private H2 field, or empty if it is null.
-  @SuppressWarnings("unchecked") // the caller knows the declared type
-  public static <T> Optional<T> read(Field field, Object owner) {
-    try {
-      return Optional.ofNullable((T) field.get(owner));
-    } catch (IllegalAccessException impossible) {
-      throw new LinkageError("the field has been made accessible", impossible);
-    }
-  }
-
-  public static void write(Field field, Object owner, @Nullable Object value) {
-    try {
-      field.set(owner, value);
-    } catch (IllegalAccessException impossible) {
-      throw new LinkageError("the field has been made accessible", impossible);
-    }
+  public static SessionLocal session(Connection h2) {
+    return (SessionLocal) ((JdbcConnection) h2).getSession();
   }
 
   /// Returns H2's PostgreSQL mode with additional type names. The mode is copied, because the
@@ -74,7 +54,7 @@ public final class H2Internals {
         field.set(mode, field.get(postgres));
       }
     } catch (ReflectiveOperationException changed) {
-      throw new LinkageError("H2 " + Constants.VERSION + " is not " + REQUIRED, changed);
+      throw incompatible(changed);
     }
     mode.datetimeTypes = true;
     mode.systemColumns = false; // a hidden column "oid" in every table would shadow a real one

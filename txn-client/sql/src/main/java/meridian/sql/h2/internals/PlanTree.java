@@ -15,12 +15,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.h2.command.Prepared;
 import org.h2.command.query.Query;
+import org.h2.command.query.TableValueConstructor;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintCheck;
 import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
 import org.h2.mode.ModeFunction;
+import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.DataChangeDeltaTable;
 import org.h2.table.Table;
@@ -29,8 +31,11 @@ import org.h2.table.TableFilter;
 /// Traverses the queries, table references and expressions within a prepared statement. H2's own
 /// visitors skip some nodes, such as join conditions and windows, so this class uses reflection.
 public final class PlanTree {
-  public static final Field SORT = H2Internals.field(Query.class, "sort");
-  private static final Field CHANGE = H2Internals.field(DataChangeDeltaTable.class, "statement");
+  public static final H2Field<List<List<Expression>>> ROWS =
+      H2Field.of(TableValueConstructor.class, "rows");
+  public static final H2Field<SortOrder> SORT = H2Field.of(Query.class, "sort");
+  private static final H2Field<Prepared> CHANGE =
+      H2Field.of(DataChangeDeltaTable.class, "statement");
 
   /// Fields that lead to an enclosing query, to data, or to expressions that are never prepared.
   private static final Set<String> SKIPPED =
@@ -39,19 +44,18 @@ public final class PlanTree {
               .split(" "));
 
   /// The fields to traverse in each class; none if the class is not a plan node.
-  private static final ClassValue<List<Field>> FIELDS =
+  private static final ClassValue<List<H2Field<Object>>> FIELDS =
       new ClassValue<>() {
         @Override
-        protected List<Field> computeValue(Class<?> type) {
-          var fields = new ArrayList<Field>();
+        protected List<H2Field<Object>> computeValue(Class<?> type) {
+          var fields = new ArrayList<H2Field<Object>>();
           for (Class<?> owner = type; isPart(owner); owner = owner.getSuperclass()) {
             for (Field field : owner.getDeclaredFields()) {
               if (!Modifier.isStatic(field.getModifiers())
                   && !field.isSynthetic()
                   && !field.getType().isPrimitive()
                   && !SKIPPED.contains(field.getName())) {
-                field.setAccessible(true);
-                fields.add(field);
+                fields.add(H2Field.of(owner, field.getName()));
               }
             }
           }
@@ -75,13 +79,13 @@ public final class PlanTree {
 
   /// The statement whose RETURNING supplies the rows.
   public static Prepared change(DataChangeDeltaTable table) {
-    return H2Internals.<Prepared>read(CHANGE, table).orElseThrow();
+    return CHANGE.get(table);
   }
 
   /// Returns an expression's direct operands, including constants and parameters.
   public static List<Expression> operands(Expression expression) {
     return FIELDS.get(expression.getClass()).stream()
-        .flatMap(field -> H2Internals.read(field, expression).stream())
+        .flatMap(field -> field.find(expression).stream())
         .<Object>flatMap(
             value ->
                 switch (value) {
@@ -105,7 +109,16 @@ public final class PlanTree {
         roots.add(check.getExpression());
       }
     }
-    return parts(roots, any -> List.of());
+    return parts(roots);
+  }
+
+  /// Returns the nodes of a kind, without those behind table references.
+  public static <T> Stream<T> all(Class<T> kind, Object root) {
+    return parts(root).stream().filter(kind::isInstance).map(kind::cast);
+  }
+
+  public static List<Object> parts(Object root) {
+    return parts(root, table -> List.of());
   }
 
   /// Returns each plan node once, parents before children.
@@ -126,9 +139,7 @@ public final class PlanTree {
         parts.add(next);
         var values =
             new ArrayList<Object>(next instanceof TableFilter f ? source.apply(f) : List.of());
-        FIELDS
-            .get(next.getClass())
-            .forEach(field -> H2Internals.read(field, next).ifPresent(values::add));
+        FIELDS.get(next.getClass()).forEach(field -> field.find(next).ifPresent(values::add));
         within = values;
       }
       for (Object one : within) {

@@ -1,20 +1,18 @@
 package meridian.sql.h2.internals;
 
-import java.lang.reflect.Field;
 import java.sql.Connection;
 import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 
 /// Clears H2's caches of parsed statements and views, which also keep their last results.
 public final class QueryCaches {
-  private static final Field STATEMENTS = H2Internals.field(SessionLocal.class, "queryCache");
+  private static final H2Field<Object> STATEMENTS = H2Field.of(SessionLocal.class, "queryCache");
 
   private QueryCaches() {}
 
   /// @param h2 a connection on which no statement is running
   public static void clear(Connection h2) {
-    var session = (SessionLocal) ((JdbcConnection) h2).getSession();
-    H2Internals.write(STATEMENTS, session, null);
+    var session = H2Internals.session(h2);
+    STATEMENTS.set(session, null);
     session.clearViewIndexCache();
     session.getViewIndexCache(true).clear();
   }

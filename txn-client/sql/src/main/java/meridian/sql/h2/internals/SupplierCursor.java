@@ -1,6 +1,7 @@
 package meridian.sql.h2.internals;
 
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,6 +18,10 @@ public final class SupplierCursor implements Cursor {
 
   public SupplierCursor(Supplier<Optional<Row>> source) {
     this.source = source;
+  }
+
+  public static Cursor of(Iterator<Row> rows) {
+    return new SupplierCursor(() -> rows.hasNext() ? Optional.of(rows.next()) : Optional.empty());
   }
 
   /// Returns the rows of one cursor after another.

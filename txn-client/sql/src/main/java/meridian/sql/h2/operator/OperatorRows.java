@@ -1,6 +1,5 @@
 package meridian.sql.h2.operator;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -16,7 +15,7 @@ import java.util.stream.Stream;
 import meridian.sql.h2.function.Arguments;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.SetFunctions;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Operator;
 import org.h2.command.Prepared;
@@ -36,7 +35,6 @@ import org.h2.value.ValueRow;
 
 /// Computes the rows of an [Operator].
 public final class OperatorRows {
-  private static final Field ROWS = H2Internals.field(TableValueConstructor.class, "rows");
 
   private final SessionLocal session;
   private final OperatorHost host;
@@ -111,8 +109,7 @@ public final class OperatorRows {
     return query instanceof Select select
         ? select.getTopTableFilter().getTable() instanceof DualTable
             && select.getTopTableFilter().getJoin() == null
-        : query instanceof TableValueConstructor
-            && H2Internals.<List<?>>read(ROWS, query).orElseThrow().size() == 1;
+        : query instanceof TableValueConstructor && PlanTree.ROWS.get(query).size() == 1;
   }
 
   private List<List<Value>> kept(List<List<Value>> rows) {

@@ -1,17 +1,16 @@
 package meridian.sql.h2.operator;
 
-import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
-import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.api.ErrorCode;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.index.Cursor;
+import org.h2.index.Index;
 import org.h2.index.RangeIndex;
 import org.h2.index.SingleRowCursor;
 import org.h2.message.DbException;
@@ -29,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 /// or `max` even if the step skips that value, overflows near the limits of BIGINT, and fails on
 /// `IS NULL`.
 public final class SeriesIndex extends RangeIndex {
-  private static final Field INDEX = H2Internals.field(RangeTable.class, "index");
+  private static final H2Field<Index> INDEX = H2Field.of(RangeTable.class, "index");
 
-  private static final Field OPTIMIZED = H2Internals.field(RangeTable.class, "optimized");
-  private static final List<Field> ARGUMENTS =
+  private static final H2Field<Boolean> OPTIMIZED = H2Field.of(RangeTable.class, "optimized");
+  private static final List<H2Field<Expression>> ARGUMENTS =
       Stream.of("min", "max", "step")
-          .map(name -> H2Internals.field(RangeTable.class, name))
+          .map(name -> H2Field.<Expression>of(RangeTable.class, name))
           .toList();
 
   private final RangeTable series;
@@ -49,7 +48,7 @@ public final class SeriesIndex extends RangeIndex {
   public static void install(TableFilter filter, RangeTable series) {
     if (!(filter.getIndex() instanceof SeriesIndex)) {
       var index = new SeriesIndex(series);
-      H2Internals.write(INDEX, series, index);
+      INDEX.set(series, index);
       filter.setIndex(index, false);
     }
   }
@@ -57,26 +56,28 @@ public final class SeriesIndex extends RangeIndex {
   /// Prepares and returns the start, the end and any step. H2 may defer preparing them until it
   /// reads the series.
   public static List<Expression> arguments(RangeTable series, SessionLocal session) {
-    boolean isPrepared = H2Internals.<Boolean>read(OPTIMIZED, series).orElseThrow();
+    boolean isPrepared = OPTIMIZED.get(series);
     var arguments = new ArrayList<Expression>();
-    for (Field field : ARGUMENTS) {
-      H2Internals.<Expression>read(field, series)
+    for (H2Field<Expression> field : ARGUMENTS) {
+      field
+          .find(series)
           .map(argument -> isPrepared ? argument : argument.optimize(session))
           .ifPresent(
               argument -> {
-                H2Internals.write(field, series, argument);
+                field.set(series, argument);
                 arguments.add(argument);
               });
     }
-    H2Internals.write(OPTIMIZED, series, true);
+    OPTIMIZED.set(series, true);
     return arguments;
   }
 
   @Override
   public Cursor find(
       SessionLocal session, @Nullable SearchRow first, @Nullable SearchRow last, boolean reverse) {
-    return rows(
-        span(session, bound(first).orElse(Long.MIN_VALUE), bound(last).orElse(Long.MAX_VALUE)));
+    Optional<Span> found =
+        span(session, bound(first).orElse(Long.MIN_VALUE), bound(last).orElse(Long.MAX_VALUE));
+    return SupplierCursor.of(found.map(SeriesIndex::rows).orElseGet(Stream::empty).iterator());
   }
 
   @Override
@@ -131,19 +132,11 @@ public final class SeriesIndex extends RangeIndex {
     return Row.get(new Value[] {ValueBigint.get(member)}, 1);
   }
 
-  private static Cursor rows(Optional<Span> all) {
-    return new SupplierCursor(
-        new Supplier<>() {
-          private Optional<Span> rest = all;
-
-          @Override
-          public Optional<Row> get() {
-            Optional<Row> row = rest.map(span -> row(span.first));
-            rest =
-                rest.filter(span -> span.first != span.last)
-                    .map(span -> new Span(span.first + span.step, span.last, span.step));
-            return row;
-          }
-        });
+  private static Stream<Row> rows(Span span) {
+    return Stream.iterate(
+            Optional.of(span.first),
+            Optional::isPresent,
+            member -> member.filter(one -> one != span.last).map(one -> one + span.step))
+        .map(member -> row(member.orElseThrow()));
   }
 }

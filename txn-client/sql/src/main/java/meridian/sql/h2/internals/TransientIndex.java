@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.internals;
 
 import java.util.Objects;
 import org.h2.command.query.AllColumnsForPlan;
@@ -15,31 +15,23 @@ import org.h2.table.TableFilter;
 import org.jspecify.annotations.Nullable;
 
 /// An index that exists only in query plans. It stores nothing, and H2 only reads it.
-abstract class TransientIndex extends Index {
-  /// Creates an index without columns, whose rows have no order that H2 could rely on.
-  TransientIndex(KvTable table, String name) {
-    super(table, 0, name, new IndexColumn[0], 0, IndexType.createNonUnique(false));
+public abstract class TransientIndex extends Index {
+  /// Without columns, its rows have no order that H2 could rely on.
+  protected TransientIndex(Table table, String name, Column... columns) {
+    this(table, name, IndexColumn.wrap(columns), false);
   }
 
   /// Creates another way to read an index, for which H2 computes the same bounds.
-  TransientIndex(Index stored) {
-    super(
+  protected TransientIndex(Index stored) {
+    this(
         stored.getTable(),
-        0,
         stored.getName(),
         Objects.requireNonNullElse(stored.getIndexColumns(), new IndexColumn[0]),
-        0,
-        IndexType.createNonUnique(false));
+        false);
   }
 
-  TransientIndex(Table table, String namePrefix, Column column) {
-    super(
-        table,
-        0,
-        namePrefix + column.getName(),
-        IndexColumn.wrap(new Column[] {column}),
-        0,
-        IndexType.createNonUnique(false));
+  protected TransientIndex(Table table, String name, IndexColumn[] columns, boolean isHash) {
+    super(table, 0, name, columns, 0, IndexType.createNonUnique(false, isHash, false));
   }
 
   @Override
@@ -66,7 +58,7 @@ abstract class TransientIndex extends Index {
   @Override
   public void close(SessionLocal session) {}
 
-  /// H2 never compares the costs of these indexes.
+  /// H2 compares costs only among the indexes that a table lists.
   @Override
   public double getCost(
       SessionLocal session,
