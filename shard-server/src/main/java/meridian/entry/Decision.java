@@ -36,7 +36,13 @@ public sealed interface Decision {
   }
 
   /// The transaction aborted, and can never commit.
-  record Abort(AbortReason reason) implements Decision {}
+  record Abort(AbortReason reason) implements Decision {
+    /// Returns what a shard that has not refused the transaction logs. The reason's key may have to
+    /// stay in other regions (rule C30).
+    public AbortReason reasonForOthers() {
+      return new AbortReason(reason.kind(), Optional.empty(), reason.holder(), reason.detail());
+    }
+  }
 
   /// Returns whether both have the same outcome and commit timestamp. Abort reasons and program
   /// details may differ.

@@ -204,6 +204,60 @@ class ResidencyTest {
   }
 
   @Test
+  void noOtherRegionLogsASearchedValue() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(folder, 3);
+        Connection c = connect(cluster, "");
+        Connection rival = connect(cluster, "")) {
+      sql(
+          c,
+          EU,
+          "create tablespace asia with (regions = 'taiwan', survive = 'none')",
+          "create table p(home text, id text, email text, n int, primary key(home, id)) with (tablespace_column = 'home')",
+          "create index on p(email)",
+          "create table t(id int primary key, email text unique, n int) tablespace eu",
+          "create table shared(email text primary key)",
+          "create table child(id int primary key, email text references t(email)) tablespace asia",
+          "create table letter(id int primary key, email text references shared) tablespace eu",
+          "insert into p select 'eu', '#' || x, '#' || x, 0 from system_range(1, 9)"
+              .replace("#", MARKER),
+          "insert into p values ('asia', 'a', 'a', 0), ('asia', 'z', 'z', 0)",
+          insert(9));
+      for (String level : List.of("off", "on")) {
+        sql(c, "set meridian.read_committed = " + level);
+        for (String[] one :
+            new String[][] {
+              {"select count(*) from p where email = '#1'", "1"},
+              {"select count(*) from p where email > '#7' and email < 'y'", "2"},
+              {"select count(*) from p where (home, id) >= ('asia', '#') and id = '#1'", "1"},
+              {"select count(*) from t join p on p.email = t.email", "9"},
+              {"select count(shared.email) from t left join shared using (email)", "0"},
+              {
+                "select count(s.email) from p left join shared s using (email) where home = 'eu'",
+                "0"
+              },
+              {"select n from p where email = '#2' for update", "0"},
+            }) {
+          String query = one[0].replace("#", MARKER);
+          assertEquals(List.of(one[1]), sql(c, query), query);
+          sql(c, "begin", query, "update p set n = 1 - n where home = 'asia'", "commit");
+        }
+        sql(c, "update p set n = n + 1 where email = '" + MARKER + "3'");
+        sql(c, "insert into t values (0, '" + MARKER + "', 0)", "delete from t where id = 0");
+        assertEquals(
+            "23506", refusal(c, "insert into letter values (1, '" + MARKER + "')").getSQLState());
+      }
+      // The reason for an abort names a key.
+      String eu = "home = 'eu' and id = '" + MARKER + "4'";
+      sql(c, "set meridian.read_committed = off", "begin", "select n from p where " + eu);
+      sql(rival, "update p set n = 5 where " + eu);
+      sql(c, "insert into shared values ('a')", "update p set n = 5 where home = 'asia'");
+      assertEquals("40001", refusal(c, "commit").getSQLState());
+      sql(c, "insert into shared values ('a')", "update p set n = 5 where home = 'asia'");
+      assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
+    }
+  }
+
+  @Test
   void grantsFeedsAndExpiryFollowATable() throws Exception {
     Path events = Files.createFile(folder.resolve("events"));
     try (LocalCluster cluster = LocalCluster.start(folder.resolve("cluster"), 3)) {

@@ -78,7 +78,7 @@ public final class DecisionHandler {
       // Log the abort of an unknown transaction as a NO, so that a late request cannot prepare it
       // (rule G4).
       if (m.txn().begin().isAfter(leading.tail().watermark())) {
-        leading.fence(m.txn(), List.of(shard), NodeId.NONE, abort.reason(), out);
+        leading.fence(m.txn(), List.of(shard), NodeId.NONE, abort.reasonForOthers(), out);
       }
     }
     // Ignore the commit of a transaction that this log lacks: this leader may have been deposed

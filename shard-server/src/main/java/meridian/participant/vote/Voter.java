@@ -411,7 +411,9 @@ public final class Voter {
       out.contradiction(
           txn, "%s is decided as %s, and a rebuilt shard logs %s".formatted(txn, decision, own));
     }
-    if (!lacksInputs(txn, own)) {
+    if (own instanceof Decision.Abort abort) {
+      append(new Command.Decide(txn, new Decision.Abort(abort.reasonForOthers())), out);
+    } else if (!lacksInputs(txn, own)) {
       append(new Command.Decide(txn, withLifetimes(txn, own)), out);
     }
   }

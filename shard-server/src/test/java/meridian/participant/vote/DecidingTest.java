@@ -120,6 +120,20 @@ class DecidingTest {
   }
 
   @Test
+  void theKeyOfAnotherShardsRefusalIsNotLogged() {
+    TxnId prepared = fixture.txn();
+    fixture.prepared(prepared, List.of(), put("a", "1"));
+    for (TxnId txn : List.of(prepared, fixture.txn())) {
+      var conflict = AbortReason.Kind.READ_CONFLICT;
+      fixture.decide(txn, new Decision.Abort(AbortReason.at(conflict, Key.utf8("far"), "")));
+      fixture.chooseAll();
+      assertEquals(
+          new Decision.Abort(AbortReason.of(conflict, "")),
+          fixture.shardState().versions().outcome(txn).orElseThrow().decision());
+    }
+  }
+
+  @Test
   void onlyAnActiveLeaderLogsADecision() {
     TxnId txn = fixture.txn();
     fixture.prepared(txn, List.of(), put("a", "1"));

@@ -20,6 +20,7 @@ import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.EffectFunctions;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.RowLocks;
+import meridian.sql.h2.SearchBounds;
 import meridian.sql.h2.Sequences;
 import meridian.sql.h2.SpeculativeRun;
 import meridian.sql.h2.StatementStats;
@@ -118,6 +119,7 @@ final class StatementRunner {
     Runnable forgetViolations = engine.deferred().savepoint();
     Optional<Transaction.Mark> mark = writer.map(Transaction::mark);
     Catalog atFirst = engine.catalog();
+    var bounds = new SearchBounds(kv);
     int reloads = 0;
     int extensions = 0;
     Sequences.StatementAllocation numbers = engine.sequences().draw();
@@ -125,7 +127,7 @@ final class StatementRunner {
       for (int number = 1; ; numbers.rewind()) {
         Catalog before = engine.catalog();
         forgetViolations.run();
-        SpeculativeRun run = engine.begin(plan, tx, writer, number, cost);
+        SpeculativeRun run = engine.begin(plan, tx, writer, number, cost, bounds);
         Outcome<T> outcome = run(tx, work, defines);
         if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {
           undo(writer, mark, before, defines); // and read nothing that the wait would outdate

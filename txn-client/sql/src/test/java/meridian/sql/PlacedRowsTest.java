@@ -168,6 +168,61 @@ class PlacedRowsTest {
   }
 
   @Test
+  void aCommitCarriesNoSearchedValueToAnotherTablespace() throws SQLException {
+    each(
+        c,
+        "create index on t(email)",
+        "create table whole(email text primary key) tablespace eu",
+        "create table child(email text references whole) tablespace us",
+        "create table shared(email text primary key) with (replicated)",
+        "insert into whole select email from t where home = 'eu'");
+    for (String level : List.of("off", "on")) {
+      for (String statement :
+          List.of(
+              "select id from t where email = 'of eu 1'",
+              "select id from t where email <= 'of eu 5' order by email desc limit 2",
+              "select * from whole join t using (email)",
+              "select * from whole left join shared using (email)",
+              "select * from t left join shared using (email) where home = 'eu'",
+              "update t set n = n + 1 where email = 'of eu 2'",
+              "insert into whole values ('of eu'); delete from whole where email = 'of eu'")) {
+        each(c, "set meridian.read_committed = " + level);
+        Set<String> logs =
+            store.validated(
+                c,
+                "begin; %s; update t set n = 1 where id = 1; commit".formatted(statement),
+                "of eu");
+        logs.remove("eu");
+        assertEquals(Set.of(), logs, statement);
+      }
+    }
+  }
+
+  @Test
+  void aConcealedSearchConflictsOnlyWithinItsGap() throws SQLException {
+    each(c, "create index on t(email)");
+    String[][] cases = {{"of us 55", "40001"}, {"of us 75", "ok"}};
+    for (String[] one : cases) {
+      each(c, "begin", "select id from t where email = 'of us 55'");
+      each(other, "insert into t values ('us', 50, '%s', 0)".formatted(one[0]));
+      each(c, "update t set n = 0 where home = 'eu' and id = 1");
+      assertEquals(one[1], state(c, "commit"), one[0]);
+      each(other, "delete from t where id = 50");
+    }
+  }
+
+  @Test
+  void ownRowsInAGapDoNotHideTheSearchedOnes() throws SQLException {
+    each(
+        c,
+        "create index on t(email)",
+        "begin",
+        "insert into t select 'us', 50 + x, 'of us 50' || x, 0 from system_range(1, 9)");
+    assertEquals(
+        "of us 6", rows(c, "select email from t where email > 'of us 55' order by email limit 1"));
+  }
+
+  @Test
   void aDeferredKeyMayBeViolatedWithinAHome() throws SQLException {
     each(
         c,

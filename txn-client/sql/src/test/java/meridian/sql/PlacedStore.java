@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -125,6 +126,30 @@ final class PlacedStore implements AutoCloseable {
             },
             reply -> false);
     Local.each(c, statement);
+    local.transport().lose(0, request -> false, reply -> false);
+    return names;
+  }
+
+  /// Returns the tablespaces in which the commits of a script validate bounds with a text.
+  Set<String> validated(Connection c, String script, String marker) throws SQLException {
+    var tablespaces = new Tablespaces(catalog());
+    var names = new TreeSet<String>();
+    local
+        .transport()
+        .lose(
+            0,
+            request -> {
+              if (request instanceof ClientMessage.Commit commit) {
+                commit.reads().stream()
+                    .map(read -> read.observed().range())
+                    .flatMap(range -> Stream.concat(Stream.of(range.start()), range.end().stream()))
+                    .filter(key -> text(key.unsafeBytes()).contains(marker))
+                    .forEach(key -> names.add(tablespaces.name(SqlKeyLayout.tablespaceOf(key))));
+              }
+              return false;
+            },
+            reply -> false);
+    Local.each(c, script.split("; "));
     local.transport().lose(0, request -> false, reply -> false);
     return names;
   }

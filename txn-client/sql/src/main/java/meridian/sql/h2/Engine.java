@@ -484,7 +484,8 @@ public final class Engine implements AutoCloseable {
       ReadTransaction tx,
       Optional<Transaction> writer,
       int number,
-      StatementStats cost) {
+      StatementStats cost,
+      SearchBounds bounds) {
     isAltering = plan.alters();
     isConverting = plan.converts();
     dropsWithViews = plan.dropsWithViews();
@@ -498,7 +499,8 @@ public final class Engine implements AutoCloseable {
             number,
             isBulkLoad,
             cost,
-            rowLocks.map(RowLocks::beginRun).orElseGet(RunFootprint::new));
+            rowLocks.map(RowLocks::beginRun).orElseGet(RunFootprint::new),
+            bounds);
     setRun(Optional.of(begun));
     executionId = h2.database().getNextModificationDataId();
     views =

@@ -343,9 +343,13 @@ final class KvIndex extends Index {
     }
     RowHomes homes = kv.format().homes().get();
     int expected = rowsExpected;
+    List<KeyRange> ranges = homes.parts(this, range);
+    if (ranges.size() > 1) { // The searched values may belong to any of them.
+      ranges.forEach(part -> kv.run().useValuesOf(SqlKeyLayout.tablespaceOf(part.start())));
+    }
     List<Cursor> parts =
         Loops.map(
-            homes.parts(this, range),
+            ranges,
             part -> {
               expectRows(expected);
               return new Rows(part, reverse, waits);
@@ -433,7 +437,8 @@ final class KvIndex extends Index {
       this.left = range;
       this.reverse = reverse;
       this.waits = waits;
-      this.isUnbounded = isRows() && range.equals(SqlKeyLayout.under(prefix));
+      this.isUnbounded =
+          isRows() && kv.format().homes().isEmpty() && range.equals(SqlKeyLayout.under(prefix));
     }
 
     @Override

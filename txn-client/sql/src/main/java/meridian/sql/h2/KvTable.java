@@ -298,6 +298,7 @@ final class KvTable extends TableBase {
   void useDefinition() {
     if (!isNew()) {
       run().use(copies.stamp(), stamp);
+      copies.useValues();
     }
   }
 

@@ -74,17 +74,18 @@ record RowHomes(KvTable table, Placement.ByColumn placement) {
         .homes()
         .forEach(
             (name, tablespace) -> {
-              KeyRange part =
-                  beginsWithHome(index)
-                      ? range.intersect(
-                          SqlKeyLayout.under(
-                              new TupleWriter().raw(index.prefix()).text(name).toBytes()))
-                      : range;
+              KeyRange part = beginsWithHome(index) ? ofHome(name, index, range) : range;
               if (!part.isEmpty()) {
                 parts.add(SqlKeyLayout.in(tablespace, part));
               }
             });
     return parts;
+  }
+
+  /// A search of all a home's rows needs no bounds, which [SearchBounds] would have to conceal.
+  private static KeyRange ofHome(String name, KvIndex index, KeyRange range) {
+    KeyRange home = SqlKeyLayout.under(new TupleWriter().raw(index.prefix()).text(name).toBytes());
+    return range.covers(home) ? SqlKeyLayout.under(index.prefix()) : range.intersect(home);
   }
 
   /// Merges the cursors of the [#parts] in the order of the index.

@@ -36,6 +36,10 @@ final class SnapshotRun implements StatementRun {
   @Override
   public void use(Key stampKey, long stamp) {}
 
+  /// Does nothing: no log records the reads of a snapshot.
+  @Override
+  public void useValuesOf(long tablespace) {}
+
   @Override
   public boolean isFirst(Object reader) {
     return true;

@@ -53,6 +53,7 @@ public final class SpeculativeRun implements StatementRun {
 
   private final StatementStats cost;
   private final RunFootprint footprint;
+  private final SearchBounds bounds;
   private final boolean mayGuess;
   private final int guessesMax;
   private final Set<Object> asked = Collections.newSetFromMap(new IdentityHashMap<>(2));
@@ -81,7 +82,9 @@ public final class SpeculativeRun implements StatementRun {
       int number,
       boolean isBulkLoad,
       StatementStats cost,
-      RunFootprint footprint) {
+      RunFootprint footprint,
+      SearchBounds bounds) {
+    this.bounds = bounds;
     this.footprint = footprint;
     this.isBulkLoad = isBulkLoad;
     this.tx = tx;
@@ -105,6 +108,7 @@ public final class SpeculativeRun implements StatementRun {
       fetch(wanted);
       compareStamps();
     }
+    bounds.conceal(footprint);
     if (spans.isEmpty()) {
       return !mustRerun && !Loops.any(wanted, guess -> !wasEmpty(guess));
     }
@@ -159,6 +163,11 @@ public final class SpeculativeRun implements StatementRun {
   }
 
   @Override
+  public void useValuesOf(long tablespace) {
+    bounds.addSource(tablespace);
+  }
+
+  @Override
   public boolean isFirst(Object reader) {
     return !isChecking && asked.add(reader);
   }
@@ -180,6 +189,7 @@ public final class SpeculativeRun implements StatementRun {
   @Override
   public Known rows(Wanted wanted, boolean waits) {
     footprint.read(wanted.range());
+    bounds.addSearch(wanted.range());
     Known known = tx.known(wanted);
     if (!known.rows().isEmpty() || known.isWhole()) {
       return known;
@@ -302,6 +312,6 @@ public final class SpeculativeRun implements StatementRun {
       }
     }
     cost.countRequest(all.size());
-    tx.readAhead(all);
+    bounds.read(tx, all);
   }
 }

@@ -12,6 +12,9 @@ sealed interface StatementRun permits SpeculativeRun, SnapshotRun {
   /// Notes that the statement relies on the definition of a table.
   void use(Key stampKey, long stamp);
 
+  /// Notes that later searches may be for values that must stay in a tablespace.
+  void useValuesOf(long tablespace);
+
   /// Returns whether `reader` (an index) is making its first read of this run. That read should
   /// wait for the store instead of speculating. Reads for constraint checks need not wait, because
   /// the run can assume for now that the checks pass.

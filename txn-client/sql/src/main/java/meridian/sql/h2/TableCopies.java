@@ -49,6 +49,25 @@ final class TableCopies {
     return isAtHome ? keys.stamp(home()) : stamp;
   }
 
+  /// Tells the run that it may have values of the table, unless each row decides where they live.
+  void useValues() {
+    if (keys.placement() instanceof Placement.Copies copies && !copies.isReplicated()) {
+      useValuesOf(copies.primary());
+    }
+  }
+
+  private void useValuesOf(long tablespace) {
+    if (tablespace != Placement.DEFAULT_TABLESPACE) {
+      table.run().useValuesOf(tablespace);
+    }
+  }
+
+  private void useRow(Key key) {
+    if (keys.placement() instanceof Placement.ByColumn) {
+      useValuesOf(SqlKeyLayout.tablespaceOf(key));
+    }
+  }
+
   private long home() {
     return engine.placement().home(engine);
   }
@@ -67,6 +86,7 @@ final class TableCopies {
 
   Known rows(Wanted wanted, boolean waits) {
     KeyRange range = wanted.range();
+    useRow(range.start());
     if (!readsAtHome(range.start()) || !readsAtHome(range.end().orElseThrow())) {
       return table.run().rows(wanted, waits);
     }
@@ -80,6 +100,7 @@ final class TableCopies {
   }
 
   List<Entry> getAll(List<Key> wanted, boolean waits) {
+    wanted.forEach(this::useRow);
     return replicas.isEmpty() || !wanted.stream().allMatch(this::readsAtHome)
         ? table.run().getAll(wanted, waits)
         : asPrimary(
@@ -92,6 +113,7 @@ final class TableCopies {
   }
 
   void put(Key key, Value value) {
+    useRow(key);
     table.run().put(key, value);
     for (long mirror : mirrors) {
       table.run().put(SqlKeyLayout.in(mirror, key), value);
