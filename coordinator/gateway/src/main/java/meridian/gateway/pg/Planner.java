@@ -30,6 +30,7 @@ import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.ClassifiedStatement;
+import meridian.sql.routine.Program;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Script;
@@ -261,7 +262,8 @@ final class Planner implements AutoCloseable {
 
   private boolean mayCallWriter(EngineStatement statement) {
     var routines = new RoutineCatalog(sql.knownCatalog());
-    return routines.isAnyNamedIn(statement.text().sql(), routines::mayWrite);
+    return routines.isAnyNamedIn(
+        statement.text().sql(), one -> Program.mayWrite(one, routines.catalog()));
   }
 
   /// Returns what the engine runs for a statement; empty if that has no effect.

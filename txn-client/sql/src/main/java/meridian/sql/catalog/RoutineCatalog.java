@@ -1,7 +1,6 @@
 package meridian.sql.catalog;
 
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -11,23 +10,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
-import meridian.sql.syntax.Program;
-import meridian.sql.syntax.Token;
 
 /// Answers questions about the functions and triggers of a catalog.
 public record RoutineCatalog(Catalog catalog) {
   /// The function through which H2 calls a user's. Its first argument is the signature.
   public static final String CALL = "MERIDIAN_ROUTINE";
-
-  private static final Set<String> WRITES =
-      Token.words("INSERT UPDATE DELETE MERGE EXECUTE NOTIFY PG_NOTIFY");
-  private static final Set<String> OF_SESSION = Token.words("EXECUTE SETVAL SET_CONFIG PG_SLEEP");
 
   public List<Definition.Routine> functions() {
     return catalog.all(Definition.Routine.class);
@@ -111,30 +102,6 @@ public record RoutineCatalog(Catalog catalog) {
     return false;
   }
 
-  /// Whether a call may change rows or the schema.
-  public boolean mayWrite(Definition.Routine function) {
-    return reaches(function, WRITES, new HashSet<>());
-  }
-
-  /// Whether a call may run a statement that only a session can, such as a schema change.
-  public boolean needsSession(Definition.Routine function) {
-    return reaches(function, OF_SESSION, new HashSet<>());
-  }
-
-  /// Whether a volatile function, or one that it names, has a utility statement or one of some
-  /// words.
-  private boolean reaches(Definition.Routine function, Set<String> words, Set<Long> visited) {
-    if (!function.source().isVolatile() || !visited.add(function.number())) {
-      return false;
-    }
-    Set<String> own = names(function.source().body());
-    return !Collections.disjoint(own, words)
-        || !Program.of(function.source()).fragments().stream().allMatch(Fragment::isData)
-        || functions().stream()
-            .filter(other -> own.contains(shortName(other).toUpperCase(Locale.ROOT)))
-            .anyMatch(other -> reaches(other, words, visited));
-  }
-
   /// Whether a relation's stored SQL calls a function that is, or is not, volatile; also through
   /// views.
   public boolean calls(Definition.Named relation, boolean isVolatile) {
@@ -157,13 +124,6 @@ public record RoutineCatalog(Catalog catalog) {
         .filter(sql -> sql.contains(CALL))
         .flatMap(sql -> Lexer.tokens(sql, Profile.JDBC).stream())
         .anyMatch(token -> token.value().equals(function.signature()));
-  }
-
-  private static Set<String> names(String sql) {
-    return Lexer.tokens(sql, Profile.GATEWAY).stream()
-        .filter(Token::isName)
-        .map(token -> token.value().toUpperCase(Locale.ROOT))
-        .collect(Collectors.toSet());
   }
 
   private String shortName(Definition.Routine function) {

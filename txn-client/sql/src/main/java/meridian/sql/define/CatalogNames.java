@@ -18,6 +18,7 @@ import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.routine.Program;
 import meridian.sql.syntax.SqlError;
 
 /// Resolves a statement's names in a catalog.
@@ -201,8 +202,6 @@ public record CatalogNames(SearchPath path) implements StoredNames {
 
   private StoredNames.Function described(Definition.Routine function) {
     return new StoredNames.Function(
-        function.signature(),
-        function.source(),
-        new RoutineCatalog(path.catalog()).mayWrite(function));
+        function.signature(), function.source(), Program.mayWrite(function, path.catalog()));
   }
 }

@@ -8,6 +8,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SearchPath;
+import meridian.sql.routine.Program;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.RoutineAction;
@@ -19,6 +20,7 @@ import meridian.sql.syntax.TypeName;
 record FunctionEdits(DefinitionChange change, Catalog catalog) {
   Catalog create(RoutineAction.CreateFunction create) {
     FunctionSource written = create.source();
+    Program.check(written);
     var source =
         new FunctionSource(
             written.parameters().stream()

@@ -89,7 +89,7 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     if (Lexer.tokens(condition, Profile.GATEWAY).stream().anyMatch(token -> token.is("SELECT"))) {
       throw SqlError.unsupported("a subquery in a trigger's WHEN", "test it in the function");
     }
-    for (Fragment.Reference reference : Fragment.ofExpression(condition).references()) {
+    for (Fragment.Reference reference : new Fragment("SELECT " + condition).references()) {
       String row = reference.parts().getFirst();
       if (!row.matches("old|new") || reference.parts().size() > 2) {
         throw new SqlError("42702", "a trigger's WHEN must qualify " + row + " with OLD or NEW");
@@ -107,7 +107,7 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
   /// The columns that a trigger's condition names.
   private static List<String> columns(TriggerSource source) {
     return source.condition().stream()
-        .flatMap(text -> Fragment.ofExpression(text).references().stream())
+        .flatMap(text -> new Fragment("SELECT " + text).references().stream())
         .flatMap(reference -> reference.parts().stream().skip(1))
         .toList();
   }

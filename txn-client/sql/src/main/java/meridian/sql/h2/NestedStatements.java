@@ -52,17 +52,9 @@ final class NestedStatements implements Host {
   private int depth;
   private int rounds;
 
-  /// Whether the innermost function is volatile, and so may write, and sees all earlier writes.
-  private boolean isVolatile = true;
-
   private record Key(String sql, List<String> schemas, Optional<SessionFacts> facts) {}
 
   private record Compiled(ClassifiedStatement plan, Prepared h2) {}
-
-  /// A call of a function.
-  interface Call<T> {
-    T run() throws SQLException;
-  }
 
   NestedStatements(Engine engine, Routines routines) {
     this.engine = engine;
@@ -73,16 +65,11 @@ final class NestedStatements implements Host {
     return depth > 0;
   }
 
-  <T> T within(boolean isVolatileCall, Call<T> call) throws SQLException {
-    boolean was = isVolatile;
-    isVolatile = isVolatileCall;
-    // A call for each of many rows is no endless loop, and must not use up the speculative runs.
+  /// Starts a call. One for each of many rows is no endless loop, and must not use up the
+  /// speculative runs.
+  Host begin() {
     rounds = isRunning() ? rounds : 0;
-    try {
-      return call.run();
-    } finally {
-      isVolatile = was;
-    }
+    return this;
   }
 
   @Override
@@ -94,7 +81,7 @@ final class NestedStatements implements Host {
             : engine.environment().session();
     Object cacheId = CACHE_ID.get(session);
     DefaultNullOrdering ordering = engine.database().getDefaultNullOrdering();
-    Runnable resume = engine.suspend(isVolatile);
+    Runnable resume = engine.suspend(routines.stack().isVolatile());
     engine.database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
     depth++;
     try {
@@ -163,6 +150,7 @@ final class NestedStatements implements Host {
 
   private Rows execute(Compiled statement, IntFunction<Value> values) throws SQLException {
     ClassifiedStatement plan = statement.plan;
+    boolean isVolatile = routines.stack().isVolatile();
     if (plan.translation().write().isPresent() && (!isVolatile || engine.isDefining())) {
       throw new SQLException(
           "a function cannot change rows "

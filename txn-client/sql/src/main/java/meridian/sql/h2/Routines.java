@@ -14,6 +14,7 @@ import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.routine.CallStack;
 import meridian.sql.routine.Firing;
 import meridian.sql.routine.Host;
+import meridian.sql.routine.Program;
 import meridian.sql.routine.Report;
 import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Expr;
@@ -130,9 +131,9 @@ public final class Routines {
   }
 
   /// H2 would take some errors of a function or a trigger for its own, such as a duplicate key.
-  static <T> T unchecked(NestedStatements.Call<T> work) {
+  static <T> T unchecked(SqlError.Checked<T> work) {
     try {
-      return work.run();
+      return work.get();
     } catch (SQLException failed) {
       throw new PassThroughException(failed);
     }
@@ -172,12 +173,11 @@ public final class Routines {
         && !isNested()
         && plan.isPresent()
         && isSoleCall(plan.get())
-        && new RoutineCatalog(engine.catalog()).needsSession(function)) {
+        && Program.needsSession(function, engine.catalog())) {
       throw new SessionCall(
           function, arguments, plan.get().translation().columns().orElseThrow().getFirst().name());
     }
-    return statements.within(
-        function.source().isVolatile(), () -> stack.call(statements, function, arguments));
+    return stack.call(statements.begin(), function, arguments);
   }
 
   private static boolean isSoleCall(ClassifiedStatement plan) throws SQLException {
@@ -194,12 +194,11 @@ public final class Routines {
   }
 
   boolean holds(Firing firing) throws SQLException {
-    return statements.within(false, () -> stack.holds(statements, firing));
+    return stack.holds(statements.begin(), firing);
   }
 
   Optional<List<Value>> fire(Firing firing) throws SQLException {
-    var function = (Definition.Routine) engine.catalog().get(firing.trigger().function());
-    return statements.within(function.source().isVolatile(), () -> stack.fire(statements, firing));
+    return stack.fire(statements.begin(), firing);
   }
 
   // --- notices ---

@@ -184,7 +184,7 @@ final class TableTriggers {
   private boolean fireBefore(Event event, @Nullable Row old, @Nullable Row next)
       throws SQLException {
     for (Definition.Trigger trigger : of(event, true)) {
-      Firing firing = firing(trigger, event, old, next);
+      Firing firing = firing(trigger, old, next);
       if (engine.routines().holds(firing)) {
         Optional<List<Value>> returned = engine.routines().fire(firing);
         if (returned.isEmpty()) {
@@ -221,9 +221,7 @@ final class TableTriggers {
   void afterRow(@Nullable Row old, @Nullable Row next) {
     Event event = event(old, next);
     if (exist()) {
-      engine
-          .order()
-          .afterRow(() -> of(event, false).forEach(one -> queue(firing(one, event, old, next))));
+      engine.order().afterRow(() -> of(event, false).forEach(one -> queue(firing(one, old, next))));
     }
   }
 
@@ -241,18 +239,14 @@ final class TableTriggers {
     return old == null ? Event.INSERT : next == null ? Event.DELETE : Event.UPDATE;
   }
 
-  private Firing firing(
-      Definition.Trigger trigger, Event event, @Nullable Row old, @Nullable Row next) {
-    return new Firing(trigger, event, columns, values(old), values(next));
+  private Firing firing(Definition.Trigger trigger, @Nullable Row old, @Nullable Row next) {
+    return new Firing(trigger, columns, values(old), values(next));
   }
 
-  private Optional<List<Value>> values(@Nullable Row row) {
-    return Optional.ofNullable(row)
-        .map(
-            one ->
-                Stream.of(table.getVisibleColumns())
-                    .map(column -> one.getValue(column.getColumnId()))
-                    .toList());
+  private List<Value> values(@Nullable Row row) {
+    return row == null
+        ? List.of()
+        : Stream.of(table.getVisibleColumns()).map(one -> row.getValue(one.getColumnId())).toList();
   }
 
   /// Keeps skipped rows out of RETURNING, and counts the others.

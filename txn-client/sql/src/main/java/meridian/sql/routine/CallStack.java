@@ -2,19 +2,14 @@ package meridian.sql.routine;
 
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import meridian.model.Limits;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
-import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.FunctionSource;
-import meridian.sql.syntax.FunctionTypes;
-import meridian.sql.syntax.Program;
 import meridian.sql.syntax.SqlError;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
@@ -23,23 +18,21 @@ import org.h2.value.ValueVarchar;
 /// Runs the programs of one session, and limits their depth and their time.
 public final class CallStack {
   private static final int DEPTH_MAX = 100;
-  private static final int CACHED_MAX = 256;
 
   /// The most calls that an error lists.
   private static final int CONTEXTS_MAX = 20;
 
-  private final IdentityHashMap<FunctionSource, Program> programs = new IdentityHashMap<>();
-  private final Map<String, Fragment> conditions = new HashMap<>();
+  private final Map<FunctionSource, Program> programs = new WeakHashMap<>();
   private int depth;
   private int triggerDepth;
   private long startNanos;
 
+  /// Whether the innermost function is volatile, and so may write, and sees all earlier writes.
+  private boolean isVolatile = true;
+
   /// Runs the body of DO.
   public void block(Host host, String body) throws SQLException {
-    Program program = SqlError.checked(body, () -> Program.ofBlock(body));
-    if (run(host, program, new Variables(""), "PL/pgSQL function inline_code_block").isPresent()) {
-      throw new SQLException("RETURN cannot have a parameter in DO", "42804");
-    }
+    run(host, FunctionSource.ofBlock(body), new Variables(""), "inline_code_block");
   }
 
   /// Calls a function with a value of the right type for each of its parameters.
@@ -55,49 +48,33 @@ public final class CallStack {
       var value = new Datum.Scalar(parameter.type(), arguments.get(i));
       variables.alias("$" + (i + 1), variables.declare(parameter.name(), value));
     }
-    Optional<Datum> result = run(host, function, variables);
-    if (source.result().equals(FunctionTypes.VOID)) {
-      return ValueVarchar.EMPTY;
-    }
-    return new Evaluator(host, false)
-        .convert(result.orElseThrow(CallStack::noReturn), source.result())
-        .value();
+    var result = (Datum.Scalar) run(host, source, variables, function.signature());
+    return source.hasResult() ? result.value() : ValueVarchar.EMPTY;
   }
 
   /// Whether the WHEN condition of a trigger holds.
   public boolean holds(Host host, Firing firing) throws SQLException {
     Optional<String> condition = firing.trigger().source().condition();
-    if (conditions.size() > CACHED_MAX) {
-      conditions.clear();
+    if (condition.isEmpty()) {
+      return true;
     }
-    return condition.isEmpty()
-        || new Evaluator(host, false)
-            .holds(
-                conditions.computeIfAbsent(condition.get(), Fragment::ofExpression),
-                firing.rows("", host.searchPath().catalog()));
+    FunctionSource source = FunctionSource.ofCondition(condition.get());
+    var result = (Datum.Scalar) run(host, source, firing.rows("", host), "of a trigger's WHEN");
+    return result.value().isTrue();
   }
 
   /// Runs a trigger's function, and returns its row, unless that is NULL.
   public Optional<List<Value>> fire(Host host, Firing firing) throws SQLException {
-    Catalog catalog = host.searchPath().catalog();
-    var function = (Definition.Routine) catalog.get(firing.trigger().function());
-    Datum result;
-    triggerDepth++;
-    try {
-      result =
-          run(host, function, firing.variables(label(host, function), catalog))
-              .orElseThrow(CallStack::noReturn);
-    } finally {
-      triggerDepth--;
+    var function =
+        (Definition.Routine) host.searchPath().catalog().get(firing.trigger().function());
+    Variables variables = firing.variables(label(host, function), host);
+    Datum result = run(host, function.source(), variables, function.signature());
+    if (!result.isNull() && result.fields().size() != firing.columns().size()) {
+      throw new SQLException(
+          "returned row structure does not match the structure of the triggering table", "42804");
     }
-    if (result.isNull()) {
-      return Optional.empty();
-    }
-    if (result instanceof Datum.Composite row && row.fields().size() == firing.columns().size()) {
-      return Optional.of(row.fields().stream().map(Datum.Scalar::value).toList());
-    }
-    throw new SQLException(
-        "returned row structure does not match the structure of the triggering table", "42804");
+    return Optional.of(result.fields().stream().map(Datum.Scalar::value).toList())
+        .filter(any -> !result.isNull());
   }
 
   /// The result of `pg_trigger_depth`.
@@ -105,26 +82,15 @@ public final class CallStack {
     return triggerDepth;
   }
 
+  public boolean isVolatile() {
+    return isVolatile;
+  }
+
   private static String label(Host host, Definition.Routine function) {
     return host.searchPath().catalog().qualified(function.name()).name().toLowerCase(Locale.ROOT);
   }
 
-  private static SQLException noReturn() {
-    return new SQLException("control reached end of function without RETURN", "2F005");
-  }
-
-  private Optional<Datum> run(Host host, Definition.Routine function, Variables variables)
-      throws SQLException {
-    FunctionSource source = function.source();
-    if (programs.size() > CACHED_MAX) {
-      programs.clear();
-    }
-    Program program = SqlError.checked("", () -> programs.computeIfAbsent(source, Program::of));
-    String language = source.isSql() ? "SQL" : "PL/pgSQL";
-    return run(host, program, variables, language + " function " + function.signature());
-  }
-
-  private Optional<Datum> run(Host host, Program program, Variables variables, String name)
+  private Datum run(Host host, FunctionSource source, Variables variables, String name)
       throws SQLException {
     if (depth == DEPTH_MAX) {
       throw new SQLException(
@@ -132,19 +98,30 @@ public final class CallStack {
               .formatted(DEPTH_MAX),
           "54001");
     }
-    startNanos = depth == 0 ? System.nanoTime() : startNanos;
-    var interpreter = new Interpreter(this, host, program, variables);
-    depth++;
+    Program program = SqlError.checked("", () -> programs.computeIfAbsent(source, Program::of));
+    var frame = new Frame(this, host, variables, source.isSql());
+    boolean wasVolatile = isVolatile;
+    isVolatile = source.isVolatile();
+    startNanos = depth++ == 0 ? System.nanoTime() : startNanos;
+    triggerDepth += source.isTrigger() ? 1 : 0;
     try {
       checkRunning(host);
-      return interpreter.run();
+      program.body().run(frame);
+      if (frame.jump != Step.Jump.RETURN && source.hasResult()) {
+        throw new SQLException("control reached end of function without RETURN", "2F005");
+      }
+      return source.isTrigger() ? frame.result : frame.convert(frame.result, source.result());
     } catch (SQLException failed) {
       if (failed.getSuppressed().length < CONTEXTS_MAX) {
-        failed.addSuppressed(new Report.Context(name + " line " + interpreter.line()));
+        String language = source.isSql() ? "SQL" : "PL/pgSQL";
+        failed.addSuppressed(
+            new Report.Context(language + " function " + name + " line " + frame.line));
       }
       throw failed;
     } finally {
       depth--;
+      triggerDepth -= source.isTrigger() ? 1 : 0;
+      isVolatile = wasVolatile;
     }
   }
 

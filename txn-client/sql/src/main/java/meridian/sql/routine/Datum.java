@@ -2,9 +2,7 @@ package meridian.sql.routine;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.IntStream;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 import org.h2.value.Value;
@@ -15,14 +13,26 @@ import org.h2.value.ValueVarchar;
 
 /// The value of a variable or an expression, with its type.
 sealed interface Datum {
-  Scalar NULL = new Scalar("", ValueNull.INSTANCE);
+  /// The values of a NULL record.
+  List<Value> NO_ROW = List.of();
 
   boolean isNull();
+
+  default List<Scalar> fields() {
+    return List.of();
+  }
+
+  /// Returns a field of a record; NULL beyond the last.
+  default Scalar field(int index) {
+    return index < fields().size() ? fields().get(index) : Scalar.NULL;
+  }
 
   /// One value.
   ///
   /// @param type as a cast names it; empty if the value must not be cast
   record Scalar(String type, Value value) implements Datum {
+    static final Scalar NULL = new Scalar("", ValueNull.INSTANCE);
+
     /// The type of TG_ARGV, whose subscripts start at 0.
     static final String ARGUMENTS = "text[0]";
 
@@ -48,14 +58,11 @@ sealed interface Datum {
   record Composite(List<String> names, List<Scalar> fields, boolean isNull) implements Datum {
     static final Composite UNASSIGNED = new Composite(List.of(), List.of(), true);
 
-    /// @param row empty for NULL
-    static Composite of(List<Type.Member> columns, Optional<List<Value>> row, Catalog catalog) {
+    static Composite of(List<Type.Member> columns, List<Value> row, Host host) {
       var fields = new ArrayList<Scalar>(columns.size());
       for (Type.Member column : columns) {
-        fields.add(
-            new Scalar(
-                typeName(column.type(), catalog),
-                row.isPresent() ? row.get().get(fields.size()) : ValueNull.INSTANCE));
+        Value value = row.isEmpty() ? ValueNull.INSTANCE : row.get(fields.size());
+        fields.add(new Scalar(typeName(column.type(), host), value));
       }
       return new Composite(columns.stream().map(Type.Member::name).toList(), fields, row.isEmpty());
     }
@@ -77,7 +84,7 @@ sealed interface Datum {
     }
   }
 
-  private static String typeName(Type type, Catalog catalog) {
+  private static String typeName(Type type, Host host) {
     return switch (type.kind()) {
       case ROW, OTHER, UNKNOWN -> "";
       case TEXT, NAME, CHAR -> "text";
@@ -87,9 +94,9 @@ sealed interface Datum {
               ? "numeric(" + type.precision() + ", " + type.scale() + ")"
               : "numeric";
       case OID -> "bigint";
-      case ENUM -> catalog.qualified(type.enumName().orElseThrow()).sql();
+      case ENUM -> host.searchPath().catalog().qualified(type.enumName().orElseThrow()).sql();
       case ARRAY, VECTOR -> {
-        String element = typeName(type.element(), catalog);
+        String element = typeName(type.element(), host);
         yield element.isEmpty() ? "" : element + "[]";
       }
       default -> type.postgresName();

@@ -2,8 +2,6 @@ package meridian.sql.routine;
 
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.syntax.Identifiers;
@@ -17,32 +15,28 @@ import org.h2.value.ValueVarchar;
 /// An event for which a trigger fires.
 ///
 /// @param columns those of the rows
-/// @param old the row before an UPDATE or DELETE
-/// @param next the row after an INSERT or UPDATE
+/// @param old the row before the change; empty for an INSERT
+/// @param next the row after it; empty for a DELETE
 public record Firing(
-    Definition.Trigger trigger,
-    TriggerSource.Event event,
-    List<Type.Member> columns,
-    Optional<List<Value>> old,
-    Optional<List<Value>> next) {
+    Definition.Trigger trigger, List<Type.Member> columns, List<Value> old, List<Value> next) {
   /// Declares OLD and NEW.
-  Variables rows(String label, Catalog catalog) {
+  Variables rows(String label, Host host) {
     var variables = new Variables(label);
-    variables.declare("old", Datum.Composite.of(columns, old, catalog));
-    variables.declare("new", Datum.Composite.of(columns, next, catalog));
+    variables.declare("old", Datum.Composite.of(columns, old, host));
+    variables.declare("new", Datum.Composite.of(columns, next, host));
     return variables;
   }
 
   /// Declares all variables of a trigger function.
-  Variables variables(String label, Catalog catalog) {
-    Variables variables = rows(label, catalog);
+  Variables variables(String label, Host host) {
+    Variables variables = rows(label, host);
     TriggerSource source = trigger.source();
-    QualifiedName table = catalog.qualified(trigger.table());
+    QualifiedName table = host.searchPath().catalog().qualified(trigger.table());
     Map.of(
             "tg_name", source.name(),
             "tg_when", source.timing(),
             "tg_level", "ROW",
-            "tg_op", event.name(),
+            "tg_op", old.isEmpty() ? "INSERT" : next.isEmpty() ? "DELETE" : "UPDATE",
             "tg_table_name", table.name(),
             "tg_relname", table.name(),
             "tg_table_schema", table.schema())

@@ -1,30 +1,27 @@
 package meridian.sql.routine;
 
 import java.sql.SQLException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The variables of a block, and through it those of the enclosing blocks.
+/// The variables of a call, with those of the innermost block last.
 final class Variables {
-  private final Optional<Variables> outer;
+  private final List<Map.Entry<String, Variable>> all = new ArrayList<>();
+
+  /// The function's name, and how many of the first variables it can qualify.
   private final String label;
-  private final Map<String, Variable> byName = new HashMap<>();
+
+  private int parameters;
 
   /// A variable. Its value always has its type.
   static final class Variable {
-    final String name;
-    Datum value;
+    Datum value = Datum.Scalar.NULL;
     boolean isConstant;
 
     /// Whether it is a RECORD, which takes the fields of each row that is assigned.
     boolean takesAnyRow;
-
-    private Variable(String name, Datum value) {
-      this.name = name;
-      this.value = value;
-    }
   }
 
   /// A variable, or one of its fields.
@@ -32,54 +29,59 @@ final class Variables {
   /// @param field the position of the field; -1 for the whole variable
   record Slot(Variable variable, int field) {
     Datum value() {
-      return field < 0 ? variable.value : ((Datum.Composite) variable.value).fields().get(field);
+      return field < 0 ? variable.value : variable.value.field(field);
     }
   }
 
   Variables(String label) {
-    this(Optional.empty(), label);
-  }
-
-  private Variables(Optional<Variables> outer, String label) {
-    this.outer = outer;
     this.label = label;
   }
 
-  Variables inner() {
-    return new Variables(Optional.of(this), "");
-  }
-
   Variable declare(String name, Datum value) {
-    var variable = new Variable(name, value);
+    var variable = new Variable();
+    variable.value = value;
     alias(name, variable);
     return variable;
   }
 
   void alias(String name, Variable variable) {
-    byName.put(name, variable);
+    all.add(Map.entry(name, variable));
+  }
+
+  void endParameters() {
+    parameters = all.size();
+  }
+
+  int count() {
+    return all.size();
+  }
+
+  /// Forgets all but the first variables.
+  void keep(int count) {
+    all.subList(count, all.size()).clear();
   }
 
   /// Resolves a name, which may begin with its function's, and end with a field.
   Optional<Slot> find(List<String> name) {
-    return own(name)
-        .or(
-            () ->
-                name.size() > 1 && name.getFirst().equals(label)
-                    ? own(name.subList(1, name.size()))
-                    : Optional.empty())
-        .or(() -> outer.flatMap(variables -> variables.find(name)));
+    Optional<Slot> slot = find(name, all.size());
+    return slot.isEmpty() && name.size() > 1 && name.getFirst().equals(label)
+        ? find(name.subList(1, name.size()), parameters)
+        : slot;
   }
 
-  private Optional<Slot> own(List<String> name) {
-    Variable variable = byName.get(name.getFirst());
-    if (variable == null || name.size() > 2) {
-      return Optional.empty();
+  private Optional<Slot> find(List<String> name, int count) {
+    for (Map.Entry<String, Variable> one : all.subList(0, count).reversed()) {
+      if (one.getKey().equals(name.getFirst())) {
+        int field =
+            name.size() == 2 && one.getValue().value instanceof Datum.Composite row
+                ? row.indexOf(name.getLast())
+                : -1;
+        if (name.size() == 1 || field >= 0) {
+          return Optional.of(new Slot(one.getValue(), field));
+        }
+      }
     }
-    if (name.size() == 1) {
-      return Optional.of(new Slot(variable, -1));
-    }
-    int field = variable.value instanceof Datum.Composite row ? row.indexOf(name.getLast()) : -1;
-    return field < 0 ? Optional.empty() : Optional.of(new Slot(variable, field));
+    return Optional.empty();
   }
 
   Slot require(List<String> name) throws SQLException {

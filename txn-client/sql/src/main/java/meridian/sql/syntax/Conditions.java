@@ -7,9 +7,6 @@ import java.util.Properties;
 
 /// PostgreSQL's SQLSTATEs, and the names by which programs raise and handle them.
 public final class Conditions {
-  /// Stands for every error that a handler may ignore without naming it.
-  public static final String OTHERS = "others";
-
   private static final Properties STATES = new Properties();
 
   static {

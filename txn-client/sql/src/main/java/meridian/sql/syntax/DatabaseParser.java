@@ -16,9 +16,7 @@ record DatabaseParser(Tokens in) {
           case "DROP" -> drop();
           default -> alter();
         };
-    if (!in.isAtEnd()) {
-      throw in.unexpected();
-    }
+    in.expectEnd();
     return statement;
   }
 

@@ -18,7 +18,7 @@ public sealed interface Expr {
   ///
   /// @param mayBeUser whether it is an unquoted `user`, which means CURRENT_USER if no column has
   ///   that name
-  /// @param variable the variable of a [Program] that has this name
+  /// @param variable the variable of a function that has this name
   record Name(int at, List<String> parts, boolean mayBeUser, Optional<Variable> variable)
       implements Expr {
     public Name(int at, List<String> parts) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An SQL statement within a [Program]. An expression is held as the query that selects it.
+/// An SQL statement within a function or DO. An expression is held as the query that selects it.
 public final class Fragment {
   private static final String SELECT = "SELECT ";
   private static final Set<String> DATA =
@@ -24,8 +24,14 @@ public final class Fragment {
     this.sql = sql;
   }
 
-  public static Fragment ofExpression(String text) {
-    return new Fragment(SELECT + text);
+  /// Splits an SQL text at its semicolons.
+  public static List<Fragment> split(String sql) {
+    return Script.split(Lexer.tokens(sql, Profile.GATEWAY)).stream()
+        .filter(all -> all.size() > 1)
+        .map(
+            all ->
+                new Fragment(sql.substring(all.getFirst().start(), all.get(all.size() - 2).end())))
+        .toList();
   }
 
   public String sql() {

@@ -25,6 +25,22 @@ public record FunctionSource(
     VOLATILE
   }
 
+  /// The function that runs the body of DO.
+  public static FunctionSource ofBlock(String body) {
+    return new FunctionSource(
+        List.of(), FunctionTypes.VOID, false, body, Volatility.VOLATILE, false);
+  }
+
+  /// The function that tests the WHEN condition of a trigger.
+  public static FunctionSource ofCondition(String text) {
+    return new FunctionSource(
+        List.of(), "boolean", true, "SELECT " + text, Volatility.STABLE, false);
+  }
+
+  public boolean hasResult() {
+    return !result.equals(FunctionTypes.VOID);
+  }
+
   public List<String> types() {
     return parameters.stream().map(Parameter::type).toList();
   }

@@ -31,7 +31,7 @@ public final class FunctionTypes {
 
   private FunctionTypes() {}
 
-  static String of(TypeName type) {
+  public static String of(TypeName type) {
     String written = type.element().replaceAll("\\(.*\\)", "").toLowerCase(Locale.ROOT);
     return NAMES.getOrDefault(
             written,

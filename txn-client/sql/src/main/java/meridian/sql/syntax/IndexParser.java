@@ -55,9 +55,7 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
             ifNotExists,
             method,
             new Statement.IndexKeys(keys, predicate(), hasEntries ? "" : method)));
-    if (!in.isAtEnd()) {
-      throw in.unexpected();
-    }
+    in.expectEnd();
   }
 
   /// Reads an index method, whose searches an ordered index answers unless it is GIN or GiST.

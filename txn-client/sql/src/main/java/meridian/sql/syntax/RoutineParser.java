@@ -96,7 +96,6 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     if (source.isTrigger() && (source.isSql() || !parameters.isEmpty())) {
       throw invalid("a trigger function must be in plpgsql, and cannot have declared arguments");
     }
-    Program.check(source);
     return new RoutineAction.CreateFunction(name, source, replaces);
   }
 

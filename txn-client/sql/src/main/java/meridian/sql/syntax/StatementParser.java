@@ -37,9 +37,7 @@ public final class StatementParser {
     Optional<String> asOf = removeAsOf(tokens);
     var in = new Tokens(tokens, profile);
     Statement statement = new StatementParser(in).statement();
-    if (!in.isAtEnd()) {
-      throw in.unexpected();
-    }
+    in.expectEnd();
     return new Parsed(statement, asOf, tokens.size());
   }
 
@@ -54,9 +52,7 @@ public final class StatementParser {
   static Set<Integer> columnOffsets(List<Token> statement) {
     var in = new Tokens(statement, Profile.GATEWAY);
     new StatementParser(in).statement();
-    if (!in.isAtEnd()) {
-      throw in.unexpected();
-    }
+    in.expectEnd();
     return in.columnOffsets;
   }
 

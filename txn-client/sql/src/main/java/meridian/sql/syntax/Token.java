@@ -26,7 +26,7 @@ public record Token(Category category, String value, String key, int start, int 
     return key.equals(keyword);
   }
 
-  boolean isAny(Set<String> keywords) {
+  public boolean isAny(Set<String> keywords) {
     return keywords.contains(key);
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import meridian.sql.syntax.Token.Category;
 
 /// The tokens of a statement, and the position up to which the parsers have read them.
-final class Tokens {
+public final class Tokens {
   /// The deepest nesting of expressions and queries. Every later stage is recursive.
   static final int DEPTH_MAX = 500;
 
@@ -53,7 +53,7 @@ final class Tokens {
   private int index;
   private int depth;
 
-  Tokens(List<Token> all, Profile profile) {
+  public Tokens(List<Token> all, Profile profile) {
     this.all = all;
     this.profile = profile;
     this.closing = new int[all.size()];
@@ -73,27 +73,27 @@ final class Tokens {
     return profile == Profile.JDBC;
   }
 
-  Token peek() {
+  public Token peek() {
     return peek(0);
   }
 
-  Token peek(int ahead) {
+  public Token peek(int ahead) {
     return all.get(Math.min(index + ahead, all.size() - 1));
   }
 
-  Token next() {
+  public Token next() {
     if (isAtEnd()) {
       throw unexpected();
     }
     return all.get(index++);
   }
 
-  int index() {
+  public int index() {
     return index;
   }
 
   /// Continues at an [#index].
-  void seek(int to) {
+  public void seek(int to) {
     index = to;
   }
 
@@ -101,7 +101,7 @@ final class Tokens {
     usage = form;
   }
 
-  int offset() {
+  public int offset() {
     return peek().start();
   }
 
@@ -109,11 +109,11 @@ final class Tokens {
     return is(Category.END);
   }
 
-  boolean is(Category category) {
+  public boolean is(Category category) {
     return peek().category() == category;
   }
 
-  boolean is(String... keywords) {
+  public boolean is(String... keywords) {
     for (int i = 0; i < keywords.length; i++) {
       if (!peek(i).is(keywords[i])) {
         return false;
@@ -122,14 +122,14 @@ final class Tokens {
     return true;
   }
 
-  boolean take(String... keywords) {
+  public boolean take(String... keywords) {
     boolean isNext = is(keywords);
     index += isNext ? keywords.length : 0;
     return isNext;
   }
 
   /// Reads and returns the first of some phrases that comes next, or an empty string.
-  String takeAny(String... phrases) {
+  public String takeAny(String... phrases) {
     for (String phrase : phrases) {
       if (phrase.startsWith(peek().key()) && take(phrase.split(" "))) {
         return phrase;
@@ -138,7 +138,7 @@ final class Tokens {
     return "";
   }
 
-  String expectAny(String... phrases) {
+  public String expectAny(String... phrases) {
     String found = takeAny(phrases);
     if (found.isEmpty()) {
       throw expected(String.join(" or ", phrases));
@@ -146,12 +146,25 @@ final class Tokens {
     return found;
   }
 
-  void expect(String... keywords) {
+  public void expect(String... keywords) {
     for (String keyword : keywords) {
       if (!take(keyword)) {
         throw expected(keyword);
       }
     }
+  }
+
+  public void expectEnd() {
+    if (!isAtEnd()) {
+      throw unexpected();
+    }
+  }
+
+  String string() {
+    if (!is(Category.STRING)) {
+      throw expected("a string");
+    }
+    return next().value();
   }
 
   boolean isName() {
@@ -166,11 +179,11 @@ final class Tokens {
   }
 
   /// Reads a name in a position where even reserved words are names.
-  String label() {
+  public String label() {
     return peek().isName() ? next().value() : name();
   }
 
-  List<String> qualifiedName() {
+  public List<String> qualifiedName() {
     var parts = new ArrayList<>(List.of(name()));
     while (peek(1).isName() && take(".")) {
       parts.add(label());
@@ -220,7 +233,7 @@ final class Tokens {
     return is("(") ? enclosed(() -> list(this::name)) : List.of();
   }
 
-  <T> List<T> list(Supplier<T> item) {
+  public <T> List<T> list(Supplier<T> item) {
     var items = new ArrayList<T>();
     do {
       items.add(item.get());
@@ -239,11 +252,11 @@ final class Tokens {
     return result;
   }
 
-  <T> Optional<T> after(String keyword, Supplier<T> content) {
+  public <T> Optional<T> after(String keyword, Supplier<T> content) {
     return take(keyword) ? Optional.of(content.get()) : Optional.empty();
   }
 
-  <T> T nested(Supplier<T> content) {
+  public <T> T nested(Supplier<T> content) {
     checkDepth(++depth);
     T result = content.get();
     depth--;
@@ -285,13 +298,13 @@ final class Tokens {
   }
 
   /// Skips a token, or a pair of parentheses with their content.
-  void skip() {
+  public void skip() {
     index = is("(") ? closing[index] : index;
     next();
   }
 
   /// Returns the tokens that were read since an [#index], without comments.
-  String textSince(int first) {
+  public String textSince(int first) {
     var text = new StringBuilder();
     for (int i = first; i < index; i++) {
       Token token = all.get(i);
@@ -315,7 +328,7 @@ final class Tokens {
     return new SqlError("42000", syntaxError()).at(offset());
   }
 
-  SqlError expected(String what) {
+  public SqlError expected(String what) {
     if (!usage.isEmpty()) {
       return new SqlError(
           "42601",
@@ -335,7 +348,7 @@ final class Tokens {
   }
 
   /// Refuses a phrase by its name, if it comes next.
-  void refuse(String phrase, String remedy) {
+  public void refuse(String phrase, String remedy) {
     int at = offset();
     if (!takeAny(phrase).isEmpty()) {
       throw SqlError.unsupported(phrase, remedy).at(at);

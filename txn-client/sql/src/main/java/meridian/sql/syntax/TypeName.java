@@ -30,7 +30,7 @@ public record TypeName(String name, String element, int dimensions, List<String>
     return parse(new Tokens(Lexer.tokens(text, Profile.GATEWAY), Profile.GATEWAY));
   }
 
-  static TypeName parse(Tokens in) {
+  public static TypeName parse(Tokens in) {
     var parts = new ArrayList<String>();
     while (parts.size() < 2 && in.peek(1).is(".")) {
       parts.add(in.name());
