@@ -15,8 +15,7 @@ import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.CopyOptions;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Column;
 import meridian.gateway.pg.wire.CopyFormat;
@@ -31,6 +30,8 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.routine.Report;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import org.h2.value.Value;
 
 /// The subprotocols of COPY FROM STDIN and COPY TO STDOUT.
@@ -52,7 +53,7 @@ record CopyProtocol(
     String table = "public." + Ddl.quoted(stored);
     List<String> names = copy.columns().isEmpty() ? storedColumns(stored) : copy.columns();
     String list = names.stream().map(Ddl::quoted).collect(Collectors.joining(", "));
-    List<Node> query = SqlTree.parse("select " + list + " from " + table).getFirst();
+    List<Node> query = WrittenStatement.parse("select " + list + " from " + table).getFirst();
     if (!copy.isIn()) {
       return out(query, copy.options(), zone, isLast);
     }

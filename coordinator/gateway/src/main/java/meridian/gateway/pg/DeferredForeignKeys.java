@@ -5,8 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
@@ -14,6 +13,8 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 
 /// `ALTER TABLE ... DISABLE TRIGGER ALL`, with which tools load tables in any order. PostgreSQL
 /// then stops checking the table's foreign keys. Here they are only deferred, for this session: its
@@ -91,7 +92,8 @@ final class DeferredForeignKeys {
                 name(catalog, parent),
                 columns("c.", child, key.places()),
                 columns("p.", parent, key.parentPlaces()));
-    try (Result orphans = planner.job(SqlTree.parse(query).getFirst(), List.of()).work().run()) {
+    try (Result orphans =
+        planner.job(WrittenStatement.parse(query).getFirst(), List.of()).work().run()) {
       if (orphans.next().isPresent()) {
         throw new SQLException(
             "table %s violates foreign key constraint %s, which DISABLE TRIGGER only defers: load its parent rows in the same transaction"

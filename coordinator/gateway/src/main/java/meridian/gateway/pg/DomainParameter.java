@@ -3,10 +3,11 @@ package meridian.gateway.pg;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Definition;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import org.h2.value.DataType;
 import org.h2.value.Value;
 
@@ -24,8 +25,8 @@ record DomainParameter(int index, List<Node> base, List<Node> cast) {
         ? Optional.of(
             new DomainParameter(
                 index,
-                SqlTree.parse(domain.source()).getFirst(),
-                SqlTree.sql("select $1::$2", SqlTree.parse("$1").getFirst(), type)))
+                WrittenStatement.parse(domain.source()).getFirst(),
+                SqlTree.sql("select $1::$2", WrittenStatement.parse("$1").getFirst(), type)))
         : Optional.empty();
   }
 

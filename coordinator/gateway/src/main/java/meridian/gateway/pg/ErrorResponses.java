@@ -43,13 +43,7 @@ final class ErrorResponses {
       return of(severity, raised.report(), fields);
     }
     PgError error = SqlStates.of(failure, catalog);
-    error.constraint().ifPresent(name -> fields.put('n', name));
-    error
-        .table()
-        .map(catalog::qualified)
-        .ifPresent(name -> fields.putAll(Map.of('s', name.schema(), 't', name.name())));
-    error.column().ifPresent(name -> fields.put('c', name));
-    error.detail().ifPresent(text -> fields.put('D', text));
+    fields.putAll(error.fields());
     if (error.state().equals("40001") && isUnavailable(failure)) {
       fields.put(
           'H',

@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import meridian.gateway.pg.command.Command;
-import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.wire.PgType;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
+import meridian.sql.syntax.Token;
 
 /// Converts the arguments of EXECUTE to the types of their parameters.
 final class ExecuteArguments {
@@ -43,7 +44,8 @@ final class ExecuteArguments {
     }
     var items = new ArrayList<List<Node>>();
     for (List<Node> argument : arguments) {
-      boolean isString = argument.size() == 1 && argument.getFirst().kind() == Node.Kind.STRING;
+      boolean isString =
+          argument.size() == 1 && argument.getFirst().kind() == Token.Category.STRING;
       Optional<PgType> type = PgType.of(types.get(items.size())).filter(CAST::contains);
       items.add(
           isString || type.isEmpty()

@@ -7,10 +7,9 @@ import meridian.gateway.activity.Fingerprint;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.command.PgCommandParser;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
+import meridian.sql.syntax.Node;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.WeakCache;
 
@@ -65,7 +64,7 @@ final class PgPreparedStatement {
   Command command() throws SQLException {
     return small.isPresent()
         ? small.get()
-        : parsed.get(() -> PgCommandParser.parse(SqlTree.nodes(text)));
+        : parsed.get(() -> PgCommandParser.parse(WrittenStatement.nodes(text)));
   }
 
   /// The OIDs of the parameters.

@@ -11,9 +11,8 @@ import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.command.PgCommandParser;
-import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Column;
 import meridian.sql.SqlSession;
@@ -26,6 +25,7 @@ import meridian.sql.routine.Report;
 import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Fragment;
+import meridian.sql.syntax.Node;
 import meridian.sql.types.Type;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
@@ -59,7 +59,7 @@ final class PgPrograms implements Host, Routines.Gateway {
     this.settings = settings;
     this.channel = channel;
     this.canceller = canceller;
-    this.catalog = new PgCatalog(sql, settings, TextCast.class);
+    this.catalog = new PgCatalog(sql, settings::facts, TextCast.class);
   }
 
   Result block(EngineStatement statement) throws SQLException {
@@ -84,7 +84,7 @@ final class PgPrograms implements Host, Routines.Gateway {
 
   /// Without the client's text, an error gets no position, which would be wrong there.
   private static List<Node> nodes(String text) throws SQLException {
-    return List.copyOf(SqlTree.parse(text).getFirst());
+    return List.copyOf(WrittenStatement.parse(text).getFirst());
   }
 
   private Command command(String text) throws SQLException {

@@ -18,10 +18,7 @@ import meridian.gateway.pg.catalog.CatalogQuery;
 import meridian.gateway.pg.catalog.PgCatalog;
 import meridian.gateway.pg.catalog.Types;
 import meridian.gateway.pg.command.EngineStatement;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.TruncateOrder;
 import meridian.gateway.pg.dialect.UnsupportedFeatures;
 import meridian.gateway.pg.wire.Column;
@@ -32,9 +29,11 @@ import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.routine.Program;
 import meridian.sql.syntax.Control;
+import meridian.sql.syntax.Node;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Script;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.types.Type;
 import org.h2.value.Value;
 
@@ -45,7 +44,7 @@ final class Planner implements AutoCloseable {
 
   private final ScriptPreparer driver;
   private final SqlSession sql;
-  private final SessionValues session;
+  private final SessionSettings session;
   private final PgCatalog catalog;
   private final StatementCanceller canceller;
   private final Consumer<String> warnings;
@@ -57,7 +56,7 @@ final class Planner implements AutoCloseable {
   /// @param whenAccepted called when a statement begins to run, and so has only valid names
   Planner(
       Connection jdbc,
-      SessionValues session,
+      SessionSettings session,
       StatementCanceller canceller,
       Consumer<String> warnings,
       Runnable whenAccepted)
@@ -65,7 +64,7 @@ final class Planner implements AutoCloseable {
     this.driver = jdbc.unwrap(ScriptPreparer.class);
     this.sql = jdbc.unwrap(SqlSession.class);
     this.session = session;
-    this.catalog = new PgCatalog(sql, session, TextCast.class);
+    this.catalog = new PgCatalog(sql, session::facts, TextCast.class);
     this.canceller = canceller;
     this.warnings = warnings;
     this.whenAccepted = whenAccepted;

@@ -11,9 +11,7 @@ import meridian.gateway.activity.SessionActivity;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.command.PgCommandParser;
-import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.BackendMessage.Signal;
@@ -21,6 +19,7 @@ import meridian.gateway.pg.wire.Column;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.FrontendMessage.Target;
+import meridian.sql.syntax.Node;
 import meridian.sql.syntax.StatementText;
 import org.h2.value.Value;
 
@@ -368,7 +367,7 @@ final class QueryProtocol {
 
   private List<List<Node>> statements(String text) throws SQLException {
     return settings.get(Setting.STANDARD_CONFORMING_STRINGS).equals("on")
-        ? SqlTree.parse(text)
-        : SqlTree.parseWithEscapes(text);
+        ? WrittenStatement.parse(text)
+        : WrittenStatement.parseWithEscapes(text);
   }
 }

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import meridian.gateway.pg.catalog.PgCatalog;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Node;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
 
 /// Resolves the sequence name in the first argument of `nextval`, `currval` and `setval`.
@@ -32,8 +32,10 @@ final class SequenceNames {
           for (int i = 0; i < level.size(); i++) {
             if (isCall(level, i)) {
               var arguments = new ArrayList<>(SqlTree.split(level.get(i + 1).children(), ","));
-              arguments.set(0, literal(arguments.getFirst(), catalog));
-              out.set(i + 1, Node.group(SqlTree.join(arguments)));
+              List<Node> name = literal(arguments.getFirst(), catalog);
+              if (!name.equals(arguments.set(0, name))) {
+                out.set(i + 1, level.get(i + 1).with(SqlTree.join(arguments)));
+              }
             }
           }
           return out;
@@ -57,7 +59,7 @@ final class SequenceNames {
       return argument.subList(0, 1);
     }
     if (!SqlTree.has(argument, argument.size() - 2, "pg_get_serial_sequence", "(")
-        || SqlTree.any(argument, (level, i) -> level.get(i).kind() == Node.Kind.PARAMETER)) {
+        || SqlTree.any(argument, (level, i) -> level.get(i).kind() == Token.Category.PARAMETER)) {
       return argument;
     }
     try (ResultSet row = catalog.prepare(SqlTree.sql("select $1", argument), List.of()).execute()) {

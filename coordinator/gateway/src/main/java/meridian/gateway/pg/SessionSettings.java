@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.gateway.pg.command.Assignment;
-import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.TextStyle;
+import meridian.sql.bind.SessionFacts;
 
 /// The run-time parameters of a session. Changes are transactional.
-final class SessionSettings implements SessionValues {
+final class SessionSettings {
   private static final int CHARS_MAX = 64 << 10;
   private static final int COUNT_MAX = 250;
   private static final int DURATIONS_MAX = 16;
@@ -108,24 +108,24 @@ final class SessionSettings implements SessionValues {
     return new SQLException("unrecognized configuration parameter \"" + name + '"', "42704");
   }
 
-  @Override
-  public String user() {
+  String user() {
     return user;
   }
 
-  @Override
-  public String database() {
+  String database() {
     return database;
   }
 
-  @Override
-  public int processId() {
+  int processId() {
     return processId;
   }
 
-  @Override
-  public Map<String, String> settings() {
+  Map<String, String> settings() {
     return state.current();
+  }
+
+  SessionFacts facts() {
+    return new SessionFacts(user, database, processId, settings());
   }
 
   String show(String name) throws SQLException {

@@ -8,27 +8,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.StatementText;
+import meridian.sql.syntax.Token;
 
 /// Splits an ALTER TABLE with several actions, because H2 takes one at a time.
 public final class AlterTableSplitter {
 
   private static final Set<String> CLAUSES =
-      Set.of(
-          "CONSTRAINT", "REFERENCES", "UNIQUE", "CHECK", "PRIMARY", "DEFAULT", "NULL", "GENERATED");
+      Token.words("constraint references unique check primary default null generated");
   private static final Set<String> VOLATILE =
-      Set.of(
-          "RANDOM",
-          "RAND",
-          "RANDOM_UUID",
-          "GEN_RANDOM_UUID",
-          "UUID_GENERATE_V4",
-          "UUIDV4",
-          "UUIDV7",
-          "CLOCK_TIMESTAMP",
-          "NEXTVAL",
-          "NEXT");
-  private static final Set<String> VERBS = Set.of("ADD", "DROP", "ALTER");
+      Token.words(
+          "random rand random_uuid gen_random_uuid uuid_generate_v4 uuidv4 uuidv7 clock_timestamp nextval next");
+  private static final Set<String> VERBS = Set.of("add", "drop", "alter");
 
   /// The kinds of actions, in the order in which PostgreSQL runs them regardless of their written
   /// order.
@@ -46,31 +40,32 @@ public final class AlterTableSplitter {
   /// Splits an ALTER TABLE with several actions into one statement per action, in execution order.
   /// Returns an empty list for any other statement.
   public static List<String> of(StatementText text) throws SQLException {
-    List<SyntaxNode> nodes = ifAlter(text);
-    if (!SyntaxNode.startsWith(nodes, 0, "ALTER", "TABLE")) {
+    List<Node> nodes = ifAlter(text);
+    if (!SqlTree.has(nodes, 0, "ALTER", "TABLE")) {
       return List.of();
     }
-    int start = SyntaxNode.startsWith(nodes, 2, "IF", "EXISTS") ? 5 : 3;
-    if (SyntaxNode.at(nodes, start - 1).is("ONLY") && !SyntaxNode.at(nodes, start).isAny(VERBS)) {
+    int start = SqlTree.has(nodes, 2, "IF", "EXISTS") ? 5 : 3;
+    if (SqlTree.at(nodes, start - 1).is("ONLY") && !SqlTree.at(nodes, start).isAny(VERBS)) {
       start++;
     }
-    while (SyntaxNode.at(nodes, start).is(".")) {
+    while (SqlTree.at(nodes, start).is(".")) {
       start += 2;
     }
     var actions =
-        new ArrayList<>(
-            SyntaxNode.split(SyntaxNode.from(nodes, Math.min(start, nodes.size())), ","));
+        new ArrayList<>(SqlTree.split(SqlTree.tail(nodes, Math.min(start, nodes.size())), ","));
     if (actions.size() < 2 || !actions.stream().allMatch(AlterTableSplitter::isCombinable)) {
       return List.of();
     }
     refuseDependent(actions.stream().filter(action -> pass(action) == Pass.TYPE).toList());
     actions.sort(Comparator.comparing(AlterTableSplitter::pass));
-    String head = SyntaxNode.written(nodes.subList(0, start));
-    return actions.stream().map(action -> head + " " + SyntaxNode.written(action)).toList();
+    String head = SqlTree.text(nodes.subList(0, start));
+    return actions.stream().map(action -> head + " " + SqlTree.text(action)).toList();
   }
 
-  private static List<SyntaxNode> ifAlter(StatementText text) throws SQLException {
-    return text.verb().equals("ALTER") ? SyntaxNode.parse(text.sql(), text.tokens()) : List.of();
+  private static List<Node> ifAlter(StatementText text) throws SQLException {
+    return text.verb().equals("ALTER")
+        ? SqlTree.of(text.sql(), text.tokens(), Dialect.DEPTH_MAX)
+        : List.of();
   }
 
   /// Supplies the columns with ON UPDATE of the table that a statement alters, unless it is
@@ -84,36 +79,35 @@ public final class AlterTableSplitter {
   /// there is nothing to split.
   public static List<String> ofNewColumn(StatementText text, SelfUpdatingColumns selfUpdating)
       throws SQLException {
-    List<SyntaxNode> nodes = ifAlter(text);
-    List<SyntaxNode> action = nodes.stream().dropWhile(node -> !node.is("ADD")).toList();
-    SyntaxNode name = SyntaxNode.at(action, columnAt(action));
+    List<Node> nodes = ifAlter(text);
+    List<Node> action = nodes.stream().dropWhile(node -> !node.is("ADD")).toList();
+    Node name = SqlTree.at(action, columnAt(action));
     if (!name.isName() || name.is("IF") || pass(action) != Pass.COLUMN) {
       return List.of();
     }
-    String head = SyntaxNode.written(nodes.subList(0, nodes.size() - action.size())) + " ";
-    String columnList = "(" + SyntaxNode.written(List.of(name)) + ")";
-    var column = new ArrayList<SyntaxNode>();
+    String head = SqlTree.text(nodes.subList(0, nodes.size() - action.size())) + " ";
+    String columnList = "(" + SqlTree.text(List.of(name)) + ")";
+    var column = new ArrayList<Node>();
     var statements = new ArrayList<String>();
     Optional<List<String>> kept =
         clauses(action).stream().anyMatch(AlterTableSplitter::isVolatileDefault)
             ? selfUpdating.get()
             : Optional.empty();
-    String alter = head + "ALTER COLUMN " + SyntaxNode.written(List.of(name)) + " SET ";
-    for (List<SyntaxNode> clause : clauses(action)) {
+    String alter = head + "ALTER COLUMN " + SqlTree.text(List.of(name)) + " SET ";
+    for (List<Node> clause : clauses(action)) {
       int kind = clause.getFirst().is("CONSTRAINT") && clause.size() > 2 ? 2 : 0;
-      String start = head + "ADD " + SyntaxNode.written(clause.subList(0, kind)) + " ";
-      String rest = SyntaxNode.written(SyntaxNode.from(clause, kind));
+      String start = head + "ADD " + SqlTree.text(clause.subList(0, kind)) + " ";
+      String rest = SqlTree.text(SqlTree.tail(clause, kind));
       if (clause.get(kind).is("REFERENCES")) {
         statements.add(start + "FOREIGN KEY " + columnList + " " + rest);
-      } else if (clause.get(kind).isAny(Set.of("UNIQUE", "CHECK"))) {
+      } else if (clause.get(kind).isAny(Set.of("unique", "check"))) {
         statements.add(start + rest + (clause.get(kind).is("UNIQUE") ? columnList : ""));
       } else if (kept.isPresent() && isVolatileDefault(clause)) {
-        List<SyntaxNode> table =
+        List<Node> table =
             nodes.subList(
-                SyntaxNode.startsWith(nodes, 2, "IF", "EXISTS") ? 4 : 2,
-                nodes.size() - action.size());
+                SqlTree.has(nodes, 2, "IF", "EXISTS") ? 4 : 2, nodes.size() - action.size());
         statements.addAll(0, List.of(alter + rest, backfill(table, name, kept.get())));
-      } else if (kept.isPresent() && SyntaxNode.startsWith(clause, kind, "NOT", "NULL")) {
+      } else if (kept.isPresent() && SqlTree.has(clause, kind, "NOT", "NULL")) {
         statements.add(alter + rest);
       } else if (kept.isPresent() && clause.get(kind).is("PRIMARY")) {
         statements.add(start + rest + columnList);
@@ -122,36 +116,36 @@ public final class AlterTableSplitter {
       }
     }
     if (!statements.isEmpty()) {
-      statements.addFirst(head + SyntaxNode.written(column));
+      statements.addFirst(head + SqlTree.text(column));
     }
     return statements;
   }
 
-  private static boolean isVolatileDefault(List<SyntaxNode> clause) {
-    return clause.getFirst().is("DEFAULT") && SyntaxNode.any(clause, node -> node.isAny(VOLATILE));
+  private static boolean isVolatileDefault(List<Node> clause) {
+    return clause.getFirst().is("DEFAULT")
+        && SqlTree.any(clause, (level, i) -> level.get(i).isAny(VOLATILE));
   }
 
   /// @param kept the columns to assign to themselves, which keeps ON UPDATE from applying
-  private static String backfill(List<SyntaxNode> table, SyntaxNode column, List<String> kept) {
+  private static String backfill(List<Node> table, Node column, List<String> kept) {
     int start = table.size() > 1 && table.getFirst().is("ONLY") ? 1 : 0;
     return "UPDATE %1$s SET %2$s = DEFAULT%3$s WHERE %2$s IS NULL"
         .formatted(
-            SyntaxNode.written(SyntaxNode.from(table, start)),
-            SyntaxNode.written(List.of(column)),
+            SqlTree.text(SqlTree.tail(table, start)),
+            SqlTree.text(List.of(column)),
             kept.stream()
                 .map(name -> ", %1$s = %1$s".formatted(Ddl.quoted(name)))
                 .collect(Collectors.joining()));
   }
 
-  private static List<List<SyntaxNode>> clauses(List<SyntaxNode> column) {
-    var clauses = new ArrayList<List<SyntaxNode>>();
+  private static List<List<Node>> clauses(List<Node> column) {
+    var clauses = new ArrayList<List<Node>>();
     for (int i = 0; i < column.size(); i++) {
-      boolean isKeyword =
-          column.get(i).isAny(CLAUSES) || SyntaxNode.startsWith(column, i, "NOT", "NULL");
+      boolean isKeyword = column.get(i).isAny(CLAUSES) || SqlTree.has(column, i, "NOT", "NULL");
       if (i == 0
           || (i > 1
               && isKeyword
-              && !column.get(i - 1).isAny(Set.of("SET", "NOT", "THEN", "ELSE", "IS"))
+              && !column.get(i - 1).isAny(Set.of("set", "not", "then", "else", "is"))
               && !column.get(i - 2).is("CONSTRAINT"))) {
         clauses.add(new ArrayList<>());
       }
@@ -162,7 +156,7 @@ public final class AlterTableSplitter {
 
   /// Whether an action may be combined with others. RESTART may not, because restarting a sequence
   /// cannot be rolled back.
-  private static boolean isCombinable(List<SyntaxNode> action) {
+  private static boolean isCombinable(List<Node> action) {
     return action.size() > 1
         && action.getFirst().isAny(VERBS)
         && !(action.getFirst().is("ALTER")
@@ -171,41 +165,42 @@ public final class AlterTableSplitter {
                 .anyMatch(node -> node.is("RESTART") || node.is("RENAME")));
   }
 
-  private static int columnAt(List<SyntaxNode> action) {
-    return SyntaxNode.at(action, 1).is("COLUMN") ? 2 : 1;
+  private static int columnAt(List<Node> action) {
+    return SqlTree.at(action, 1).is("COLUMN") ? 2 : 1;
   }
 
-  private static Pass pass(List<SyntaxNode> action) {
+  private static Pass pass(List<Node> action) {
     if (action.getFirst().is("ADD")) {
-      SyntaxNode what = SyntaxNode.at(action, SyntaxNode.at(action, 1).is("CONSTRAINT") ? 3 : 1);
+      Node what = SqlTree.at(action, SqlTree.at(action, 1).is("CONSTRAINT") ? 3 : 1);
       if (what.is("PRIMARY") || what.is("UNIQUE")) {
         return Pass.KEY;
       }
       return what.is("FOREIGN") || what.is("CHECK") ? Pass.OTHER : Pass.COLUMN;
     }
     int change = columnAt(action) + 1;
-    if (action.getFirst().is("DROP") || SyntaxNode.at(action, change).is("DROP")) {
+    if (action.getFirst().is("DROP") || SqlTree.at(action, change).is("DROP")) {
       return Pass.DROP;
     }
-    if (SyntaxNode.at(action, change).is("TYPE")
-        || SyntaxNode.startsWith(action, change, "SET", "DATA")) {
+    if (SqlTree.at(action, change).is("TYPE") || SqlTree.has(action, change, "SET", "DATA")) {
       return Pass.TYPE;
     }
-    return SyntaxNode.startsWith(action, change, "SET", "NOT") ? Pass.NOT_NULL : Pass.OTHER;
+    return SqlTree.has(action, change, "SET", "NOT") ? Pass.NOT_NULL : Pass.OTHER;
   }
 
   /// Rejects type conversions that read a column converted earlier in the same statement. In
   /// PostgreSQL every conversion reads the original row; here it would read the earlier results.
-  private static void refuseDependent(List<List<SyntaxNode>> conversions) throws SQLException {
+  private static void refuseDependent(List<List<Node>> conversions) throws SQLException {
     var changed = new ArrayList<String>();
-    for (List<SyntaxNode> action : conversions) {
-      SyntaxNode column = action.get(columnAt(action));
+    for (List<Node> action : conversions) {
+      Node column = action.get(columnAt(action));
       var read = new ArrayList<>(action.stream().dropWhile(node -> !node.is("USING")).toList());
       read.add(column);
-      if (SyntaxNode.any(read, node -> node.isName() && changed.contains(node.key()))) {
-        throw SyntaxNode.unsupported(
-            "a change of type that reads a column which the same ALTER TABLE converts",
-            "write one statement for each, in one transaction");
+      if (SqlTree.any(
+          read, (level, i) -> level.get(i).isName() && changed.contains(level.get(i).key()))) {
+        throw SqlError.unsupported(
+                "a change of type that reads a column which the same ALTER TABLE converts",
+                "write one statement for each, in one transaction")
+            .in("");
       }
       changed.add(column.key());
     }

@@ -16,6 +16,7 @@ import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
 /// Lets ALTER TABLE and ON CONFLICT find an unnamed constraint by the name that PostgreSQL would
@@ -82,8 +83,9 @@ public final class ConstraintNames {
       }
     }
     if (!found.isEmpty()) {
-      throw SyntaxNode.unsupported(
-          "the name " + name + " for an unnamed index", "write " + String.join(" or ", found));
+      throw SqlError.unsupported(
+              "the name " + name + " for an unnamed index", "write " + String.join(" or ", found))
+          .in("");
     }
   }
 
@@ -113,9 +115,11 @@ public final class ConstraintNames {
     // PostgreSQL distinguishes equal names by numbering them in creation order, which the catalog
     // does not store.
     if (found.size() > 1 || (found.size() == 1 && !parts.group(2).isEmpty())) {
-      throw SyntaxNode.unsupported(
-          "the ambiguous constraint name " + name,
-          "use the name from information_schema.table_constraints: " + String.join(" or ", found));
+      throw SqlError.unsupported(
+              "the ambiguous constraint name " + name,
+              "use the name from information_schema.table_constraints: "
+                  + String.join(" or ", found))
+          .in("");
     }
     return found.stream().findFirst();
   }

@@ -7,10 +7,14 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
 
 /// Corrects the stored text of definitions, which is never bound again.
 public final class Dialect {
+  static final int DEPTH_MAX = 1_000;
+
   /// Detects a WITH query in SQL that H2 has generated, where its name is always quoted.
   private static final Pattern WITH_QUERY = Pattern.compile("WITH\\s+(RECURSIVE\\s+)?(U&)?\"");
 
@@ -98,21 +102,36 @@ public final class Dialect {
   public static String ofStored(String sql) {
     try {
       String renamed =
-          WITH_QUERY.matcher(sql).find()
-              ? SyntaxNode.written(new CteRenamer().renamed(SyntaxNode.parse(sql)))
-              : sql;
+          WITH_QUERY.matcher(sql).find() ? SqlTree.text(new CteRenamer().renamed(nodes(sql))) : sql;
       String cancellable =
           sql.contains(" PRECEDING") || sql.contains(" FOLLOWING")
-              ? SyntaxNode.written(
-                  SyntaxNode.everywhere(
-                      SyntaxNode.parse(renamed), WindowFrameRewriter::cancellable))
+              ? SqlTree.text(SqlTree.rewrite(nodes(renamed), WindowFrameRewriter::cancellable))
               : renamed;
       return MAY_NEED_FENCE.matcher(sql).find()
-          ? SyntaxNode.written(PredicatePushdownFence.ofQuery(SyntaxNode.parse(cancellable)))
+          ? SqlTree.text(PredicatePushdownFence.ofQuery(nodes(cancellable)))
           : cancellable;
     } catch (SQLException unreadable) {
       return sql; // H2 marks this view as invalid, and the other definitions still load
     }
+  }
+
+  private static List<Node> nodes(String stored) throws SQLException {
+    return SqlTree.of(
+        stored,
+        Lexer.verbatim(stored).remaining().stream().map(Dialect::unquoted).toList(),
+        DEPTH_MAX);
+  }
+
+  private static Token unquoted(Token token) {
+    String text = token.value();
+    return text.length() > 1 && text.startsWith("\"")
+        ? new Token(
+            token.category(),
+            text.substring(1, text.length() - 1).replace("\"\"", "\""),
+            "",
+            token.start(),
+            token.end())
+        : token;
   }
 
   /// Gives each table without an alias its own name as an alias, in a query that H2 has generated.

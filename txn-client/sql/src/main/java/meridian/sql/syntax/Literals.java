@@ -25,7 +25,11 @@ public final class Literals {
 
   private static final Pattern ELEMENT =
       Pattern.compile(
-          "(?s)\\s*(?:\"((?:[^\"\\\\]|\\\\.)*+)\"\\s*|([^\"\\\\{},]++))(?:,(?!\\z)|\\z)");
+          "(?s)\\s*+(?:\"((?:[^\"\\\\]|\\\\.)*+)\"|((?:\\s*+(?:[^\\s\"\\\\{},]|\\\\.))++))\\s*+(?:,(?!\\z)|\\z)|\\s*+(\\{)");
+  private static final Pattern ESCAPED = Pattern.compile("(?s)\\\\(.)");
+
+  /// The maximum length of an array, as in H2.
+  private static final int ELEMENTS_MAX = 65_536;
 
   private Literals() {}
 
@@ -64,25 +68,46 @@ public final class Literals {
 
   /// Parses an array literal such as `{a,"b c",NULL}` into its elements.
   public static List<Optional<String>> array(String text) throws SQLException {
-    String all = text.strip();
-    var invalid =
-        new SQLDataException("invalid array '" + text + "': write it like '{1,2,3}'", "22P02");
+    String all = text.trim();
     if (!all.startsWith("{") || !all.endsWith("}")) {
-      throw invalid;
+      throw invalidArray(text);
     }
-    String body = all.substring(1, all.length() - 1).strip();
+    String body = all.substring(1, all.length() - 1);
     var elements = new ArrayList<Optional<String>>();
     Matcher element = ELEMENT.matcher(body);
-    for (int at = 0; at < body.length(); at = element.end()) {
+    for (int at = body.trim().isEmpty() ? body.length() : 0;
+        at < body.length();
+        at = element.end()) {
       if (!element.region(at, body.length()).lookingAt()) {
-        throw invalid;
+        throw invalidArray(text);
+      }
+      if (element.group(3) != null) {
+        throw multidimensional();
       }
       elements.add(
-          element.group(1) != null
-              ? Optional.of(element.group(1).replaceAll("(?s)\\\\(.)", "$1"))
-              : Optional.of(element.group(2).strip()).filter(one -> !one.equalsIgnoreCase("NULL")));
+          Optional.ofNullable(element.group(1))
+              .or(() -> Optional.of(element.group(2)).filter(one -> !one.equalsIgnoreCase("NULL")))
+              .map(one -> ESCAPED.matcher(one).replaceAll("$1")));
+      checkArrayLength(elements.size());
     }
     return elements;
+  }
+
+  private static SQLException invalidArray(String text) {
+    return new SQLDataException(
+        "invalid array '%.100s': write it like '{1,2,3}'".formatted(text), "22P02");
+  }
+
+  public static SQLException multidimensional() {
+    return new SQLException(
+        "only arrays of one dimension that start at index 1 are supported", "0A000");
+  }
+
+  public static void checkArrayLength(int count) throws SQLException {
+    if (count > ELEMENTS_MAX) {
+      throw new SQLException(
+          "an array may have at most " + ELEMENTS_MAX + " elements: send it in parts", "54000");
+    }
   }
 
   /// Decodes the text between the quotes of an escape string, `E'...'`.

@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
-import meridian.gateway.pg.dialect.SessionValues;
 import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 
@@ -45,7 +45,7 @@ final class CatalogContents {
   }
 
   /// @param listsDatabases whether `pg_database` needs the other databases, which costs a request
-  static CatalogContents of(SqlSession session, SessionValues values, boolean listsDatabases)
+  static CatalogContents of(SqlSession session, SessionFacts values, boolean listsDatabases)
       throws SQLException {
     var databases = new TreeMap<String, DatabaseId>();
     if (listsDatabases) {

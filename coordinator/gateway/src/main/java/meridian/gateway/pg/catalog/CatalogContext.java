@@ -3,9 +3,9 @@ package meridian.gateway.pg.catalog;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
-import meridian.gateway.pg.dialect.SessionValues;
 import meridian.sql.SqlSession;
 import meridian.sql.UserRights;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Definition;
 import org.h2.message.DbException;
 
@@ -16,7 +16,7 @@ record CatalogContext(
     CatalogDatabase database,
     CatalogContents contents,
     SqlSession session,
-    SessionValues values,
+    SessionFacts values,
     Map<String, UserRights> rights) {
   private static final ScopedValue<CatalogContext> CURRENT = ScopedValue.newInstance();
 

@@ -35,11 +35,7 @@ final class CatalogEnvironment extends H2Environment {
   private final CatalogContext context;
 
   CatalogEnvironment(SessionLocal reader, CatalogContext context) {
-    super(
-        reader,
-        Profile.GATEWAY,
-        Optional.of(context.values().facts()),
-        context.session()::searchPath);
+    super(reader, Profile.GATEWAY, Optional.of(context.values()), context.session()::searchPath);
     this.reader = reader;
     this.context = context;
   }

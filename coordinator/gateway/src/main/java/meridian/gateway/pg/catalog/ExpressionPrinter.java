@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.PgType;
 import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Catalog;
@@ -25,6 +25,7 @@ import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
@@ -176,7 +177,7 @@ final class ExpressionPrinter {
   /// Removes the parentheses around a whole expression.
   static String bare(String text) {
     try {
-      var nodes = SqlTree.join(SqlTree.parse(text));
+      var nodes = SqlTree.join(WrittenStatement.parse(text));
       return nodes.size() == 1
               && text.startsWith("(")
               && text.endsWith(")")

@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.OperandBoundaries;
-import meridian.gateway.pg.dialect.SessionValues;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
+import meridian.sql.syntax.Token;
 
 /// Converts between the OIDs of objects and their names, under a session's search path.
-record ObjectNames(CatalogContents contents, SessionValues session, SqlSession sql) {
+record ObjectNames(CatalogContents contents, SessionFacts session, SqlSession sql) {
   /// A kind of object: its table, the prefix of that table's columns, and the SQLSTATE if it is
   /// missing.
   enum Category {
@@ -74,7 +75,7 @@ record ObjectNames(CatalogContents contents, SessionValues session, SqlSession s
 
   /// Finds an object by a name in SQL's syntax. A function's argument types are ignored.
   Optional<Row> parse(Category category, String text) throws SQLException {
-    List<Node> nodes = SqlTree.join(SqlTree.parse(text));
+    List<Node> nodes = SqlTree.join(WrittenStatement.parse(text));
     var name = new ArrayList<String>();
     int end = 0;
     do {
@@ -87,12 +88,28 @@ record ObjectNames(CatalogContents contents, SessionValues session, SqlSession s
           ? find(category, name)
           : Optional.empty();
     }
-    boolean mayBeAlias = name.size() == 1 && SqlTree.at(nodes, 0).kind() == Node.Kind.WORD;
-    Optional<Row> type =
-        find(category, mayBeAlias ? List.of(OperandBoundaries.typeName(nodes)) : name);
+    boolean mayBeAlias = name.size() == 1 && SqlTree.at(nodes, 0).kind() == Token.Category.WORD;
+    Optional<Row> type = find(category, mayBeAlias ? List.of(typeName(nodes)) : name);
     return SqlTree.last(nodes).is("[")
         ? type.flatMap(element -> find(category, element.number("typarray")))
         : type;
+  }
+
+  /// PostgreSQL's internal name of a type, such as `int4`; for an array, that of its elements.
+  private static String typeName(List<Node> type) {
+    String name = SqlTree.at(type, SqlTree.has(type, 1, ".") ? 2 : 0).text();
+    return switch (name) {
+      case "smallint" -> "int2";
+      case "int", "integer" -> "int4";
+      case "bigint" -> "int8";
+      case "real" -> "float4";
+      case "double", "float" -> "float8";
+      case "decimal" -> "numeric";
+      case "boolean" -> "bool";
+      case "char", "character" -> SqlTree.has(type, 1, "varying") ? "varchar" : "bpchar";
+      case "time", "timestamp" -> SqlTree.find(type, 0, "with") < type.size() ? name + "tz" : name;
+      default -> name;
+    };
   }
 
   /// Reads a name, whose object must exist, or the digits of an OID.

@@ -1,22 +1,21 @@
 package meridian.gateway.pg.catalog;
 
-import static meridian.gateway.pg.dialect.SqlTree.at;
-import static meridian.gateway.pg.dialect.SqlTree.has;
+import static meridian.sql.syntax.SqlTree.at;
+import static meridian.sql.syntax.SqlTree.has;
 
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.OperandBoundaries;
-import meridian.gateway.pg.dialect.SelectList;
-import meridian.gateway.pg.dialect.SessionValues;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Definition;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
 import org.h2.value.Value;
 
@@ -33,12 +32,12 @@ public final class PgCatalog {
   private static final Set<String> SEQUENCE_COLUMNS = Token.words("last_value is_called");
 
   private final SqlSession session;
-  private final SessionValues values;
+  private final Supplier<SessionFacts> values;
 
   private final Class<?> textCast;
 
   /// @param textCast the class that implements casts to text
-  public PgCatalog(SqlSession session, SessionValues values, Class<?> textCast) {
+  public PgCatalog(SqlSession session, Supplier<SessionFacts> values, Class<?> textCast) {
     this.textCast = textCast;
     this.session = session;
     this.values = values;
@@ -99,7 +98,7 @@ public final class PgCatalog {
   /// `::regclass`.
   private static boolean namesSequence(Node function, List<Node> arguments) {
     return (function.is("nextval") || function.is("currval"))
-        && at(arguments, 0).kind() == Node.Kind.STRING
+        && at(arguments, 0).kind() == Token.Category.STRING
         && arguments.size() == (has(arguments, 1, "::", "regclass") ? 3 : 1);
   }
 
@@ -125,12 +124,12 @@ public final class PgCatalog {
     }
     // Users may give system-like names to their own tables and columns. Count the name only if it
     // is used as a function or table, and the user's schema has no object with that name.
-    boolean isCall = has(level, index + 1, "(") && !OperandBoundaries.isIdentifier(before);
+    boolean isCall = has(level, index + 1, "(") && !before.isIdentifier();
     boolean isTable =
         before.isAny(BEFORE_TABLE)
             || (before.is(",")
                 && SqlTree.find(level, 0, "from") < index
-                && SelectList.nextClause(level, SqlTree.find(level, 0, "from") + 1) > index)
+                && SqlTree.nextClause(level, SqlTree.find(level, 0, "from") + 1) > index)
             || (index == 1 && before.is("table"));
     return (isCall || isTable) && session.catalog().named(node.text()).isEmpty();
   }
@@ -145,7 +144,7 @@ public final class PgCatalog {
             CatalogDatabase.of(textCast),
             CatalogContents.of(
                 session,
-                values,
+                values.get(),
                 SqlTree.any(
                     statement,
                     (level, i) ->
@@ -153,7 +152,7 @@ public final class PgCatalog {
                             && level.get(i).text().contains("database")
                             && !level.get(i).isName("current_database"))),
             session,
-            values,
+            values.get(),
             new HashMap<>());
     try {
       return CatalogQuery.prepare(context, WrittenStatement.text(statement), parameters);

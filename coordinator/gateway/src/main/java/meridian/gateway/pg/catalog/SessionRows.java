@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import meridian.gateway.pg.dialect.SessionValues;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.types.IntervalValue;
 
 /// The rows that depend on the connection or the moment.
-record SessionRows(SessionValues session) {
+record SessionRows(SessionFacts session) {
   /// The owner of all objects. It stands for the users who may change definitions.
   static final String OWNER = "meridian";
 

@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import meridian.gateway.pg.dialect.SessionValues;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.syntax.Identifiers;
@@ -15,7 +15,7 @@ import meridian.sql.syntax.Identifiers;
 /// @param path the existing schemas of the search path
 /// @param areForDump whether the client has emptied its search path, as `pg_dump` does
 record VisibleNames(Catalog catalog, List<String> path, boolean areForDump) {
-  static VisibleNames of(SqlSession session, SessionValues values) throws SQLException {
+  static VisibleNames of(SqlSession session, SessionFacts values) throws SQLException {
     // pg_dump asks for qualified names with an empty path, under which statements still find
     // `public`.
     boolean isEmpty =

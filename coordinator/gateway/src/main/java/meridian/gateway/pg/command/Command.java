@@ -3,7 +3,7 @@ package meridian.gateway.pg.command;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import meridian.gateway.pg.dialect.Node;
+import meridian.sql.syntax.Node;
 
 /// A parsed statement.
 public sealed interface Command {

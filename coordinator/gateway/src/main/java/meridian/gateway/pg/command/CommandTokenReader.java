@@ -4,8 +4,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 
 /// Reads the tokens of a statement in order, for a parser.
 final class CommandTokenReader {
@@ -60,7 +60,7 @@ final class CommandTokenReader {
     String sign = peek().is("-") || peek().is("+") ? next().text() : "";
     return switch (peek().kind()) {
       case WORD, QUOTED, STRING, NUMBER -> sign + next().text();
-      case PARAMETER, SIGN, GROUP, END -> throw unexpected();
+      case BYTES, PARAMETER, SIGN, END -> throw unexpected();
     };
   }
 

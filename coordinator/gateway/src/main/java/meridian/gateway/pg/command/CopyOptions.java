@@ -6,12 +6,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.wire.CopyFormat;
 import meridian.gateway.pg.wire.PgType;
 import meridian.gateway.pg.wire.TextInput;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
 import org.h2.value.Value;
 

@@ -4,9 +4,9 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
 import meridian.gateway.pg.catalog.PgCatalog;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.gateway.pg.dialect.WrittenStatement;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.WeakCache;
 
@@ -66,7 +66,7 @@ public record EngineStatement(
   }
 
   public List<Node> nodes() throws SQLException {
-    return tree.get(() -> new WrittenStatement(SqlTree.nodes(text), text, 0));
+    return tree.get(() -> new WrittenStatement(WrittenStatement.nodes(text), text, 0));
   }
 
   /// @param verb a keyword in upper case

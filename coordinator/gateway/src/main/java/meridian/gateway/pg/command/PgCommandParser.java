@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import meridian.gateway.pg.dialect.Node;
 import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
 
 /// Parses a statement into a [Command].
@@ -30,7 +30,7 @@ public final class PgCommandParser {
     var in = new CommandTokenReader(nodes);
     Node verb = in.next();
     Command command =
-        switch (verb.kind() == Node.Kind.WORD ? verb.text() : "") {
+        switch (verb.kind() == Token.Category.WORD ? verb.text() : "") {
           case "begin" -> {
             in.acceptAny("work", "transaction");
             yield new Command.Begin("BEGIN", SettingCommands.modes(in, true));
@@ -114,7 +114,7 @@ public final class PgCommandParser {
   private static Command notification(CommandTokenReader in) throws SQLException {
     Node channel = Node.string(in.name());
     boolean hasPayload = in.accept(",");
-    if (hasPayload && in.peek().kind() != Node.Kind.STRING) {
+    if (hasPayload && in.peek().kind() != Token.Category.STRING) {
       throw in.unexpected();
     }
     return new Command.Notify(
@@ -203,7 +203,8 @@ public final class PgCommandParser {
         && in.acceptAny("prior", "first", "last", "absolute", "relative", "backward", "-")) {
       throw new SQLException("cursor can only scan forward: use NEXT, FORWARD or a count", "55000");
     }
-    boolean isCount = in.peek().kind() == Node.Kind.NUMBER && in.peek().text().matches("\\d{1,18}");
+    boolean isCount =
+        in.peek().kind() == Token.Category.NUMBER && in.peek().text().matches("\\d{1,18}");
     long count = isCount ? Long.parseLong(in.next().text()) : in.accept("all") ? Long.MAX_VALUE : 1;
     in.acceptAny("from", "in");
     return new Command.Fetch(in.name(), count, returnsRows);

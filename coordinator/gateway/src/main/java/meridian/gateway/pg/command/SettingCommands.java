@@ -6,11 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.OperandBoundaries;
-import meridian.gateway.pg.dialect.SelectList;
-import meridian.gateway.pg.dialect.SqlTree;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
+import meridian.sql.syntax.Token;
 
 /// Parses SET, RESET, SHOW, `set_config` and transaction modes.
 final class SettingCommands {
@@ -20,7 +19,7 @@ final class SettingCommands {
     if (!in.accept("transaction", "snapshot")) {
       return new Command.Assign("SET", assignments(in));
     }
-    if (in.peek().kind() != Node.Kind.STRING) {
+    if (in.peek().kind() != Token.Category.STRING) {
       throw in.unexpected();
     }
     return new Command.ImportSnapshot(in.value());
@@ -67,7 +66,8 @@ final class SettingCommands {
 
   /// Reads one value. As in PostgreSQL, an unquoted integer loses its leading zeros.
   private static String item(CommandTokenReader in) throws SQLException {
-    boolean isQuoted = in.peek().kind() == Node.Kind.STRING || in.peek().kind() == Node.Kind.QUOTED;
+    boolean isQuoted =
+        in.peek().kind() == Token.Category.STRING || in.peek().kind() == Token.Category.QUOTED;
     String text = in.value();
     return !isQuoted && text.matches("[-+]?0*\\d{1,9}")
         ? Integer.toString(Integer.parseInt(text))
@@ -77,10 +77,10 @@ final class SettingCommands {
   /// Reads a schema of the search path, and keeps the quotes that it needs in the setting's text.
   /// Unlike in PostgreSQL, a string may also hold a whole path.
   private static String schema(CommandTokenReader in) throws SQLException {
-    Node.Kind kind = in.peek().kind();
+    Token.Category kind = in.peek().kind();
     String text = in.value();
     boolean isName =
-        kind == Node.Kind.QUOTED || (kind == Node.Kind.STRING && text.matches("[^,\"]+"));
+        kind == Token.Category.QUOTED || (kind == Token.Category.STRING && text.matches("[^,\"]+"));
     return isName ? Identifiers.quotedIfNeeded(text) : text;
   }
 
@@ -145,7 +145,7 @@ final class SettingCommands {
     if (SqlTree.has(nodes, 2, "as", "(")
         && SqlTree.has(nodes.get(3).children(), 0, "select")
         && select(nodes.get(3).children()) instanceof Command.SetConfig inner
-        && SelectList.nextClause(inner.result(), 1) == inner.result().size()
+        && SqlTree.nextClause(inner.result(), 1) == inner.result().size()
         && SqlTree.split(inner.result(), ",").size() == inner.positions().size()
         && SqlTree.any(
             SqlTree.tail(nodes, 4), (level, i) -> level.get(i).isName(nodes.get(1).text()))) {
@@ -160,8 +160,8 @@ final class SettingCommands {
 
   /// Recognizes calls of `set_config` that are whole items of a SELECT with at most FROM and WHERE.
   static Command select(List<Node> nodes) throws SQLException {
-    int end = SelectList.nextClause(nodes, 1);
-    for (int at = end; at < nodes.size(); at = SelectList.nextClause(nodes, at + 1)) {
+    int end = SqlTree.nextClause(nodes, 1);
+    for (int at = end; at < nodes.size(); at = SqlTree.nextClause(nodes, at + 1)) {
       if (!nodes.get(at).is("from") && !nodes.get(at).is("where")) {
         return new Command.Sql(nodes);
       }
@@ -176,7 +176,7 @@ final class SettingCommands {
       if (given.size() == 3
           && (in.remaining() == 0
               || in.accept("as")
-              || (in.remaining() == 1 && OperandBoundaries.isIdentifier(in.peek())))) {
+              || (in.remaining() == 1 && in.peek().isIdentifier()))) {
         Node label = Node.quoted(in.remaining() == 0 ? "set_config" : in.name());
         in.end();
         positions.add(items.size());

@@ -1,17 +1,9 @@
 package meridian.gateway.pg.dialect;
 
-import java.util.Optional;
+import java.util.Map;
 
-/// An error with the fields that PostgreSQL's clients read.
+/// An error in PostgreSQL's words.
+///
+/// @param fields the optional fields by their codes in the protocol, such as `n` for a constraint
 
-public record PgError(
-    String state,
-    String message,
-    Optional<String> constraint,
-    Optional<String> table,
-    Optional<String> column,
-    Optional<String> detail) {
-  public PgError(String state, String message) {
-    this(state, message, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-  }
-}
+public record PgError(String state, String message, Map<Character, String> fields) {}

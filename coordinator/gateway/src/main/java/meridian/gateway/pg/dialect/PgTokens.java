@@ -1,10 +1,11 @@
 package meridian.gateway.pg.dialect;
 
 import java.sql.SQLException;
-import meridian.gateway.pg.dialect.Node.Kind;
+import java.util.List;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Token.Category;
 
@@ -17,53 +18,49 @@ final class PgTokens {
 
   private PgTokens() {}
 
-  /// Converts a token of a statement.
-  static Node node(Token token, String sql) throws SQLException {
+  /// Refuses the tokens of a statement that PostgreSQL would refuse or read differently.
+  static void check(StatementText statement) throws SQLException {
+    List<Token> tokens = statement.tokens();
+    for (int i = 0; i < tokens.size(); i++) {
+      check(tokens.get(i), statement.sql());
+      if (i > 0
+          && tokens.get(i).category() == Category.STRING
+          && tokens.get(i - 1).category() == Category.STRING
+          && (i == 1 || !tokens.get(i - 2).is("LANGUAGE"))) {
+        throw SqlStates.syntaxAt(tokens.get(i).value());
+      }
+    }
+  }
+
+  private static void check(Token token, String sql) throws SQLException {
     String value = token.value();
+    Category kind = token.category();
     char after = token.end() < sql.length() ? sql.charAt(token.end()) : ' ';
     boolean precedesWord = after >= 128 || after == '_' || Character.isLetter(after);
-    if (token.category() == Category.BYTES || (token.is("B") && after == '\'')) {
+    if (kind == Category.BYTES || (token.is("B") && after == '\'')) {
       throw SqlStates.unsupported("a bit string", "write bytes as '\\x00ff'");
     }
     if (hasLoneSurrogate(value)) {
       throw SqlStates.syntax("invalid Unicode surrogate pair");
     }
-    return switch (token.category()) {
-      // Quote non-ASCII names: they cannot be keywords, and H2 would read some of their characters
-      // as white space.
-      case WORD -> value.chars().allMatch(c -> c < 128) ? Node.word(value) : Node.quoted(value);
-      case QUOTED -> {
-        if (value.isEmpty()) {
-          throw SqlStates.syntax("zero-length delimited identifier");
-        }
-        yield Node.quoted(value);
-      }
-      case STRING, BYTES -> {
-        if (value.endsWith(" ") && sql.regionMatches(true, token.start(), "N", 0, 1)) {
-          throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks");
-        }
-        yield Node.string(value);
-      }
-      case NUMBER -> {
-        if (precedesWord || value.chars().anyMatch(c -> NUMBER_LETTERS.indexOf(c) >= 0)) {
-          throw SqlStates.syntax("trailing junk after a number");
-        }
-        yield new Node(Kind.NUMBER, value);
-      }
-      case PARAMETER -> {
-        if (precedesWord) {
-          throw new SQLException("trailing junk after a parameter", "42P02");
-        }
-        yield new Node(Kind.PARAMETER, value);
-      }
-      case SIGN -> {
-        if (SIGN_CHARS.indexOf(value.charAt(0)) < 0) {
-          throw SqlStates.syntaxAt(value);
-        }
-        yield new Node(Kind.SIGN, value);
-      }
-      case END -> Node.END;
-    };
+    if (kind == Category.QUOTED && value.isEmpty()) {
+      throw SqlStates.syntax("zero-length delimited identifier");
+    }
+    if (kind == Category.STRING
+        && value.endsWith(" ")
+        && sql.regionMatches(true, token.start(), "N", 0, 1)) {
+      throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks");
+    }
+    if (kind == Category.NUMBER
+        && (precedesWord || value.chars().anyMatch(c -> NUMBER_LETTERS.indexOf(c) >= 0))) {
+      throw SqlStates.syntax("trailing junk after a number");
+    }
+    if (kind == Category.PARAMETER && precedesWord) {
+      throw new SQLException("trailing junk after a parameter", "42P02");
+    }
+    if (kind == Category.SIGN && SIGN_CHARS.indexOf(value.charAt(0)) < 0) {
+      throw SqlStates.syntaxAt(value);
+    }
   }
 
   /// An escape can name half of a character, which UTF-8 cannot encode.

@@ -1,12 +1,13 @@
 package meridian.gateway.pg.dialect;
 
 import java.sql.SQLException;
-import java.util.Optional;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.routine.Report;
@@ -55,24 +56,22 @@ public final class SqlStates {
     }
     Matcher name = FIRST_NAME.matcher(message);
     if (!state.startsWith("235") || !name.find()) {
-      return new PgError(state, message);
+      return new PgError(state, message, Map.of());
     }
     if (state.equals("23502")) {
       return new PgError(
           state,
           "null value in column \"%s\" violates not-null constraint".formatted(name.group(1)),
-          Optional.empty(),
-          Optional.empty(),
-          Optional.of(name.group(1)),
-          Optional.empty());
+          Map.of('c', name.group(1)));
     }
     for (TableDefinition table : catalog.all(TableDefinition.class)) {
       if (table.constraint(name.group(1)).isPresent()) {
         String shown = ConstraintNames.shown(table, name.group(1));
+        boolean lacksParent = "23506".equals(error.getSQLState());
         String pattern =
             state.equals("23514")
                 ? "new row for relation \"%s\" violates check constraint \"%s\""
-                : "23506".equals(error.getSQLState())
+                : lacksParent
                     ? "insert or update on table \"%s\" violates foreign key constraint \"%s\""
                     : "update or delete on table \"%3$s\" violates foreign key constraint \"%2$s\" on table \"%1$s\"";
         return new PgError(
@@ -84,15 +83,14 @@ public final class SqlStates {
                         instanceof ConstraintDefinition.ForeignKey key
                     ? catalog.qualified(catalog.table(key.parent()).orElseThrow().name()).name()
                     : ""),
-            Optional.of(shown),
-            Optional.of(table.name()),
-            Optional.empty(),
-            ErrorDetails.foreignKey(
-                    table, name.group(1), message, "23506".equals(error.getSQLState()), catalog)
-                .or(() -> Optional.of(message.replace(name.group(1), shown))));
+            fields(
+                shown,
+                catalog.qualified(table.name()),
+                ErrorDetails.foreignKey(table, name.group(1), message, lacksParent, catalog)
+                    .orElse(message.replace(name.group(1), shown))));
       }
     }
-    return new PgError(state, message);
+    return new PgError(state, message, Map.of());
   }
 
   private static PgError duplicate(Matcher parts, Catalog catalog) {
@@ -103,10 +101,15 @@ public final class SqlStates {
     return new PgError(
         "23505",
         "duplicate key value violates unique constraint \"" + name + '"',
-        Optional.of(name),
-        Optional.of(parts.group(2)),
-        Optional.empty(),
-        Optional.of(ErrorDetails.duplicate(parts.group(3), parts.group(4))));
+        fields(
+            name,
+            catalog.qualified(parts.group(2)),
+            ErrorDetails.duplicate(parts.group(3), parts.group(4))));
+  }
+
+  private static Map<Character, String> fields(
+      String constraint, QualifiedName table, String detail) {
+    return Map.of('n', constraint, 's', table.schema(), 't', table.name(), 'D', detail);
   }
 
   /// Returns the name of a violated primary or unique key. The SQL engine's message identifies an

@@ -1,7 +1,7 @@
 package meridian.gateway.pg.dialect;
 
-import static meridian.gateway.pg.dialect.SqlTree.at;
-import static meridian.gateway.pg.dialect.SqlTree.has;
+import static meridian.sql.syntax.SqlTree.at;
+import static meridian.sql.syntax.SqlTree.has;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -16,6 +16,8 @@ import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.Token;
 
 /// Orders the tables of a TRUNCATE so that referencing tables come first. The SQL engine truncates
 /// one table at a time, and refuses a table that rows still reference.
@@ -102,7 +104,7 @@ public final class TruncateOrder {
                     .formatted(old.first(), old.step(), old.least(), old.most())
                 + (column.comment().isEmpty()
                     ? ""
-                    : " comment " + SqlTree.text(List.of(Node.string(column.comment())))));
+                    : " comment " + Token.literal(column.comment())));
       }
     }
     return statements;

@@ -1,12 +1,13 @@
 package meridian.gateway.pg.dialect;
 
-import static meridian.gateway.pg.dialect.SqlTree.at;
-import static meridian.gateway.pg.dialect.SqlTree.has;
+import static meridian.sql.syntax.SqlTree.at;
+import static meridian.sql.syntax.SqlTree.has;
 
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import meridian.sql.syntax.Node;
 import meridian.sql.syntax.Token;
 
 /// Rejects, with specific messages, the PostgreSQL features that the SQL engine would misread or

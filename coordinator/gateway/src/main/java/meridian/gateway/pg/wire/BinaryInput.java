@@ -9,6 +9,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Optional;
+import meridian.sql.syntax.Literals;
 import org.h2.message.DbException;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
@@ -105,13 +106,13 @@ final class BinaryInput {
       throw in.malformed("not an array of " + type.sqlName());
     }
     if (dimensions != 0 && (dimensions != 1 || in.int32() != firstIndex)) {
-      throw ArrayText.multidimensional();
+      throw Literals.multidimensional();
     }
-    ArrayText.checkSize(count);
+    Literals.checkArrayLength(count);
     var values = new ArrayList<Value>();
     while (values.size() < count) {
       values.add(Format.BINARY.decode(in.value(), element, zone));
     }
-    return ArrayText.toValue(values);
+    return TextInput.arrayOf(values);
   }
 }

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.syntax.Literals;
 import org.h2.message.DbException;
 import org.h2.util.JSR310Utils;
 import org.h2.value.Value;
@@ -103,7 +104,7 @@ final class BinaryOutput {
     }
     for (Value element : elements) {
       if (element instanceof ValueArray) {
-        throw ArrayText.multidimensional();
+        throw Literals.multidimensional();
       }
       out.value(Format.BINARY.encode(element, type.oid(), zone));
     }

@@ -11,9 +11,11 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Literals;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.types.NumberRange;
 import org.h2.message.DbException;
 import org.h2.value.Value;
+import org.h2.value.ValueArray;
 import org.h2.value.ValueBigint;
 import org.h2.value.ValueBoolean;
 import org.h2.value.ValueDouble;
@@ -45,14 +47,14 @@ public final class TextInput {
     }
     Optional<PgType> element = PgType.elementOf(oid);
     if (element.isPresent()) {
-      return array(ArrayText.split(text), element.get(), zone);
+      return array(Literals.array(text), element.get(), zone);
     }
     PgType type = PgType.of(oid).orElseThrow(() -> PgType.unsupported(oid));
     try {
       return scalar(text, type, zone);
     } catch (ArithmeticException | DateTimeException overflow) {
       throw error("value out of range", type, text, isTemporal(type) ? "22008" : "22003");
-    } catch (IllegalArgumentException | DbException malformed) {
+    } catch (IllegalArgumentException | DbException | SqlError malformed) {
       throw error("invalid input syntax", type, text, isTemporal(type) ? "22007" : "22P02");
     }
   }
@@ -74,7 +76,15 @@ public final class TextInput {
     for (Optional<String> text : texts) {
       values.add(text.isEmpty() ? ValueNull.INSTANCE : parse(text.get(), type.oid(), zone));
     }
-    return ArrayText.toValue(values);
+    return arrayOf(values);
+  }
+
+  static Value arrayOf(List<Value> elements) throws SQLException {
+    try {
+      return ValueArray.get(elements.toArray(Value[]::new), null);
+    } catch (DbException incompatible) {
+      throw DbException.toSQLException(incompatible);
+    }
   }
 
   private static Value scalar(String text, PgType type, ZoneId zone) throws SQLException {
@@ -105,7 +115,7 @@ public final class TextInput {
       case INTERVAL -> Interval.parse(word).toValue();
       case INT2VECTOR, OIDVECTOR ->
           array(
-              ArrayText.split("{" + word.replace(' ', ',') + "}"),
+              Literals.array("{" + word.replace(' ', ',') + "}"),
               type == PgType.OIDVECTOR ? PgType.OID : PgType.INT2,
               zone);
     };

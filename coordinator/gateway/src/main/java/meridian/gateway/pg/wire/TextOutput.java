@@ -136,7 +136,8 @@ final class TextOutput {
 
   private static boolean needsQuotes(String text, String special) {
     return text.isEmpty()
-        || text.chars().anyMatch(c -> ArrayText.isBlank(c) || special.indexOf(c) >= 0);
+        || text.chars()
+            .anyMatch(c -> c == ' ' || (c >= '\t' && c <= '\r') || special.indexOf(c) >= 0);
   }
 
   private static String quoted(String text, String escapedQuote) {

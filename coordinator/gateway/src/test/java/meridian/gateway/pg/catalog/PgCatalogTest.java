@@ -12,10 +12,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import meridian.gateway.pg.TextCast;
-import meridian.gateway.pg.dialect.FixedSession;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
+import meridian.sql.bind.SessionFacts;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,8 +27,12 @@ class PgCatalogTest {
 
   private static List<String> query(Connection connection, String text) throws SQLException {
     var catalog =
-        new PgCatalog(connection.unwrap(SqlSession.class), new FixedSession(), TextCast.class);
-    return Local.rows(catalog.prepare(SqlTree.parse(text).getFirst(), List.of()).execute());
+        new PgCatalog(
+            connection.unwrap(SqlSession.class),
+            () -> new SessionFacts("o'hara", "shop", 7, Map.of("TimeZone", "UTC")),
+            TextCast.class);
+    return Local.rows(
+        catalog.prepare(WrittenStatement.parse(text).getFirst(), List.of()).execute());
   }
 
   @Test

@@ -9,6 +9,8 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlTree;
 import org.junit.jupiter.api.Test;
 
 class PgDialectTest {
@@ -19,7 +21,7 @@ class PgDialectTest {
               .split(","));
 
   private static void assertRefused(String text, String state, String named) {
-    SQLException error = assertThrows(SQLException.class, () -> SqlTree.parse(text));
+    SQLException error = assertThrows(SQLException.class, () -> WrittenStatement.parse(text));
     assertEquals(state, error.getSQLState(), error.getMessage());
     assertTrue(String.valueOf(error.getMessage()).contains(named), error.getMessage());
   }
@@ -28,7 +30,7 @@ class PgDialectTest {
   void semicolonsInQuotesAndCommentsDoNotEndAStatement() throws SQLException {
     assertEquals(
         List.of("select ';', \"A;\", ''';', ';$$'", "select '\\'"),
-        SqlTree.parse(
+        WrittenStatement.parse(
                 "SELECT ';', \"A;\", E'\\';', $t$;$$$t$ /* ; /* ; */ ; */ -- ;\n;; select '\\';")
             .stream()
             .map(SqlTree::text)
@@ -37,7 +39,8 @@ class PgDialectTest {
 
   @Test
   void aCommentMayFollowAnOperatorDirectly() throws SQLException {
-    assertEquals("select 5 # 3", SqlTree.text(SqlTree.parse("select 5#--c\n3").getFirst()));
+    assertEquals(
+        "select 5 # 3", SqlTree.text(WrittenStatement.parse("select 5#--c\n3").getFirst()));
   }
 
   @Test
@@ -68,9 +71,10 @@ class PgDialectTest {
 
   private static void fuzz(String text) {
     try {
-      for (List<Node> statement : SqlTree.parse(text)) {
+      for (List<Node> statement : WrittenStatement.parse(text)) {
         assertEquals(
-            List.of(statement), assertDoesNotThrow(() -> SqlTree.parse(SqlTree.text(statement))));
+            List.of(statement),
+            assertDoesNotThrow(() -> WrittenStatement.parse(SqlTree.text(statement))));
         UnsupportedFeatures.checkCommand(statement);
       }
     } catch (SQLException refused) {

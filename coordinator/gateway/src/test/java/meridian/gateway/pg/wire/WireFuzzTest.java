@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import meridian.gateway.pg.command.PgCommandParser;
-import meridian.gateway.pg.dialect.Node;
-import meridian.gateway.pg.dialect.SqlTree;
+import meridian.gateway.pg.dialect.WrittenStatement;
+import meridian.sql.syntax.Node;
 import org.junit.jupiter.api.Test;
 
 /// Damaged input yields a value or an SQLException, and accepted values survive a round trip.
@@ -89,7 +89,7 @@ class WireFuzzTest {
           text.getBytes(UTF_8),
           300,
           input -> {
-            for (List<Node> statement : SqlTree.parse(WireInput.utf8(input))) {
+            for (List<Node> statement : WrittenStatement.parse(WireInput.utf8(input))) {
               PgCommandParser.parse(statement);
             }
           });
