@@ -40,6 +40,10 @@ final class StateSynchronizer {
   /// The peers' requests for repairs that wait for a flush of this replica.
   private final SortedMap<NodeId, StateMessage.SnapshotFetch> deferred = new TreeMap<>();
 
+  /// The peers' chunks for this replica's repair that wait for a flush to end, or for a leader to
+  /// learn that their slot is chosen. A busy follower often knows that first.
+  private final SortedMap<NodeId, StateMessage.SnapshotChunk> answers = new TreeMap<>();
+
   /// The damage to declare as a gap once the flush in progress has ended.
   private Optional<StateExtent> pendingGap = Optional.empty();
 
@@ -261,17 +265,29 @@ final class StateSynchronizer {
   private void onRepairChunk(StateMessage.SnapshotChunk m, NodeId from, Now now, Effects out) {
     replica().leader().ifPresent(leading -> leading.shown(m.sentAtSlot()));
     repairer.noteRefusal(m, from, replica().membership().others());
-    if (!flusher.isFlushing() && !receiver.isReceiving()) {
-      repairer
-          .onChunk(m, flusher.flushedMetadata(), repairSlotMax(m))
-          .ifPresent(
-              flush -> {
-                repair(flush, out);
-                if (repairer.isProlonged()) {
-                  owner.mover().yieldToIntact(from, now, out);
-                }
-              });
+    if (StateRepairer.hasRows(m)) {
+      answers.put(from, m);
+      storeAnswer(now, out);
     }
+  }
+
+  /// Stores a chunk of a repair, if one is usable by now.
+  private void storeAnswer(Now now, Effects out) {
+    answers.forEach(
+        (peer, m) -> {
+          if (repairer.awaits(m) && !flusher.isFlushing() && !receiver.isReceiving()) {
+            repairer
+                .onChunk(m, flusher.flushedMetadata(), repairSlotMax(m))
+                .ifPresent(
+                    flush -> {
+                      repair(flush, out);
+                      if (repairer.isProlonged()) {
+                        owner.mover().yieldToIntact(peer, now, out);
+                      }
+                    });
+          }
+        });
+    answers.values().removeIf(m -> !repairer.awaits(m));
   }
 
   /// Returns the highest slot that a repair may reflect. A leader votes and answers waiting reads
@@ -299,6 +315,7 @@ final class StateSynchronizer {
 
   /// Continues a repair. A transfer makes one unnecessary, since it replaces all stored data.
   void repairIfDue(Now now, Effects out) {
+    storeAnswer(now, out);
     if (receiver.isReceiving()) {
       repairer.abandon();
       if (repairer.mayNeedSnapshot()) {

@@ -71,11 +71,36 @@ class BusyRepairTest {
     assertTrue(behindMax < 20, behindMax + " entries waited for a flush");
   }
 
-  private void writeAndTick(long chunkMicros) {
+  /// A follower knows that an entry is chosen before the leader does, so its state is often ahead.
+  @Test
+  void aLeaderKeepsAChunkUntilItLearnsThatItsSlotIsChosen() {
+    TransferFixture.Machine leader = fixture.machines.get(A);
+    fixture.lost = letter -> letter.to().equals(A) && !letter.from().equals(A) && !isChunk(letter);
     fixture.write(A, "busy", 1, A, B, C);
+    tickAll();
+    tickAll();
+    assertTrue(fixture.slot(B) > fixture.slot(A));
+    assertTrue(leader.disk.corruptVersion(SHARD, Key.utf8("k20"), new Random(1)));
+    leader.replica().damage().found(leader.state.damage(SHARD).getFirst());
+    tickAll();
+    assertTrue(fixture.delivered.stream().anyMatch(BusyRepairTest::isChunk));
+    assertEquals(0, leader.replica().damage().repairsStored());
+
+    fixture.lost = BusyRepairTest::isChunk;
+    fixture.deliver(among(A, B, C));
+    tickAll();
+    assertEquals(1, leader.replica().damage().repairsStored());
+  }
+
+  private void tickAll() {
     fixture.micros += TICK_MICROS;
     List.of(A, B, C).forEach(node -> fixture.step(node, new Input.Tick()));
     fixture.deliver(among(A, B, C));
+  }
+
+  private void writeAndTick(long chunkMicros) {
+    fixture.write(A, "busy", 1, A, B, C);
+    tickAll();
     fixture.letters.stream()
         .filter(BusyRepairTest::isChunk)
         .forEach(chunk -> chunks.add(Map.entry(fixture.micros + chunkMicros, chunk)));

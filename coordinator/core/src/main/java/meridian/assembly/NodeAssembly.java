@@ -58,7 +58,13 @@ public record NodeAssembly(
   /// Builds only a coordinator. The caller supplies the cluster's time.
   public Coordinator coordinator(Hlc hlc) {
     return new Coordinator(
-        self, region, hlc, new Router(layout, roundTripMicros), limits, rule, host);
+        self,
+        region,
+        hlc,
+        new Router(layout, roundTripMicros),
+        limits.within(tuning.settings().outcomeMillis()),
+        rule,
+        host);
   }
 
   public Hlc clock(Timestamp floor) {

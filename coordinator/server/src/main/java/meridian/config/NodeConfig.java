@@ -523,7 +523,8 @@ public record NodeConfig(
           usual.rememberMicros(),
           (int) pace.number("in-flight", usual.inFlightMax(), 1, 1_000_000),
           (int) pace.number("reads", usual.readsMax(), 1, 1_000_000),
-          Math.max(usual.skewMillisMax(), tuning.clockOffsetMillisMax()));
+          Math.max(usual.skewMillisMax(), tuning.clockOffsetMillisMax()),
+          usual.ageMillisMax());
     }
   }
 

@@ -303,15 +303,22 @@ public final class StateRepairer {
     }
   }
 
+  /// Whether a chunk has a peer's intact rows, rather than a refusal or the remains of a gap.
+  public static boolean hasRows(SnapshotChunk m) {
+    return m.sentAtSlot() != SnapshotSender.UNAVAILABLE_SLOT && m.gap().isEmpty();
+  }
+
   /// Returns the flush that stores an awaited chunk; empty if it is a refusal, too old or too new.
   ///
   /// @param slotMax the highest slot that the repaired state may reflect
   public Optional<StateFlush> onChunk(SnapshotChunk m, ShardMetadata flushed, long slotMax) {
-    // An older state lacks rows that this replica has flushed, and would never replay.
-    if (m.slot() < slotShown(flushed)
-        || m.sentAtSlot() == SnapshotSender.UNAVAILABLE_SLOT
-        || m.gap().isPresent()
-        || m.sentAtSlot() > slotMax) {
+    if (!hasRows(m) || m.sentAtSlot() > slotMax) {
+      return Optional.empty();
+    }
+    // An older state lacks rows that this replica has flushed, and would never replay. The peer has
+    // a copy, so the request has not failed, and is repeated at once.
+    if (m.sentAtSlot() < slotShown(flushed)) {
+      request = Optional.empty();
       return Optional.empty();
     }
     StateExtent damaged = repair.orElseThrow().extent();

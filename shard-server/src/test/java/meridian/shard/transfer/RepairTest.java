@@ -160,9 +160,12 @@ public class RepairTest {
             new Timestamp(7));
     assertTrue(repairer.awaits(chunk));
 
-    assertEquals(
-        Optional.empty(), repairer.onChunk(chunk, flushed.toBuilder().slot(31).build(), 99));
-    assertEquals(Optional.empty(), repairer.onChunk(chunk, flushed.withWholeFrom(31), 99));
+    for (ShardMetadata later :
+        List.of(flushed.toBuilder().slot(31).build(), flushed.withWholeFrom(31))) {
+      assertEquals(Optional.empty(), repairer.onChunk(chunk, later, 99));
+      assertFalse(repairer.isAwaitingChunk(), "the request is repeated without a timeout");
+      repairer.requestIfDue(flushed, Ballot.ZERO, fixture.now(), new Effects());
+    }
     assertEquals(Optional.empty(), repairer.onChunk(chunk, flushed, 29));
     assertEquals(
         flushed.withWholeFrom(30).withHorizon(new Timestamp(7)),

@@ -241,7 +241,7 @@ public final class CommitAdmission {
     Timestamp begin = txn.begin();
     boolean skewed =
         begin.isAfter(clock.plusMillis(limits.skewMillisMax()))
-            || begin.isBefore(clock.minusMillis(2 * Limits.TXN_MILLIS_MAX));
+            || begin.isBefore(clock.minusMillis(limits.ageMillisMax()));
     if (skewed) {
       return Optional.of(
           "the transaction says it began at "

@@ -1,5 +1,7 @@
 package meridian.coordinate.routing;
 
+import meridian.model.Limits;
+
 /// A coordinator's timeouts and admission limits.
 ///
 /// @param resendMicros the minimum wait for a vote before requesting it again, from every replica
@@ -10,6 +12,8 @@ package meridian.coordinate.routing;
 /// @param inFlightMax the maximum number of transactions in flight; more are refused
 /// @param readsMax the maximum number of reads in flight; more are refused
 /// @param skewMillisMax how far a transaction's begin time may be ahead of this clock
+/// @param ageMillisMax how far it may be behind
+
 public record CoordinatorLimits(
     long resendMicros,
     long readMicros,
@@ -17,8 +21,33 @@ public record CoordinatorLimits(
     long rememberMicros,
     int inFlightMax,
     int readsMax,
-    long skewMillisMax) {
+    long skewMillisMax,
+    long ageMillisMax) {
   /// The production defaults.
   public static final CoordinatorLimits DEFAULT =
-      new CoordinatorLimits(600_000, 600_000, 10_000_000, 60_000_000, 20_000, 50_000, 1_000);
+      new CoordinatorLimits(
+          600_000,
+          600_000,
+          10_000_000,
+          60_000_000,
+          20_000,
+          50_000,
+          1_000,
+          2 * Limits.TXN_MILLIS_MAX);
+
+  /// Returns a copy that admits no transaction id that shards might treat as forgotten, since its
+  /// outcome would stay unknown (rules C7 and L2). The margin covers delays and clock offsets.
+  ///
+  /// @param outcomeMillis how long shards retain outcomes
+  public CoordinatorLimits within(long outcomeMillis) {
+    return new CoordinatorLimits(
+        resendMicros,
+        readMicros,
+        finishMicros,
+        rememberMicros,
+        inFlightMax,
+        readsMax,
+        skewMillisMax,
+        Math.min(ageMillisMax, outcomeMillis * 3 / 4));
+  }
 }

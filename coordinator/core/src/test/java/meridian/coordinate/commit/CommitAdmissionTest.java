@@ -114,6 +114,15 @@ class CommitAdmissionTest {
     }
   }
 
+  /// Shards would answer *forgotten*, and the client could never learn the outcome.
+  @Test
+  void anIdThatShortRetentionMayHaveForgottenIsRefused() {
+    var brief = new CoordinatorFixture(CoordinatorLimits.DEFAULT.within(10_000));
+    var old = new TxnId(brief.clock().minusMillis(9_000), 5, 1, 0);
+    brief.from(CLIENT, brief.request(old, put("a")));
+    assertEquals(ClientMessage.Code.CLOCK_SKEW, brief.takeOne(ClientMessage.Refused.class).code());
+  }
+
   /// The commit would need an even later timestamp. None follows the maximum, and shards refuse one
   /// far in the future.
   @Test
@@ -177,7 +186,8 @@ class CommitAdmissionTest {
   @Test
   void aCoordinatorWithTooMuchUnderWaySaysWhenToComeBackAndChangesNothing() {
     CoordinatorFixture full =
-        new CoordinatorFixture(new CoordinatorLimits(600_000, 600_000, 10_000_000, 1, 1, 1, 1_000));
+        new CoordinatorFixture(
+            new CoordinatorLimits(600_000, 600_000, 10_000_000, 1, 1, 1, 1_000, 120_000));
     full.commit(put("a"));
     full.sent.clear();
     full.commit(put("b"));

@@ -285,7 +285,8 @@ class ReadTest {
   @Test
   void aCoordinatorWithTooManyReadsUnderWaySaysWhenToComeBackAndAsksNobody() {
     CoordinatorFixture full =
-        new CoordinatorFixture(new CoordinatorLimits(600_000, 600_000, 10_000_000, 1, 1, 1, 1_000));
+        new CoordinatorFixture(
+            new CoordinatorLimits(600_000, 600_000, 10_000_000, 1, 1, 1, 1_000, 120_000));
     List<Reading.Range> ranges = List.of(Reading.Range.point(key("b")));
     full.from(CLIENT, new ClientMessage.Read(1, ranges, Reading.Mode.NEAREST, 3_000_000));
     full.sent.clear();
