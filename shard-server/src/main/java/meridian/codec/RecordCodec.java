@@ -427,7 +427,8 @@ public final class RecordCodec {
             tables.chain(),
             tables.leaderless(),
             tables.attachedSeal(),
-            tables.attachedSlot())
+            tables.attachedSlot(),
+            tables.earlierEnds())
         .write(out);
   }
 
@@ -466,7 +467,8 @@ public final class RecordCodec {
         end.attachedSeal(),
         end.attachedSlot(),
         end.chain(),
-        end.leaderless());
+        end.leaderless(),
+        end.earlierEnds());
   }
 
   private static void prepared(WireWriter out, ShardMetadata.Prepared prepared) {

@@ -10,6 +10,7 @@ import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Now;
+import meridian.paxos.Log;
 import meridian.paxos.Replica;
 import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.PreRebuildFilter;
@@ -109,10 +110,12 @@ final class StateSynchronizer {
   /// refused the rows (rules H18, M33).
   ///
   /// A replica whose log reaches the bound of a gap first stores the state of that slot, since the
-  /// transfer discards the log, and the gap could then never be filled (rule M32).
+  /// transfer discards the log, and the gap could then never be filled (rule M32). Likewise, it
+  /// first stores the ledger blocks of its log, of which the sender may have the only copy (T11).
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
     if (!receiver.isReceiving()) {
       m.gaps().forEach(gap -> replica().applyThrough(gap.slot(), gap.origin(), now, out));
+      m.tables().chain().ifPresent(_ -> applyIncluded(m.tables(), now, out));
     }
     // A transfer that refusals have started must be able to turn to a new leader.
     boolean isRefused =
@@ -120,11 +123,24 @@ final class StateSynchronizer {
     long chosen = isRefused ? replica().applied() : replica().acceptor().chosenThrough();
     long stored = flusher.flushedMetadata().slot();
     boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
+    boolean mayHaveBlocks =
+        m.tables().chain().isPresent() && stored < replica().applied() && !receiver.isReceiving();
     boolean isStuck = isRefused && flusher.mayBeStalledBeforeBarrier();
-    if ((flusher.bufferedBytes() == 0 && !mayFillGap) || isStuck) {
+    if ((flusher.bufferedBytes() == 0 && !mayFillGap && !mayHaveBlocks) || isStuck) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {
       flusher.flush(now, out);
+    }
+  }
+
+  /// Applies the entries of this replica's log that an offered state includes.
+  private void applyIncluded(ShardMetadata offered, Now now, Effects out) {
+    Log log = owner.group().log();
+    for (long slot = log.slotLast(); slot > replica().acceptor().chosenThrough(); slot--) {
+      if (offered.includes(slot, log.originOf(slot))) {
+        replica().applyThrough(slot, log.originOf(slot), now, out);
+        return;
+      }
     }
   }
 
