@@ -151,7 +151,7 @@ class RangeDeletionTest {
     try (var connection = MeridianDriver.connect(db);
         var sql = connection.createStatement()) {
       SqlSession session = connection.unwrap(SqlSession.class);
-      session.upkeep().steps().setRows(5);
+      session.engine().steps().setRows(5);
       sql.execute("create table t(id int primary key)");
       for (String statement : List.of("truncate table t", "drop table t")) {
         sql.execute("insert into t select * from generate_series(1, 200)");
@@ -176,7 +176,7 @@ class RangeDeletionTest {
           var ddl = owner.createStatement();
           var dml = writer.createStatement()) {
         SqlSession session = owner.unwrap(SqlSession.class);
-        session.upkeep().steps().setRows(5);
+        session.engine().steps().setRows(5);
         ddl.execute("create table if not exists w(id int primary key, u int unique)");
         ddl.execute("insert into w select x, x from system_range(1, 200)");
         long table = session.catalog().named("w").orElseThrow().number();

@@ -134,7 +134,7 @@ final class Cancellation {
             thread.interrupt();
           }
           reason = reason.or(() -> Optional.of(why));
-          session.cancel();
+          session.engine().cancel();
           if (why != Reason.MEMORY) {
             session.abandonWaits();
           }
@@ -148,7 +148,7 @@ final class Cancellation {
         spent = Duration.ofNanos(System.nanoTime() - startNanos);
         running = Optional.empty();
         if (reason.isPresent()) {
-          session.clearCancellation();
+          session.engine().clearCancellation();
         }
         if (reason.isPresent() && reason.get() != Reason.MEMORY) {
           var ignored = Thread.interrupted(); // the call may not have consumed the interrupt

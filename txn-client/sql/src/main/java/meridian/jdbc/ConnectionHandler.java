@@ -1,6 +1,5 @@
 package meridian.jdbc;
 
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements a JDBC connection. The [SqlSession] handles transactions; most other calls are
 /// delegated to H2.
-final class ConnectionHandler implements InvocationHandler, ScriptPreparer {
+final class ConnectionHandler implements Proxies.Handler, ScriptPreparer {
   private static final Duration DEFAULT_VALIDATION_TIMEOUT = Duration.ofSeconds(5);
 
   private final SqlSession session;
@@ -42,9 +41,7 @@ final class ConnectionHandler implements InvocationHandler, ScriptPreparer {
   }
 
   @Override
-  public @Nullable Object invoke(Object self, Method method, Object @Nullable [] arguments)
-      throws SQLException {
-    Object[] given = arguments == null ? new Object[0] : arguments;
+  public @Nullable Object invoke(Object self, Method method, Object[] given) throws SQLException {
     return switch (method.getName()) {
       case "close", "abort" -> {
         close();
@@ -53,11 +50,7 @@ final class ConnectionHandler implements InvocationHandler, ScriptPreparer {
       case "isClosed" -> isClosed.get();
       case "isValid" ->
           !isClosed.get() && session.isReachable(validationTimeout((Integer) given[0]));
-      case "equals" -> Proxies.isSame(self, given[0]);
-      case "hashCode" -> System.identityHashCode(self);
       case "toString" -> url;
-      case "unwrap" -> Proxies.unwrap(wrapped(self, given[0]), given[0]);
-      case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(wrapped(self, given[0]));
       default -> {
         if (isClosed.get()) {
           throw new SQLException("the connection is closed: open another", "08003");
@@ -67,7 +60,8 @@ final class ConnectionHandler implements InvocationHandler, ScriptPreparer {
     };
   }
 
-  private Object wrapped(Object self, Object type) {
+  @Override
+  public Object wrapped(Object self, Object type) {
     return type == SqlSession.class ? session : type == ScriptPreparer.class ? this : self;
   }
 

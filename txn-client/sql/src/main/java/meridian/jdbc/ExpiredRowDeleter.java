@@ -20,9 +20,9 @@ import meridian.client.Database;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.SqlSession;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.syntax.Token;
 
 /// Deletes the expired rows of one table with ordinary DELETE statements, so that expiry leaves no
 /// dangling index entries or foreign keys (rule X11).
@@ -188,14 +188,14 @@ final class ExpiredRowDeleter {
   }
 
   private String table() {
-    return Ddl.quoted(policy.table().name());
+    return Token.quoted(policy.table().name());
   }
 
   private String deadline() {
-    return Ddl.quoted(policy.column().name());
+    return Token.quoted(policy.column().name());
   }
 
   private List<String> keyNames() {
-    return policy.keyColumns().stream().map(column -> Ddl.quoted(column.name())).toList();
+    return policy.keyColumns().stream().map(column -> Token.quoted(column.name())).toList();
   }
 }

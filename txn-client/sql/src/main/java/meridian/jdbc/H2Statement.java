@@ -130,7 +130,7 @@ final class H2Statement implements AutoCloseable {
     if (request.expected() == Expected.COUNT && current.translation().returning().isPresent()) {
       h2.setLargeMaxRows(0);
       var returned = (JdbcResultSet) h2.executeQuery();
-      session.didExecute();
+      session.engine().didExecute();
       return new Outcome(
           Optional.empty(), returned.getResult().getRowCount(), Optional.of(returned));
     }
@@ -140,7 +140,7 @@ final class H2Statement implements AutoCloseable {
       case COUNT -> h2.executeLargeUpdate();
       case EITHER -> h2.execute();
     }
-    session.didExecute();
+    session.engine().didExecute();
     ResultSet rows = h2.getResultSet();
     if (rows != null) {
       return Outcome.of(rows);
@@ -149,7 +149,7 @@ final class H2Statement implements AutoCloseable {
     return new Outcome(
         Optional.empty(),
         current.createsTable()
-            ? session.rowsAdded()
+            ? session.engine().rowsAdded()
             : h2.getLargeUpdateCount() - session.routines().rowsSkipped(),
         wantsKeys ? Optional.of(h2.getGeneratedKeys()) : Optional.empty());
   }

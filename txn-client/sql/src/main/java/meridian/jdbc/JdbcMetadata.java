@@ -27,10 +27,6 @@ final class JdbcMetadata {
             switch (method.getName()) {
               case "getConnection" -> connection;
               case "getURL" -> url + MeridianDriver.DIALECT_HINT;
-              case "equals" -> Proxies.isSame(self, arguments[0]);
-              case "hashCode" -> System.identityHashCode(self);
-              case "unwrap" -> Proxies.unwrap(self, arguments[0]);
-              case "isWrapperFor" -> ((Class<?>) arguments[0]).isInstance(self);
               case "getDatabaseProductName" -> "Meridian";
               case "getDriverName" -> "Meridian JDBC driver";
               case "getDatabaseProductVersion", "getDriverVersion" -> Version.CURRENT;
@@ -86,7 +82,7 @@ final class JdbcMetadata {
             return count;
           }
           String sql = "SELECT ?";
-          if (arguments != null && arguments[0] instanceof Integer number) {
+          if (arguments.length > 0 && arguments[0] instanceof Integer number) {
             all.checkNumber(number);
             int position = text.parameters().indexOf(number) + 1;
             Type expected = statement.expected().get(number);

@@ -12,15 +12,41 @@ import org.jspecify.annotations.Nullable;
 /// Helpers for dynamic proxies that implement some methods of a JDBC interface and delegate the
 /// rest.
 final class Proxies {
+  private static final Object[] NO_ARGUMENTS = {};
+
+  /// Implements the methods other than `equals`, `hashCode` and those of [java.sql.Wrapper].
+  interface Handler {
+    @Nullable Object invoke(Object self, Method method, Object[] given) throws SQLException;
+
+    default Object wrapped(Object self, Object type) {
+      return self;
+    }
+  }
+
   private Proxies() {}
 
   /// Creates a proxy that converts unchecked exceptions to SQLException, which JDBC callers expect.
-  static <T> T of(Class<T> type, InvocationHandler handler) {
+  @SuppressWarnings("ReferenceEquality") // calling `equals` on a proxy would recurse
+  static <T> T of(Class<T> type, Handler handler) {
     ClassLoader loader = Proxies.class.getClassLoader();
     InvocationHandler checked =
         (self, method, arguments) -> {
           try {
-            return handler.invoke(self, method, arguments);
+            Object[] given = arguments == null ? NO_ARGUMENTS : arguments;
+            return switch (method.getName()) {
+              case "equals" -> self == given[0];
+              case "hashCode" -> System.identityHashCode(self);
+              case "isWrapperFor" ->
+                  ((Class<?>) given[0]).isInstance(handler.wrapped(self, given[0]));
+              case "unwrap" -> {
+                Object wrapped = handler.wrapped(self, given[0]);
+                if (!((Class<?>) given[0]).isInstance(wrapped)) {
+                  throw new SQLException("not a wrapper for " + given[0], "HY000");
+                }
+                yield wrapped;
+              }
+              default -> handler.invoke(self, method, given);
+            };
           } catch (RuntimeException failed) {
             if (!List.of(method.getExceptionTypes()).contains(SQLException.class)) {
               throw failed;
@@ -32,8 +58,8 @@ final class Proxies {
   }
 
   /// Delegates a call to another object.
-  static @Nullable Object delegate(
-      Method method, @Nullable Object to, Object @Nullable [] arguments) throws SQLException {
+  static @Nullable Object delegate(Method method, Object to, Object[] arguments)
+      throws SQLException {
     try {
       return method.invoke(to, arguments);
     } catch (InvocationTargetException thrown) {
@@ -46,19 +72,5 @@ final class Proxies {
     } catch (IllegalAccessException e) {
       throw new IllegalStateException(e);
     }
-  }
-
-  /// Compares two proxies by identity. Calling `equals` on a proxy would recurse.
-  @SuppressWarnings("ReferenceEquality")
-  static boolean isSame(Object one, Object other) {
-    return one == other;
-  }
-
-  /// Implements `unwrap`: returns the object itself if it has the requested type.
-  static Object unwrap(Object self, Object type) throws SQLException {
-    if (!((Class<?>) type).isInstance(self)) {
-      throw new SQLException("not a wrapper for " + type, "HY000");
-    }
-    return self;
   }
 }

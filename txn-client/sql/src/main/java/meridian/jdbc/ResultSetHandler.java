@@ -1,6 +1,5 @@
 package meridian.jdbc;
 
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.math.BigDecimal;
 import java.sql.ResultSet;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Streamed rows are read from one snapshot while the engine runs nothing else. Before another
 /// statement runs, the remaining rows are fetched into memory. If there are too many, the result
 /// fails rather than continue in the other statement's snapshot.
-final class ResultSetHandler implements InvocationHandler, SqlSession.Cursor {
+final class ResultSetHandler implements Proxies.Handler, SqlSession.Cursor {
   private static final int DETACHED_ROWS_MAX = 10_000;
   private static final int DETACHED_BYTES_MAX = 16 << 20;
 
@@ -58,9 +57,7 @@ final class ResultSetHandler implements InvocationHandler, SqlSession.Cursor {
   }
 
   @Override
-  public @Nullable Object invoke(Object self, Method method, Object @Nullable [] arguments)
-      throws SQLException {
-    Object[] given = arguments == null ? new Object[0] : arguments;
+  public @Nullable Object invoke(Object self, Method method, Object[] given) throws SQLException {
     ResultSet rows = h2.orElseThrow();
     return switch (method.getName()) {
       case "next" -> next(rows);
@@ -71,10 +68,6 @@ final class ResultSetHandler implements InvocationHandler, SqlSession.Cursor {
       }
       case "getRow" -> rows.getRow() == 0 ? 0 : rows.getRow() + rowsBefore;
       case "getStatement" -> statement.proxy();
-      case "equals" -> Proxies.isSame(self, given[0]);
-      case "hashCode" -> System.identityHashCode(self);
-      case "unwrap" -> Proxies.unwrap(self, given[0]);
-      case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
       case "getString", "getObject", "getBigDecimal", "getDate", "getTime", "getTimestamp" -> {
         if (given[given.length - 1] == Value.class && rows instanceof JdbcResultSet result) {
           yield stored(result, given[0]);

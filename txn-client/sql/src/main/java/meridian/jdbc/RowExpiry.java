@@ -20,15 +20,10 @@ public final class RowExpiry implements Consumer<Catalog> {
     this.database = database;
   }
 
-  /// Deletes expired rows on this thread until it is interrupted, also for policies that are set
-  /// later.
+  /// Deletes expired rows on this thread until it is interrupted or the SQL database is dropped,
+  /// also for policies that are set later.
   ///
   /// @param warnings gets every failure, including missing privileges and outages
-  public static void run(Database database, Consumer<String> warnings) {
-    run(database, DatabaseId.DEFAULT, warnings);
-  }
-
-  /// Does the same in one SQL database, and also ends if that is dropped.
   public static void run(Database database, DatabaseId id, Consumer<String> warnings) {
     new ExpiryWorker(database, id, (level, message) -> warnings.accept(message)).run();
   }

@@ -3,9 +3,9 @@ package meridian.jdbc;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -16,11 +16,9 @@ import meridian.sql.SqlErrorTranslator;
 /// A reference-counted client, shared by all of a process's connections to one address. A
 /// connection pool therefore needs only the network streams of one client.
 final class SharedDatabase {
-  private static final Map<String, SharedDatabase> BY_ADDRESS = new HashMap<>();
-
-  /// Guards the map and the lease counts. It is not held while connecting, which may be slow and
-  /// must not block connections to other addresses.
-  private static final ReentrantLock LOCK = new ReentrantLock();
+  /// The lease counts change only within its atomic updates. Connecting happens outside them, since
+  /// it may be slow.
+  private static final Map<String, SharedDatabase> BY_ADDRESS = new ConcurrentHashMap<>();
 
   private final String address;
   private final ReentrantLock connecting = new ReentrantLock();
@@ -40,14 +38,14 @@ final class SharedDatabase {
   }
 
   static Lease lease(String address) throws SQLException {
-    SharedDatabase shared;
-    LOCK.lock();
-    try {
-      shared = BY_ADDRESS.computeIfAbsent(address, SharedDatabase::new);
-      shared.leases++;
-    } finally {
-      LOCK.unlock();
-    }
+    SharedDatabase shared =
+        BY_ADDRESS.compute(
+            address,
+            (key, known) -> {
+              SharedDatabase one = known == null ? new SharedDatabase(key) : known;
+              one.leases++;
+              return one;
+            });
     try {
       return new Lease(shared, shared.connected());
     } catch (MeridianException | IllegalArgumentException e) {
@@ -75,18 +73,7 @@ final class SharedDatabase {
   }
 
   private void releaseLease() {
-    boolean isLast;
-    LOCK.lock();
-    try {
-      leases--;
-      isLast = leases == 0;
-      if (isLast) {
-        BY_ADDRESS.remove(address);
-      }
-    } finally {
-      LOCK.unlock();
-    }
-    if (isLast) {
+    if (BY_ADDRESS.compute(address, (key, same) -> --leases == 0 ? null : same) == null) {
       database.ifPresent(Database::close);
     }
   }

@@ -1,6 +1,5 @@
 package meridian.jdbc;
 
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.sql.BatchUpdateException;
 import java.sql.PreparedStatement;
@@ -25,7 +24,7 @@ import org.h2.tools.SimpleResultSet;
 import org.jspecify.annotations.Nullable;
 
 /// A JDBC statement, prepared or not: its text, parameters, settings and results.
-final class StatementHandler implements InvocationHandler {
+final class StatementHandler implements Proxies.Handler {
   /// H2's errors for an expression that it may accept once its parameters have values.
   private static final Set<String> NEEDS_TYPES =
       Set.of("22018", "42804", "42809", "42883", "90008", "90110", "HY004", "HYC00");
@@ -96,9 +95,7 @@ final class StatementHandler implements InvocationHandler {
   }
 
   @Override
-  public @Nullable Object invoke(Object self, Method method, Object @Nullable [] arguments)
-      throws SQLException {
-    Object[] given = arguments == null ? new Object[0] : arguments;
+  public @Nullable Object invoke(Object self, Method method, Object[] given) throws SQLException {
     return switch (method.getName()) {
       case "close" -> {
         close();
@@ -109,11 +106,7 @@ final class StatementHandler implements InvocationHandler {
         yield null;
       }
       case "isClosed" -> isClosed();
-      case "equals" -> Proxies.isSame(self, given[0]);
-      case "hashCode" -> System.identityHashCode(self);
       case "toString" -> script.sql();
-      case "unwrap" -> Proxies.unwrap(self, given[0]);
-      case "isWrapperFor" -> ((Class<?>) given[0]).isInstance(self);
       default -> {
         if (isClosed()) {
           throw new SQLException("the statement is closed", "90007", 90007);

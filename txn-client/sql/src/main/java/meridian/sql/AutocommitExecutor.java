@@ -67,81 +67,68 @@ final class AutocommitExecutor {
     reads = to;
   }
 
-  <T> T run(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
-    return switch (plan.kind()) {
-      case QUERY -> query(plan, work, cost);
-      case DEFINITION -> schemaChanges.define(plan, work, cost);
-      default ->
-          SchemaChanges.isTruncate(plan)
-              ? schemaChanges.truncate(plan, work, cost)
-              : transact(plan, work, cost);
+  <T> T run(Job<T> job) throws SQLException {
+    return switch (job.plan().kind()) {
+      case QUERY -> query(job);
+      case DEFINITION -> schemaChanges.define(job);
+      default -> SchemaChanges.isTruncate(job.plan()) ? schemaChanges.truncate(job) : transact(job);
     };
   }
 
-  private <T> T query(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
-    if (plan.asOf().isPresent()) {
+  private <T> T query(Job<T> job) throws SQLException {
+    if (job.plan().asOf().isPresent()) {
       return readAt(
-          ReadOptions.at(AsOfTimeParser.parse(plan.asOf().get(), kv.now(), engine.timeZone())),
-          plan,
-          work,
-          cost);
+          ReadOptions.at(
+              AsOfTimeParser.parse(job.plan().asOf().get(), kv.now(), engine.timeZone())),
+          job);
     }
     if (!reads.isStrict()) {
-      return readAt(reads.how(), plan, work, cost);
+      return readAt(reads.how(), job);
     }
-    return plan.isOneRequest() && !locking.isReadCommitted()
+    return job.plan().isOneRequest() && !locking.isReadCommitted()
         ? confirmed(
             kv.<T, SQLException>execute(
-                ReadOptions.STRICT, tx -> runLocking(tx, Optional.empty(), plan, work, cost)),
-            cost)
-        : transact(plan, work, cost);
+                ReadOptions.STRICT, tx -> runLocking(tx, Optional.empty(), job)),
+            job.cost())
+        : transact(job);
   }
 
-  private <T> T runLocking(
-      ReadTransaction tx,
-      Optional<Transaction> writer,
-      ClassifiedStatement plan,
-      SqlSession.Work<T> work,
-      StatementStats cost)
+  private <T> T runLocking(ReadTransaction tx, Optional<Transaction> writer, Job<T> job)
       throws SQLException {
-    return runner.runLocking(
-        tx, writer, plan, work, cost, locking.policy(locking.isReadCommitted(), true));
+    return runner.runLocking(tx, writer, job, locking.policy(locking.isReadCommitted(), true));
   }
 
-  private <T> T transact(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
+  private <T> T transact(Job<T> job) throws SQLException {
     var body =
         new TimedBody<T>(
             tx -> {
               engine.deferred().begin();
-              T result = runLocking(tx, Optional.of(tx), plan, work, cost);
+              T result = runLocking(tx, Optional.of(tx), job);
               runner.checkDeferred(tx, true);
-              if (plan.kind() != ClassifiedStatement.Kind.QUERY) {
+              if (job.plan().kind() != ClassifiedStatement.Kind.QUERY) {
                 engine.advisoryLocks().fence(tx);
               }
               return result;
             });
     try {
-      return confirmed(kv.execute(body), cost);
+      return confirmed(kv.execute(body), job.cost());
     } catch (RetriableException failed) {
       Duration limit = kv.options().timeout();
       if (body.took.compareTo(body.result.isPresent() ? limit : limit.plus(LATENESS_MAX)) < 0
           || (body.attempts > 1
-              && plan.kind() != ClassifiedStatement.Kind.QUERY) // conflicts used up the time
+              && job.plan().kind() != ClassifiedStatement.Kind.QUERY) // conflicts used up the time
           || Thread.currentThread().isInterrupted()) {
         throw failed;
       }
       // A query that finished late can still return its result if its reads are valid. Exclude
       // EXPLAIN, because EXPLAIN ANALYZE may have made writes, which did not commit.
-      if (plan.kind() == ClassifiedStatement.Kind.QUERY
-          && !plan.explains()
+      if (job.plan().kind() == ClassifiedStatement.Kind.QUERY
+          && !job.plan().explains()
           && body.result.isPresent()
           && isCurrent(body.attempt.orElseThrow())) {
         return body.result.get();
       }
-      if (plan.kind() == ClassifiedStatement.Kind.QUERY && plan.hasEffects()) {
+      if (job.plan().kind() == ClassifiedStatement.Kind.QUERY && job.plan().hasEffects()) {
         // An advisory lock's requests have their own deadlines, so the store may have been slow.
         throw failed;
       }
@@ -199,16 +186,14 @@ final class AutocommitExecutor {
   }
 
   /// Runs a query at a possibly earlier timestamp, with the catalog of that timestamp.
-  private <T> T readAt(
-      ReadOptions how, ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
+  private <T> T readAt(ReadOptions how, Job<T> job) throws SQLException {
     long version = engine.catalog().version();
     try {
       return kv.<T, SQLException>read(
           how,
           tx -> {
             known.refresh(tx);
-            return runner.run(tx, Optional.empty(), plan, work, cost);
+            return runner.run(tx, Optional.empty(), job);
           });
     } finally {
       if (engine.catalog().version() != version) {

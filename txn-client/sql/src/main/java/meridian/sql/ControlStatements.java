@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.syntax.Control;
@@ -30,10 +31,25 @@ record ControlStatements(
         session.refresh();
         session.upkeep().analyze(tables.stream().map(session.searchPath()::relation).toList());
       }
-      case Control.UpgradeCatalog() -> session.upkeep().upgradeCatalog(transaction.isOpen());
-      case Control.Reindex reindex -> session.upkeep().reindex(reindex, transaction.isOpen());
+      case Control.UpgradeCatalog() -> {
+        refuseInTransaction("ALTER CATALOG runs its own transaction: COMMIT or ROLLBACK first");
+        session
+            .database()
+            .transact(
+                tx -> {
+                  Catalog.upgrade(tx);
+                });
+      }
+      case Control.Reindex reindex -> {
+        refuseInTransaction("REINDEX runs its own transactions: COMMIT or ROLLBACK first");
+        new Reindex(session.database(), session.engine()).run(reindex);
+      }
       case Control.OnDatabase statement -> new DatabaseStatements(session, warnings).run(statement);
-      case Control.OnPlacement statement -> session.upkeep().place(statement, transaction.isOpen());
+      case Control.OnPlacement statement -> {
+        refuseInTransaction(
+            "a change of tablespaces or placement runs its own transactions: send it alone, outside a transaction block");
+        new PlacementStatements(session.database(), session.engine()).run(statement);
+      }
       case Control.SetPlacement(String name, String value) -> {
         if (name.equals("meridian.home")) {
           session.setHome(value);
@@ -88,11 +104,9 @@ record ControlStatements(
     willChangeSequence();
     transaction
         .waits()
-        .during(
-            () -> {
-              session.upkeep().setSequence(session.searchPath().relation(name), value, isCalled);
-              return true;
-            });
+        .run(
+            () ->
+                session.upkeep().setSequence(session.searchPath().relation(name), value, isCalled));
   }
 
   private void restartSequence(ClassifiedStatement plan, Control.Restart restart)
@@ -134,11 +148,15 @@ record ControlStatements(
   }
 
   private Privileges privileges() throws SQLException {
-    if (transaction.isOpen()) {
-      throw new SQLException(
-          "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first", "25001");
-    }
+    refuseInTransaction(
+        "privileges cannot be changed within a transaction: COMMIT or ROLLBACK first");
     return new Privileges(session.database(), session.searchPath().in(session.catalog()));
+  }
+
+  private void refuseInTransaction(String message) throws SQLException {
+    if (transaction.isOpen()) {
+      throw new SQLException(message, "25001");
+    }
   }
 
   String explained(ClassifiedStatement plan, RoundTripReport roundTrips) throws SQLException {

@@ -30,25 +30,19 @@ record PlacementStatements(Database kv, Engine engine) {
   private static final int PLACEMENT_REQUESTS_MAX = 240;
 
   void run(Control.OnPlacement statement) throws SQLException {
-    try {
-      reload();
-      switch (statement) {
-        case Control.CreateTablespace create -> create(create);
-        case Control.DropTablespace drop -> drop(drop);
-        case Control.SetTablespace(List<String> table, String name) ->
-            move(table, (stored, any) -> Placement.Copies.in(new Tablespaces(stored).number(name)));
-        case Control.SetReplicated(List<String> table, boolean isReplicated) ->
-            move(
-                table,
-                (stored, present) ->
-                    isReplicated
-                        ? new Tablespaces(stored).replicated()
-                        : Placement.Copies.in(present.primary()));
-      }
-    } catch (SqlError invalid) {
-      throw invalid.in("");
-    } catch (MeridianException failed) {
-      throw SqlErrorTranslator.translated(failed, engine.catalog());
+    reload();
+    switch (statement) {
+      case Control.CreateTablespace create -> create(create);
+      case Control.DropTablespace drop -> drop(drop);
+      case Control.SetTablespace(List<String> table, String name) ->
+          move(table, (stored, any) -> Placement.Copies.in(new Tablespaces(stored).number(name)));
+      case Control.SetReplicated(List<String> table, boolean isReplicated) ->
+          move(
+              table,
+              (stored, present) ->
+                  isReplicated
+                      ? new Tablespaces(stored).replicated()
+                      : Placement.Copies.in(present.primary()));
     }
   }
 

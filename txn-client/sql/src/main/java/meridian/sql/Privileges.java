@@ -12,10 +12,12 @@ import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.model.Access;
 import meridian.model.AccessChange;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
@@ -47,11 +49,11 @@ final class Privileges {
       GrantTransfers.finish(
           kv, catalog.database()); // first, so that a pending transfer cannot undo a REVOKE
     } catch (MeridianException failed) {
-      SQLException error = SqlErrorTranslator.translated(failed, catalog);
+
       // Continue if the user lacks permission to finish the pending transfers. The servers
       // authorize the GRANT or REVOKE itself separately.
-      if (!error.getSQLState().equals("42501")) {
-        throw error;
+      if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        throw failed;
       }
     }
     var changes = new ArrayList<AccessChange>();
@@ -113,14 +115,8 @@ final class Privileges {
     return switch (target) {
       case Grant.Target.Schema() -> List.of(SqlKeyLayout.root(catalog.database()));
       case Grant.Target.WholeDatabase(String name) -> {
-        try {
-          yield List.of(
-              SqlKeyLayout.root(
-                  kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name))
-                      .orElseThrow(() -> DatabaseStatements.unknown(name))));
-        } catch (MeridianException failed) {
-          throw SqlErrorTranslator.translated(failed);
-        }
+        Optional<DatabaseId> found = kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name));
+        yield List.of(SqlKeyLayout.root(found.orElseThrow(() -> DatabaseStatements.unknown(name))));
       }
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();

@@ -12,16 +12,7 @@ import meridian.sql.syntax.Control;
 
 /// Implements `REINDEX INDEX name` and `REINDEX TABLE name`: rebuilds indexes from the rows,
 /// concurrently with writers. Queries use the old index until the new one is complete.
-final class Reindex {
-
-  private final Database kv;
-  private final Engine engine;
-
-  Reindex(Database kv, Engine engine) {
-    this.kv = kv;
-    this.engine = engine;
-  }
-
+record Reindex(Database kv, Engine engine) {
   void run(Control.Reindex statement) throws SQLException {
     Catalog before = kv.read(ReadOptions.STRICT, engine.databaseId()::catalog);
     engine.install(before);

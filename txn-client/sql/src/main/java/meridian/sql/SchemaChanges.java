@@ -30,64 +30,39 @@ import meridian.sql.syntax.Token;
 
 /// Runs schema changes and TRUNCATE outside of a user's transaction: in one transaction if the
 /// table is small, and otherwise in steps.
-final class SchemaChanges {
+record SchemaChanges(Database kv, Engine engine, CatalogCache known, StatementRunner runner) {
   /// The largest table, in batches of rows, that TRUNCATE deletes row by row. It replaces a larger
   /// table, which requires the privilege to change the schema.
   private static final int TRUNCATE_STEPS = 20;
-
-  private final Database kv;
-  private final Engine engine;
-  private final CatalogCache known;
-  private final StatementRunner runner;
-
-  SchemaChanges(Database kv, Engine engine, CatalogCache known, StatementRunner runner) {
-    this.kv = kv;
-    this.engine = engine;
-    this.known = known;
-    this.runner = runner;
-  }
 
   static boolean isTruncate(ClassifiedStatement plan) {
     return plan.text().verb().equals("TRUNCATE");
   }
 
-  <T> T define(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
-    if (plan.hasAction(SchemaAction.Materialize.class)) {
+  <T> T define(Job<T> job) throws SQLException {
+    if (job.plan().hasAction(SchemaAction.Materialize.class)) {
       // In steps, its query would see empty tables.
-      return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+      return transact(job.cost(), tx -> runner.run(tx, Optional.of(tx), job));
     }
     Catalog before = engine.catalog();
-    Optional<T> small = Optional.empty();
-    try {
-      small = withinBudget(engine.steps().rows(), DdlBatching.BYTES, plan, work, cost);
-    } catch (PermanentException failed) {
-      if (!failed.isTransactionTooLarge()) {
-        throw failed;
-      }
-    }
-    T result = small.isPresent() ? small.get() : inSteps(plan, work, cost);
-    if (plan.createsIndex()) {
-      finishExisting(plan);
+    Optional<T> small = withinBudget(engine.steps().rows(), DdlBatching.BYTES, job);
+    T result = small.isPresent() ? small.get() : inSteps(job);
+    if (job.plan().createsIndex()) {
+      finishExisting(job.plan());
     }
     new DroppedDataSweeper(kv, engine).sweep(before);
     return result;
   }
 
-  <T> T truncate(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
+  <T> T truncate(Job<T> job) throws SQLException {
     Catalog before = engine.catalog();
     try {
       long rows = (long) TRUNCATE_STEPS * engine.steps().rows();
-      Optional<T> small = withinBudget(rows, Limits.TXN_READ_BYTES_MAX, plan, work, cost);
+      Optional<T> small = withinBudget(rows, Limits.TXN_READ_BYTES_MAX, job);
       if (small.isPresent()) {
         GrantTransfers.tryToFinish(
             kv, engine.databaseId()); // finish the grant transfers of an interrupted TRUNCATE
         return small.get();
-      }
-    } catch (PermanentException failed) {
-      if (!failed.isTransactionTooLarge()) {
-        throw failed;
       }
     } catch (RetriableException failed) {
       if (!engine.existingRows().exceeded(engine.steps().rows(), DdlBatching.BYTES)) {
@@ -101,7 +76,7 @@ final class SchemaChanges {
         kv.<Catalog, SQLException>transact(
             tx -> {
               Catalog stored = engine.databaseId().catalog(tx);
-              var ignored = withoutRows(tx, plan, work, cost, result);
+              var ignored = withoutRows(tx, job, result);
               Catalog emptied = Truncation.of(stored, engine.existingRows().tablesScanned());
               emptied.write(tx, stored);
               GrantTransfers.record(tx, stored, emptied);
@@ -111,14 +86,11 @@ final class SchemaChanges {
     return Objects.requireNonNull(result.get());
   }
 
-  /// Runs a statement in one transaction, unless it scans more than a budget.
-  private <T> Optional<T> withinBudget(
-      long rows, long bytes, ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
+  /// Runs a statement in one transaction, unless it scans more than a budget or writes too much.
+  private <T> Optional<T> withinBudget(long rows, long bytes, Job<T> job) throws SQLException {
     DdlScanLimiter existing = engine.existingRows();
     var isTooLarge = new AtomicBoolean();
-    return transact(
-        cost,
+    Work<Optional<T>, SQLException> attempt =
         tx -> {
           // Do not scan again in a retry once the table has proved too large. An attempt that
           // abandons its scan still has its reads validated at commit. On a busy table that
@@ -128,8 +100,7 @@ final class SchemaChanges {
           }
           try {
             return Optional.of(
-                existing.limited(
-                    rows, bytes, () -> runner.run(tx, Optional.of(tx), plan, work, cost)));
+                existing.limited(rows, bytes, () -> runner.run(tx, Optional.of(tx), job)));
           } catch (SQLException failed) {
             isTooLarge.set(existing.exceeded(rows, bytes));
             if (!isTooLarge.get()) {
@@ -137,19 +108,25 @@ final class SchemaChanges {
             }
             return Optional.empty();
           }
-        });
+        };
+    try {
+      return transact(job.cost(), attempt);
+    } catch (PermanentException failed) {
+      if (!failed.isTransactionTooLarge()) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
   }
 
-  private <T> T inSteps(ClassifiedStatement plan, SqlSession.Work<T> work, StatementStats cost)
-      throws SQLException {
+  private <T> T inSteps(Job<T> job) throws SQLException {
     known.extend(Extent.WHOLE, Optional.empty()); // each step compares whole catalogs
     var result = new AtomicReference<T>();
-    if (new OnlineSchemaChange(kv, engine)
-        .run((tx, stored) -> withoutRows(tx, plan, work, cost, result))) {
+    if (new OnlineSchemaChange(kv, engine).run((tx, stored) -> withoutRows(tx, job, result))) {
       return Objects.requireNonNull(result.get());
     }
     try {
-      return transact(cost, tx -> runner.run(tx, Optional.of(tx), plan, work, cost));
+      return transact(job.cost(), tx -> runner.run(tx, Optional.of(tx), job));
     } catch (PermanentException tooLarge) {
       if (!tooLarge.isTransactionTooLarge()) {
         throw tooLarge;
@@ -166,18 +143,12 @@ final class SchemaChanges {
 
   /// Returns the catalog that a statement would produce if all tables were empty, and undoes the
   /// statement's effects.
-  private <T> Catalog withoutRows(
-      Transaction tx,
-      ClassifiedStatement plan,
-      SqlSession.Work<T> work,
-      StatementStats cost,
-      AtomicReference<T> result)
+  private <T> Catalog withoutRows(Transaction tx, Job<T> job, AtomicReference<T> result)
       throws SQLException {
     Transaction.Mark mark = tx.mark();
     try {
       known.refresh(tx);
-      result.set(
-          engine.existingRows().hidden(() -> runner.run(tx, Optional.of(tx), plan, work, cost)));
+      result.set(engine.existingRows().hidden(() -> runner.run(tx, Optional.of(tx), job)));
       return engine.catalog();
     } finally {
       tx.undoTo(mark);
@@ -215,7 +186,7 @@ final class SchemaChanges {
             .findFirst()
             .map(Token::value)
             .orElse("");
-    for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
+    for (TableDefinition table : engine.catalog().tableWithIndex(name).stream().toList()) {
       Optional<IndexDefinition> index = table.indexNamed(name).filter(one -> !one.isFilled());
       if (index.isPresent()) {
         new OnlineSchemaChange(kv, engine).finish(table.number(), index.get());

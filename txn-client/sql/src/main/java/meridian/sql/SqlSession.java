@@ -16,7 +16,6 @@ import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.Isolation;
 import meridian.model.Timestamp;
-import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.DatabaseId;
@@ -25,7 +24,6 @@ import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.coordination.AdvisoryLocks;
-import meridian.sql.coordination.SharedSequences;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.Engine;
@@ -36,7 +34,6 @@ import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
-import org.h2.util.TimeZoneProvider;
 import org.h2.value.ValueNull;
 
 /// Plans and executes the statements of one connection. Not thread-safe.
@@ -66,6 +63,11 @@ public final class SqlSession implements AutoCloseable {
   @FunctionalInterface
   public interface Work<T> {
     T run() throws SQLException;
+  }
+
+  /// Work without a result.
+  public interface Action {
+    void run() throws SQLException;
   }
 
   /// The consumer of a streaming query, whose rows are fetched on demand.
@@ -114,6 +116,11 @@ public final class SqlSession implements AutoCloseable {
     return engine.jdbc();
   }
 
+  /// Returns the engine, for its settings. Statements and transactions must go through the session.
+  public Engine engine() {
+    return engine;
+  }
+
   public LockSettings locking() {
     return locking;
   }
@@ -128,12 +135,6 @@ public final class SqlSession implements AutoCloseable {
 
   public AdvisoryLocks advisoryLocks() {
     return engine.advisoryLocks();
-  }
-
-  /// Takes sequence values from a source that other sessions use too. Call it before the first
-  /// statement.
-  public void shareSequences(SharedSequences source) {
-    engine.sequences().share(source);
   }
 
   /// Returns the underlying key-value store.
@@ -250,10 +251,6 @@ public final class SqlSession implements AutoCloseable {
     return engine.searchPath();
   }
 
-  public void setSearchPath(List<String> schemas) {
-    engine.setSearchPath(schemas);
-  }
-
   /// Sets `meridian.home`; empty for the tablespace that the coordinator's region leads.
   public void setHome(String tablespace) throws SQLException {
     engine.placement().setHome(existing(tablespace));
@@ -281,32 +278,13 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
-  public void setLetterCase(SearchPath.LetterCase rule) {
-    engine.setLetterCase(rule);
-  }
-
-  /// Returns the messages about clauses without effect since the last call.
-  public List<String> takeWarnings() {
-    return engine.takeWarnings();
-  }
-
   public Profile profile() {
     return engine.environment().profile();
-  }
-
-  /// Sets what functions such as `current_user` return.
-  public void setSessionFacts(SessionFacts facts) {
-    engine.setSessionFacts(facts);
   }
 
   /// The columns of the last execution's result, unless only H2 knows them.
   public Optional<List<Type.Member>> resultColumns() {
     return resultColumns;
-  }
-
-  /// Switches this session to PostgreSQL's behavior in the cases where JDBC connections keep H2's.
-  public void usePostgresDefaults(Class<?> textCast) throws SQLException {
-    engine.usePostgresDefaults(textCast);
   }
 
   /// Makes the session fail once a created database takes the name by which it was opened.
@@ -335,20 +313,10 @@ public final class SqlSession implements AutoCloseable {
     executionListener = listener;
   }
 
-  /// Sets the session's time zone, like SET TIME ZONE, but accepts a zone with custom rules.
-  public void setTimeZone(TimeZoneProvider zone) {
-    engine.setTimeZone(zone);
-  }
-
   /// Sets the timeout of [#execute] for statements that have none. The session does not stop H2
   /// when this timeout expires; the caller must cancel the statement.
   public void setDefaultTimeout(Duration timeout) {
     dispatcher.setDefaultTimeout(timeout);
-  }
-
-  /// Invalidates cached plans, so that statements evaluate their constant expressions again.
-  public void invalidatePlans() {
-    engine.invalidatePlans();
   }
 
   /// Returns whether a plan is still valid for the session's catalog.
@@ -389,31 +357,10 @@ public final class SqlSession implements AutoCloseable {
     return current;
   }
 
-  /// Throws if `PlanCorrector` failed to adjust H2's plan for the last execution. The result of
-  /// that execution may be wrong, and must not be used.
-  public void didExecute() throws SQLException {
-    engine.didExecute();
-  }
-
-  /// How many rows the last execution has inserted.
-  public long rowsAdded() {
-    return engine.rowsAdded();
-  }
-
-  /// Cancels H2's current computation. May be called from any thread.
-  public void cancel() {
-    engine.cancel();
-  }
-
   /// Ends a cancelled statement's wait for the store, after a grace period. A commit then reports
   /// an unknown outcome. Another thread must call this repeatedly until the statement has ended.
   public void abandonWaits() {
     transaction.waits().abandon();
-  }
-
-  /// Withdraws a [#cancel] that came too late for its statement.
-  public void clearCancellation() {
-    engine.clearCancellation();
   }
 
   /// Runs a statement in the open transaction, or in one of its own.
@@ -472,6 +419,8 @@ public final class SqlSession implements AutoCloseable {
       return controls.run(plan);
     } catch (SqlError invalid) { // in a name
       throw invalid.in("");
+    } catch (MeridianException failed) {
+      throw SqlErrorTranslator.translated(failed, engine.catalog());
     }
   }
 
@@ -590,12 +539,6 @@ public final class SqlSession implements AutoCloseable {
     } finally {
       engine.setUncheckedTables(Set.of());
     }
-  }
-
-  /// Sets bulk-load mode, for a tool that inserts many rows and retries after a conflict; see
-  /// [Engine#setBulkLoad].
-  public void setBulkLoad(boolean on) {
-    engine.setBulkLoad(on);
   }
 
   public ToolNotes notes() {

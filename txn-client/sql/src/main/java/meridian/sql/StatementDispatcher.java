@@ -185,7 +185,7 @@ final class StatementDispatcher {
   private <T> T runAlone(ClassifiedStatement plan, Duration timeout, Work<T> work)
       throws SQLException {
     try {
-      return single(timeout).run(plan, work, cost);
+      return single(timeout).run(new Job<>(plan, work, cost));
     } catch (AutocommitExecutor.Overrun late) {
       boolean hasTimeLeft =
           timeout.toMillis() > Limits.TXN_MILLIS_MAX
@@ -218,7 +218,7 @@ final class StatementDispatcher {
     if (!transaction.isReadOnly()) {
       transaction.noteStatement(plan);
       try {
-        return runWithin(open, Optional.of(open), plan, work);
+        return runWithin(open, Optional.of(open), new Job<>(plan, work, cost));
       } catch (SQLException failed) {
         throw transaction.validated(failed, plan.kind() == Kind.QUERY);
       }
@@ -226,16 +226,15 @@ final class StatementDispatcher {
     if (plan.kind() != Kind.QUERY) {
       throw SqlErrorTranslator.readOnly();
     }
-    return runWithin(open, Optional.empty(), plan, work);
+    return runWithin(open, Optional.empty(), new Job<>(plan, work, cost));
   }
 
-  private <T> T runWithin(
-      Transaction open, Optional<Transaction> writer, ClassifiedStatement plan, Work<T> work)
+  private <T> T runWithin(Transaction open, Optional<Transaction> writer, Job<T> job)
       throws SQLException {
     Optional<LockPolicy> policy = transaction.lockPolicy();
     return policy.isPresent()
-        ? runner.runLocking(open, writer, plan, work, cost, policy.get())
-        : runner.run(open, writer, plan, work, cost);
+        ? runner.runLocking(open, writer, job, policy.get())
+        : runner.run(open, writer, job);
   }
 
   void reportCatalogTo(Consumer<Catalog> listener) {

@@ -84,13 +84,7 @@ final class StatementPlanner {
           StatementNeeds.of(sql, engine.searchPath()).plus(Extent.ofNames(engine.sequencesInUse()));
       if (!kept.isWhole()) {
         openQuery.displace();
-        transaction
-            .waits()
-            .during(
-                () -> {
-                  known.narrow(kept, transaction.open());
-                  return true;
-                });
+        transaction.waits().run(() -> known.narrow(kept, transaction.open()));
       }
     }
   }

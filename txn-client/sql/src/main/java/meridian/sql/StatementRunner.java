@@ -33,55 +33,33 @@ import org.h2.value.ValueNull;
 
 /// Runs one statement in one transaction. It reruns the statement until all speculative reads are
 /// confirmed, enough sequence values are reserved, and the catalog is current.
-final class StatementRunner {
+record StatementRunner(Database kv, Engine engine, CatalogCache known) {
   /// The maximum number of catalog reloads per attempt after concurrent schema changes.
   private static final int RELOADS_MAX = 1;
 
   /// How often a schema change loads the owners of the names that it chose, before it loads all.
   private static final int EXTENSIONS_MAX = 8;
 
-  private final Database kv;
-  private final Engine engine;
-  private final CatalogCache known;
-
-  StatementRunner(Database kv, Engine engine, CatalogCache known) {
-    this.kv = kv;
-    this.engine = engine;
-    this.known = known;
-  }
-
   /// Reruns a statement until its speculative reads are confirmed, and undoes the effects of the
   /// earlier runs.
-  <T> T run(
-      ReadTransaction tx,
-      Optional<Transaction> writer,
-      ClassifiedStatement plan,
-      SqlSession.Work<T> work,
-      StatementStats cost)
-      throws SQLException {
-    return run(tx, writer, plan, work, cost, Optional.empty());
+  <T> T run(ReadTransaction tx, Optional<Transaction> writer, Job<T> job) throws SQLException {
+    return run(tx, writer, job, Optional.empty());
   }
 
   /// Runs a statement, and locks its rows. A schema change locks none, and has all its reads
   /// validated.
-  <T> T runLocking(
-      ReadTransaction tx,
-      Optional<Transaction> writer,
-      ClassifiedStatement plan,
-      SqlSession.Work<T> work,
-      StatementStats cost,
-      LockPolicy policy)
+  <T> T runLocking(ReadTransaction tx, Optional<Transaction> writer, Job<T> job, LockPolicy policy)
       throws SQLException {
-    if (plan.kind() == Kind.DEFINITION) {
-      return run(tx, writer, plan, work, cost);
+    if (job.plan().kind() == Kind.DEFINITION) {
+      return run(tx, writer, job);
     }
     try (var locks = new RowLocks(engine, tx, policy)) {
-      if (plan.kind() == Kind.QUERY) {
+      if (job.plan().kind() == Kind.QUERY) {
         locks.beforeQuery();
-      } else if (plan.isKeyedWrite()) {
+      } else if (job.plan().isKeyedWrite()) {
         locks.beforeKeyedWrite();
       }
-      return run(tx, writer, plan, work, cost, Optional.of(locks));
+      return run(tx, writer, job, Optional.of(locks));
     }
   }
 
@@ -92,25 +70,15 @@ final class StatementRunner {
     if (engine.deferred().hasViolations()) {
       StatementText anyQuery = StatementText.of("SELECT 1", engine.environment().profile());
       ClassifiedStatement plan = engine.plan(anyQuery, number -> ValueNull.INSTANCE);
-      this.<Runnable>run(
-              tx,
-              Optional.of(tx),
-              plan,
-              () -> engine.deferred().recheck(isFinal),
-              new StatementStats())
-          .run();
+      SqlSession.Work<Runnable> recheck = () -> engine.deferred().recheck(isFinal);
+      run(tx, Optional.of(tx), new Job<>(plan, recheck, new StatementStats())).run();
     }
   }
 
   private <T> T run(
-      ReadTransaction tx,
-      Optional<Transaction> writer,
-      ClassifiedStatement plan,
-      SqlSession.Work<T> work,
-      StatementStats cost,
-      Optional<RowLocks> locks)
+      ReadTransaction tx, Optional<Transaction> writer, Job<T> job, Optional<RowLocks> locks)
       throws SQLException {
-    boolean defines = plan.kind() == Kind.DEFINITION;
+    boolean defines = job.plan().kind() == Kind.DEFINITION;
     known.reloadUnconfirmed(tx);
     if (defines) {
       known.beginChange(writer.orElseThrow());
@@ -127,8 +95,8 @@ final class StatementRunner {
       for (int number = 1; ; numbers.rewind()) {
         Catalog before = engine.catalog();
         forgetViolations.run();
-        SpeculativeRun run = engine.begin(plan, tx, writer, number, cost, bounds);
-        Outcome<T> outcome = run(tx, work, defines);
+        SpeculativeRun run = engine.begin(job.plan(), tx, writer, number, job.cost(), bounds);
+        Outcome<T> outcome = run(tx, job.work(), defines);
         if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {
           undo(writer, mark, before, defines); // and read nothing that the wait would outdate
           throw busy;
@@ -170,7 +138,7 @@ final class StatementRunner {
                 number = 1;
                 continue;
               }
-              accept(plan, after.covering(required.extent()), before, writer.orElseThrow());
+              accept(job.plan(), after.covering(required.extent()), before, writer.orElseThrow());
             }
             locks.ifPresent(RowLocks::succeed);
             return outcome.result().orElseThrow();

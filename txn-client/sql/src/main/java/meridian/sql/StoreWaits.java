@@ -31,6 +31,14 @@ final class StoreWaits {
     }
   }
 
+  void run(SqlSession.Action action) throws SQLException {
+    during(
+        () -> {
+          action.run();
+          return true;
+        });
+  }
+
   private synchronized boolean enter() {
     if (waiting.isPresent()) {
       return false;

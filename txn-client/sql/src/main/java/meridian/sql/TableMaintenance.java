@@ -12,7 +12,6 @@ import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
 import meridian.model.ErrorReason;
 import meridian.model.Value;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.Definition;
@@ -20,7 +19,6 @@ import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableKeys;
-import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.TableCheck;
@@ -65,11 +63,6 @@ public final class TableMaintenance {
     return "SELECT * FROM (VALUES " + String.join(", ", problems) + ") AS checked(place, finding)";
   }
 
-  /// Returns this connection's batch size and progress listener for work on large tables.
-  public DdlBatching steps() {
-    return engine.steps();
-  }
-
   /// Collects the statistics of the named tables, or of all. Like PostgreSQL, it skips those that
   /// the user may not change.
   void analyze(List<String> names) throws SQLException {
@@ -98,45 +91,6 @@ public final class TableMaintenance {
     return relation instanceof TableDefinition table
         ? table.keys()
         : new TableKeys(relation.number(), Placement.inDefault());
-  }
-
-  /// Runs a REINDEX statement.
-  ///
-  /// @param isInTransaction whether the user has a transaction open
-  public void reindex(Control.Reindex statement, boolean isInTransaction) throws SQLException {
-    if (isInTransaction) {
-      throw new SQLException(
-          "REINDEX runs its own transactions: COMMIT or ROLLBACK first", "25001");
-    }
-    try {
-      new Reindex(kv, engine).run(statement);
-    } catch (MeridianException failed) {
-      throw SqlErrorTranslator.translated(failed, engine.catalog());
-    }
-  }
-
-  void place(Control.OnPlacement statement, boolean isInTransaction) throws SQLException {
-    if (isInTransaction) {
-      throw new SQLException(
-          "a change of tablespaces or placement runs its own transactions: send it alone, outside a transaction block",
-          "25001");
-    }
-    new PlacementStatements(kv, engine).run(statement);
-  }
-
-  void upgradeCatalog(boolean isInTransaction) throws SQLException {
-    if (isInTransaction) {
-      throw new SQLException(
-          "ALTER CATALOG runs its own transaction: COMMIT or ROLLBACK first", "25001");
-    }
-    try {
-      kv.transact(
-          tx -> {
-            Catalog.upgrade(tx);
-          });
-    } catch (MeridianException failed) {
-      throw SqlErrorTranslator.translated(failed, engine.catalog());
-    }
   }
 
   /// An operation on a snapshot.

@@ -237,11 +237,7 @@ final class UserTransaction implements AutoCloseable {
   }
 
   void extendCatalog(Extent more) throws SQLException {
-    waits.during(
-        () -> {
-          known.extend(more, open);
-          return true;
-        });
+    waits.run(() -> known.extend(more, open));
   }
 
   Optional<Snapshot> heldSnapshot() {
@@ -336,11 +332,8 @@ final class UserTransaction implements AutoCloseable {
 
   private void checkDeferred(boolean isFinal) throws SQLException {
     try {
-      waits.during(
-          () -> {
-            new StatementRunner(kv, engine, known).checkDeferred(open.orElseThrow(), isFinal);
-            return true;
-          });
+      waits.run(
+          () -> new StatementRunner(kv, engine, known).checkDeferred(open.orElseThrow(), isFinal));
     } catch (MeridianException failed) {
       throw translated(failed);
     } catch (SQLException violated) {

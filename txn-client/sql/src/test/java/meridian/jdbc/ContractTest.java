@@ -277,11 +277,11 @@ class ContractTest extends Cases {
     try (PreparedStatement s = session.h2().prepareStatement(plan.h2Sql())) {
       SqlSession.Work<List<String>> rows = () -> Local.rows(s.executeQuery());
       List<String> expected = session.execute(plan, rows);
-      session.cancel();
+      session.engine().cancel();
       ((SessionLocal) ((JdbcConnection) session.h2()).getSession()).setQueryTimeout(0);
       SQLException ended = assertThrows(SQLException.class, () -> session.execute(plan, rows));
       assertTrue(SqlErrorTranslator.mayComeFromCancellation(ended), ended.toString());
-      session.clearCancellation();
+      session.engine().clearCancellation();
       assertEquals(expected, session.execute(plan, rows));
     }
   }

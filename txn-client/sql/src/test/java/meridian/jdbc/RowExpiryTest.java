@@ -20,6 +20,7 @@ import meridian.client.fake.FakeServer;
 import meridian.client.fake.FakeStore;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.h2.SqlDumpWriter;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +77,7 @@ class RowExpiryTest {
     List<String> warnings = new ArrayList<>();
     RowExpiry.run(
         database,
+        DatabaseId.DEFAULT,
         warning -> {
           warnings.add(warning);
           Thread.currentThread().interrupt();

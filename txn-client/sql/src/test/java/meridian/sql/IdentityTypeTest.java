@@ -24,7 +24,7 @@ class IdentityTypeTest {
         Connection a = local.connect();
         Connection b = local.connect();
         Connection idle = local.connect()) {
-      a.unwrap(SqlSession.class).upkeep().steps().setRows(stepRows);
+      a.unwrap(SqlSession.class).engine().steps().setRows(stepRows);
       String insert = "insert into t(n) select x from system_range(1, 20)";
       each(a, "create table t(id %s unique, n int)".formatted(from), insert);
       each(b, insert);

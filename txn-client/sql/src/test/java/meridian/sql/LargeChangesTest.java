@@ -32,7 +32,7 @@ class LargeChangesTest {
         "insert into t(id, n) select x, x from system_range(1, 100)",
         "create table keyless as select n from t",
         "set meridian.large_changes = pieces");
-    c.unwrap(SqlSession.class).upkeep().steps().setRows(10);
+    c.unwrap(SqlSession.class).engine().steps().setRows(10);
   }
 
   @AfterEach
@@ -103,7 +103,7 @@ class LargeChangesTest {
   @Test
   void theLimitsErrorNamesTheSetting() throws SQLException {
     String update = "update t set note = repeat('x', 120000)";
-    c.unwrap(SqlSession.class).upkeep().steps().setRows(100);
+    c.unwrap(SqlSession.class).engine().steps().setRows(100);
     each(c, "set meridian.large_changes = default");
     String error = assertThrows(SQLException.class, () -> each(c, update)).toString();
     assertTrue(error.contains("SET meridian.large_changes = pieces"), error);

@@ -415,7 +415,7 @@ class LargeSchemaTest {
   void aTableInUseCanChangeInSteps() throws SQLException {
     try (Local local = withTables(LARGE);
         Connection c = local.connect()) {
-      c.unwrap(SqlSession.class).upkeep().steps().setRows(5);
+      c.unwrap(SqlSession.class).engine().steps().setRows(5);
       each(c, "insert into filler1 select x, 'n' || x from generate_series(1, 30) g(x)");
       each(c, "create unique index by_name on filler1(name)");
       try (Connection other = local.connect()) {

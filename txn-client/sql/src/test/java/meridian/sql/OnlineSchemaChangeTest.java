@@ -77,7 +77,7 @@ class OnlineSchemaChangeTest {
 
   private Connection connect() throws SQLException {
     Connection connection = local.connect();
-    upkeep(connection).steps().setRows(4);
+    connection.unwrap(SqlSession.class).engine().steps().setRows(4);
     return connection;
   }
 
@@ -89,7 +89,8 @@ class OnlineSchemaChangeTest {
   private AtomicBoolean atReport(int nth, Action action) throws SQLException {
     var reports = new AtomicInteger();
     var hasRun = new AtomicBoolean();
-    upkeep(c)
+    c.unwrap(SqlSession.class)
+        .engine()
         .steps()
         .onProgress(
             progress -> {
@@ -375,7 +376,8 @@ class OnlineSchemaChangeTest {
         "alter table t add constraint pair unique(price, u)",
         "create index by_price on t(price)");
     var writes = new AtomicInteger();
-    upkeep(c)
+    c.unwrap(SqlSession.class)
+        .engine()
         .steps()
         .onProgress(
             progress -> {
@@ -653,7 +655,7 @@ class OnlineSchemaChangeTest {
     assertTrue(schema().contains("-- unfinished: CREATE INDEX i ON t(u)"), schema());
     assertTrue(rows(other, "check table t").startsWith("i is not filled"));
     var rows = new AtomicLong();
-    upkeep(c).steps().onProgress(progress -> rows.set(progress.rows()));
+    c.unwrap(SqlSession.class).engine().steps().onProgress(progress -> rows.set(progress.rows()));
     each(c, "create index if not exists I on t(u)");
     assertEquals(8, rows.get());
     assertTrue(schema().contains("\nCREATE INDEX i ON t(u)"), schema());

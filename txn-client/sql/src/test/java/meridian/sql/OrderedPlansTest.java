@@ -349,7 +349,7 @@ class OrderedPlansTest {
     private void create() throws SQLException {
       for (Connection c : List.of(indexed, scanned)) {
         if (isGateway) {
-          c.unwrap(SqlSession.class).usePostgresDefaults(TextFunctions.class);
+          c.unwrap(SqlSession.class).engine().usePostgresDefaults(TextFunctions.class);
         }
       }
       both("set time zone 'America/New_York'");

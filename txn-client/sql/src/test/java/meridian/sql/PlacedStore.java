@@ -51,7 +51,7 @@ final class PlacedStore implements AutoCloseable {
 
   Connection connect() throws SQLException {
     connections.add(local.connect());
-    connections.getLast().unwrap(SqlSession.class).upkeep().steps().setRows(4);
+    connections.getLast().unwrap(SqlSession.class).engine().steps().setRows(4);
     return connections.getLast();
   }
 
@@ -83,7 +83,7 @@ final class PlacedStore implements AutoCloseable {
     var reports = new AtomicInteger();
     Connection c = connect();
     c.unwrap(SqlSession.class)
-        .upkeep()
+        .engine()
         .steps()
         .onProgress(
             progress -> {

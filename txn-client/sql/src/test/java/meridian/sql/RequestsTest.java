@@ -110,7 +110,7 @@ class RequestsTest {
 
   @Test
   void aBulkLoadReadsOneRangeOfAnyKeysAndEachKeyIfOthersLieThere() throws SQLException {
-    c.unwrap(SqlSession.class).setBulkLoad(true);
+    c.unwrap(SqlSession.class).engine().setBulkLoad(true);
     costs("1 read, 1 commit", "insert into b select 1000 + 3 * x, 0 from system_range(1, 1500)");
     costs("2 read, 1 commit", "insert into b select 1001 + 3 * x, 0 from system_range(1, 50)");
     assertEquals(

@@ -79,7 +79,7 @@ class SchemaObjectsTest extends Cases {
   @Test
   void largeTablesAreIndexedAndAlteredInSteps() throws SQLException {
     createJobs();
-    c.unwrap(SqlSession.class).upkeep().steps().setRows(7);
+    c.unwrap(SqlSession.class).engine().steps().setRows(7);
     fails("23505", "id / 2", "create unique index half on app.job((id / 2))");
     fails("22012", "zero", "create index half on app.job((1 / (id - 50)))");
     run(

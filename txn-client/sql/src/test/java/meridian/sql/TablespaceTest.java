@@ -67,7 +67,7 @@ class TablespaceTest {
         c,
         "create table t(id text primary key, email text unique, n int) tablespace eu",
         "insert into t select 'secret' || x, 'secret' || x, x from system_range(1, 1100)");
-    c.unwrap(SqlSession.class).upkeep().steps().setRows(40);
+    c.unwrap(SqlSession.class).engine().steps().setRows(40);
     for (String change :
         List.of(
             "analyze t",

@@ -18,9 +18,9 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.syntax.Token;
 
 /// Advances sequences beyond the values in their columns, and runs `CHECK TABLE` on every table.
 final class RecoveredTablesCheck {
@@ -100,8 +100,8 @@ final class RecoveredTablesCheck {
         "SELECT %s(%s) FROM %s"
             .formatted(
                 sequence.step() > 0 ? "max" : "min",
-                Ddl.quoted(column.name()),
-                Ddl.quoted(table.name()));
+                Token.quoted(column.name()),
+                Token.quoted(table.name()));
     try (ResultSet result = sql.executeQuery(query)) {
       if (result.next()
           && result.getObject(1) instanceof Number used
@@ -118,7 +118,7 @@ final class RecoveredTablesCheck {
   }
 
   private void check(Statement sql, TableDefinition table) throws SQLException {
-    try (ResultSet result = sql.executeQuery("CHECK TABLE " + Ddl.quoted(table.name()))) {
+    try (ResultSet result = sql.executeQuery("CHECK TABLE " + Token.quoted(table.name()))) {
       while (result.next()) {
         String finding = result.getString(2);
         findings.add(

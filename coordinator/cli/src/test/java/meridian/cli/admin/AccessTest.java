@@ -489,7 +489,7 @@ class AccessTest {
           Connection clerk = DriverManager.getConnection(url, "clerk", "correct staple");
           Connection inTransaction = DriverManager.getConnection(url, "clerk", "correct staple")) {
         sql(owner, "insert into log(d) select x from system_range(1, 50)");
-        owner.unwrap(SqlSession.class).upkeep().steps().setRows(2);
+        owner.unwrap(SqlSession.class).engine().steps().setRows(2);
         for (String change :
             List.of(
                 "truncate log",

@@ -26,12 +26,12 @@ import meridian.model.ErrorReason;
 import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.routine.Report;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.SqlTree;
+import meridian.sql.syntax.Token;
 import org.h2.value.Value;
 
 /// The subprotocols of COPY FROM STDIN and COPY TO STDOUT.
@@ -50,9 +50,9 @@ record CopyProtocol(
       sql.refreshKnown();
     }
     String stored = sql.searchPath().relation(copy.table());
-    String table = "public." + Ddl.quoted(stored);
+    String table = "public." + Token.quoted(stored);
     List<String> names = copy.columns().isEmpty() ? storedColumns(stored) : copy.columns();
-    String list = names.stream().map(Ddl::quoted).collect(Collectors.joining(", "));
+    String list = names.stream().map(Token::quoted).collect(Collectors.joining(", "));
     List<Node> query = WrittenStatement.parse("select " + list + " from " + table).getFirst();
     if (!copy.isIn()) {
       return out(query, copy.options(), zone, isLast);
@@ -67,11 +67,11 @@ record CopyProtocol(
             transaction,
             canceller,
             settings.get(Setting.MERIDIAN_COPY).equals("pieces"));
-    sql.setBulkLoad(true);
+    sql.engine().setBulkLoad(true);
     try {
       return in(copy, planner.columns(query, List.of()), loader, zone);
     } finally {
-      sql.setBulkLoad(false);
+      sql.engine().setBulkLoad(false);
     }
   }
 

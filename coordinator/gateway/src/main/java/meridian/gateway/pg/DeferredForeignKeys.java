@@ -9,12 +9,12 @@ import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.SqlTree;
+import meridian.sql.syntax.Token;
 
 /// `ALTER TABLE ... DISABLE TRIGGER ALL`, with which tools load tables in any order. PostgreSQL
 /// then stops checking the table's foreign keys. Here they are only deferred, for this session: its
@@ -105,12 +105,12 @@ final class DeferredForeignKeys {
 
   private static String name(Catalog catalog, TableDefinition table) {
     QualifiedName name = catalog.qualified(table.name());
-    return Ddl.quoted(name.schema()) + "." + Ddl.quoted(name.name());
+    return Token.quoted(name.schema()) + "." + Token.quoted(name.name());
   }
 
   private static String columns(String qualifier, TableDefinition table, List<Integer> places) {
     return places.stream()
-        .map(place -> qualifier + Ddl.quoted(table.columnAt(place).name()))
+        .map(place -> qualifier + Token.quoted(table.columnAt(place).name()))
         .collect(Collectors.joining(", ", "(", ")"));
   }
 

@@ -105,9 +105,10 @@ final class PgConnection implements Runnable, SessionActivity.Control {
                 server.limits().retained(),
                 view,
                 activity::accept)) {
-      jdbc.unwrap(SqlSession.class).shareSequences(SharedSequences.of(lease.database()));
-      activity.countRoundTrips(jdbc.unwrap(SqlSession.class)::wideAreaRoundTrips);
-      jdbc.unwrap(SqlSession.class).setOpenedAs(settings.database());
+      SqlSession sql = jdbc.unwrap(SqlSession.class);
+      sql.engine().sequences().share(SharedSequences.of(lease.database()));
+      activity.countRoundTrips(sql::wideAreaRoundTrips);
+      sql.setOpenedAs(settings.database());
       channel.send(new BackendMessage.AuthenticationOk());
       channel.send(new BackendMessage.KeyData(key));
       var protocol = new QueryProtocol(channel, session, settings, canceller, activity);

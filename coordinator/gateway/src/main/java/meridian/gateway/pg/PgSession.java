@@ -78,7 +78,7 @@ final class PgSession implements AutoCloseable {
     this.settings = settings;
     this.channel = channel;
     this.canceller = canceller;
-    sql.upkeep()
+    sql.engine()
         .steps()
         .onProgress(
             _ -> {
@@ -124,7 +124,7 @@ final class PgSession implements AutoCloseable {
 
   /// Runs one statement or message, including the sending of its result. That can fail after the
   /// engine has finished, so effects that outlast a rollback are settled here.
-  void cancellable(StatementCanceller.Action action) throws SQLException {
+  void cancellable(SqlSession.Action action) throws SQLException {
     applySettings();
     try (AdvisoryLocks.Scope locks = sql.advisoryLocks().scope()) {
       runWithTimeout(action);
@@ -142,7 +142,7 @@ final class PgSession implements AutoCloseable {
     advancedPortals.add(portal);
   }
 
-  private void runWithTimeout(StatementCanceller.Action action) throws SQLException {
+  private void runWithTimeout(SqlSession.Action action) throws SQLException {
     ScopedValue.where(TextCast.SETTINGS, settings)
         .where(
             ActivityFunctions.CURRENT,
@@ -268,7 +268,7 @@ final class PgSession implements AutoCloseable {
     };
   }
 
-  private static Result done(String tag, StatementCanceller.Action action) throws SQLException {
+  private static Result done(String tag, SqlSession.Action action) throws SQLException {
     action.run();
     return Result.of(tag);
   }
@@ -291,29 +291,31 @@ final class PgSession implements AutoCloseable {
       transaction.forbidReplay(); // a replay would resolve names differently
       conventions = settings.get(Setting.MERIDIAN_CONVENTIONS);
       boolean isPostgres = conventions.equals("postgres");
-      sql.setLetterCase(
-          isPostgres ? SearchPath.LetterCase.REQUIRED : SearchPath.LetterCase.PREFERRED);
+      sql.engine()
+          .setLetterCase(
+              isPostgres ? SearchPath.LetterCase.REQUIRED : SearchPath.LetterCase.PREFERRED);
       sql.locking().setRestartsAtCommit(isPostgres);
     }
     if (!searchPath.equals(settings.get(Setting.SEARCH_PATH))) {
       transaction.forbidReplay(); // a replay would resolve names differently
       searchPath = settings.get(Setting.SEARCH_PATH);
-      sql.setSearchPath(settings.searchPath());
+      sql.engine().setSearchPath(settings.searchPath());
     }
     if (!zoneName.equals(settings.get(Setting.TIMEZONE))) {
       transaction.forbidReplay(); // a replay would use the new zone
       ZoneId wanted = TimeZones.parse(settings.get(Setting.TIMEZONE));
-      sql.setTimeZone(
-          wanted.getRules().isFixedOffset()
-              ? TimeZoneProvider.ofId(wanted.getId())
-              : new SessionZone(wanted));
+      sql.engine()
+          .setTimeZone(
+              wanted.getRules().isFixedOffset()
+                  ? TimeZoneProvider.ofId(wanted.getId())
+                  : new SessionZone(wanted));
       zone = wanted;
       zoneName = settings.get(Setting.TIMEZONE);
     }
     if (!style.equals(settings.textStyle(zone))) {
       style = settings.textStyle(zone);
       transaction.forbidReplay(); // a replay would format casts differently
-      sql.invalidatePlans();
+      sql.engine().invalidatePlans();
     }
     if (!home.equals(settings.get(Setting.MERIDIAN_HOME))) {
       transaction.forbidReplay(); // a replay would use the new home

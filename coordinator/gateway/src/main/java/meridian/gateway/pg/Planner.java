@@ -69,8 +69,8 @@ final class Planner implements AutoCloseable {
     this.warnings = warnings;
     this.whenAccepted = whenAccepted;
     sql.onExecution(whenAccepted);
-    sql.usePostgresDefaults(TextCast.class);
-    sql.setSessionFacts(session.facts());
+    sql.engine().usePostgresDefaults(TextCast.class);
+    sql.engine().setSessionFacts(session.facts());
   }
 
   /// Returns the type OIDs that can be inferred, by parameter number.
@@ -236,7 +236,7 @@ final class Planner implements AutoCloseable {
             : script(statement);
     ParameterBinding.Execution execution =
         decoded -> {
-          facts.ifPresent(sql::setSessionFacts);
+          facts.ifPresent(sql.engine()::setSessionFacts);
           return located(
               statement,
               () -> execute(statement, prepare(script.orElseThrow()), decoded.subList(0, count)));
@@ -285,7 +285,7 @@ final class Planner implements AutoCloseable {
     try {
       hasRows = prepared.execute();
     } finally {
-      sql.takeWarnings().forEach(warnings);
+      sql.engine().takeWarnings().forEach(warnings);
     }
     if (hasRows) {
       ResultSet rows = prepared.getResultSet();

@@ -26,10 +26,6 @@ final class StatementCanceller {
 
   private Duration timeout = Duration.ZERO;
 
-  interface Action {
-    void run() throws SQLException;
-  }
-
   StatementCanceller(HeapWatchdog heap) {
     this.heap = heap;
   }
@@ -37,7 +33,7 @@ final class StatementCanceller {
   /// Runs a statement so that it can be cancelled.
   ///
   /// @param limit the statement timeout; zero for none
-  void run(SqlSession session, Duration limit, Action action) throws SQLException {
+  void run(SqlSession session, Duration limit, SqlSession.Action action) throws SQLException {
     timeout = limit;
     session.setDefaultTimeout(limit.isZero() ? UNLIMITED : limit);
     boolean isAutocommit = !session.isInTransaction();
@@ -60,7 +56,7 @@ final class StatementCanceller {
       throw explained;
     } finally {
       if (isCancelled()) {
-        session.clearCancellation();
+        session.engine().clearCancellation();
       }
       running = Optional.empty();
       target = Optional.empty();
@@ -152,7 +148,7 @@ final class StatementCanceller {
       if (statement.isPresent()) {
         statement.get().cancel();
       } else {
-        session.cancel(); // planning can be slow too: H2 evaluates constants
+        session.engine().cancel(); // planning can be slow too: H2 evaluates constants
       }
     } catch (SQLException closed) {
       // The statement has already ended.

@@ -17,18 +17,8 @@ import org.h2.value.ValueArray;
 import org.h2.value.ValueNull;
 
 /// Finds the types of parameters and result columns without running a statement.
-final class StatementDescriber {
+record StatementDescriber(SqlSession sql, Planner planner, StatementRegistry names) {
   private static final int UNKNOWN_OID = 705;
-
-  private final SqlSession sql;
-  private final Planner planner;
-  private final StatementRegistry names;
-
-  StatementDescriber(SqlSession sql, Planner planner, StatementRegistry names) {
-    this.sql = sql;
-    this.planner = planner;
-    this.names = names;
-  }
 
   /// Completes the types that the client has given. A type that cannot be inferred is text.
   void inferTypes(PgPreparedStatement statement, List<Integer> given) throws SQLException {

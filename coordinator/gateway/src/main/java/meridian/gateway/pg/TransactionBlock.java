@@ -370,7 +370,7 @@ final class TransactionBlock {
     throw new SQLException("savepoint \"" + name + "\" does not exist", "3B001");
   }
 
-  private void journaled(StatementCanceller.Action action) throws SQLException {
+  private void journaled(SqlSession.Action action) throws SQLException {
     open()
         .run(
             () -> {

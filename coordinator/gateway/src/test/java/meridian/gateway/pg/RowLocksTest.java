@@ -514,7 +514,7 @@ class RowLocksTest {
         "insert into built select k, k from t");
     var script = new ArrayDeque<>(List.of("begin; delete from built where k = 3", "commit"));
     try (Connection builder = DriverManager.getConnection("jdbc:" + server.uri())) {
-      var steps = builder.unwrap(SqlSession.class).upkeep().steps();
+      var steps = builder.unwrap(SqlSession.class).engine().steps();
       steps.setRows(2);
       steps.onProgress(
           progress -> {

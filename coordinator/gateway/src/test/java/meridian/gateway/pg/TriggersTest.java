@@ -181,7 +181,7 @@ class TriggersTest {
         "insert into item select i, 0 from generate_series(1, 40) g(i)",
         trigger("before update", "tally"),
         "set meridian.large_changes = pieces");
-    driver.unwrap(SqlSession.class).upkeep().steps().setRows(3);
+    driver.unwrap(SqlSession.class).engine().steps().setRows(3);
     Local.each(driver, "update item set n = n + 1");
     assertEquals("40", firings());
     // A later piece would find the row again.

@@ -142,14 +142,14 @@ final class SqlStore implements Store {
   /// Runs a change in very small pieces, which only Meridian's own driver offers.
   void executeInPieces(String sql) throws SQLException {
     SqlSession own = connection.orElseThrow().unwrap(SqlSession.class);
-    int usual = own.upkeep().steps().rows();
-    own.upkeep().steps().setRows(PIECE_ROWS);
+    int usual = own.engine().steps().rows();
+    own.engine().steps().setRows(PIECE_ROWS);
     own.locking().allowPieces(true);
     try {
       execute(sql);
     } finally {
       own.locking().allowPieces(false);
-      own.upkeep().steps().setRows(usual);
+      own.engine().steps().setRows(usual);
     }
   }
 

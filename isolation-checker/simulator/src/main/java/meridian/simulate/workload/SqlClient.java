@@ -69,7 +69,7 @@ final class SqlClient {
     try {
       if (connection.isEmpty()) {
         connection = Optional.of(MeridianDriver.connect(Meridian.over(thread, Options.defaults())));
-        connection.get().unwrap(SqlSession.class).upkeep().steps().setRows(STEP_ROWS);
+        connection.get().unwrap(SqlSession.class).engine().steps().setRows(STEP_ROWS);
       }
       script.run(this);
       return End.COMMITTED;
@@ -87,7 +87,7 @@ final class SqlClient {
     connection
         .orElseThrow()
         .unwrap(SqlSession.class)
-        .upkeep()
+        .engine()
         .steps()
         .onProgress(_ -> listener.run());
   }

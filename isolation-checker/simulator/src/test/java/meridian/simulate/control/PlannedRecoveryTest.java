@@ -37,6 +37,7 @@ import meridian.shard.Tuning;
 import meridian.simulate.kernel.Trace;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.DatabaseId;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -293,7 +294,7 @@ class PlannedRecoveryTest {
                   db ->
                       db.transact(
                           tx -> {
-                            return CatalogFence.raiseIfEmpty(db, tx);
+                            return CatalogFence.raiseIfEmpty(db, tx, DatabaseId.DEFAULT);
                           }));
           assertTrue(isRaised);
           operator.restart(List.of(ControlCluster.COORDINATOR));

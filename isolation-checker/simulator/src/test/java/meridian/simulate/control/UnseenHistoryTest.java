@@ -39,6 +39,7 @@ import meridian.shard.Tuning;
 import meridian.simulate.kernel.Trace;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.DatabaseId;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -393,7 +394,7 @@ class UnseenHistoryTest {
             db -> {
               db.transact(
                   tx -> {
-                    assertTrue(CatalogFence.raiseIfEmpty(db, tx));
+                    assertTrue(CatalogFence.raiseIfEmpty(db, tx, DatabaseId.DEFAULT));
                   });
               return new Seen(db.epoch(), db.read(ReadOptions.STRICT, Catalog::read));
             });

@@ -259,7 +259,12 @@ final class SqlRegions {
       if (connection.isEmpty()) {
         Database database = Meridian.over(thread, Options.defaults());
         connection = Optional.of(MeridianDriver.connect(database));
-        connection.get().unwrap(SqlSession.class).shareSequences(SharedSequences.of(database));
+        connection
+            .get()
+            .unwrap(SqlSession.class)
+            .engine()
+            .sequences()
+            .share(SharedSequences.of(database));
       }
       return connection.get();
     }

@@ -21,7 +21,7 @@ public record ImportScope(Key prefix) {
 
   private static final List<KeyRange> UNRESERVED =
       ReservedKeys.outside(KeyRange.ALL).stream()
-          .flatMap(range -> without(range, SqlKeyLayout.reserved()))
+          .flatMap(range -> without(range, SqlKeyLayout.NUMBERED))
           .flatMap(range -> without(range, KeyRange.prefix(STATES)))
           .toList();
 

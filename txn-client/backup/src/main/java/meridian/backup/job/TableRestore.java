@@ -31,7 +31,6 @@ import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.RestoredTable;
@@ -42,6 +41,7 @@ import meridian.sql.catalog.TableKeys;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.h2.RowDecoder;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// Restores one SQL table into a running cluster. It reserves a new table number, copies the keys
 /// under it, and then adds the definition, so the table appears whole or not at all.
@@ -135,7 +135,7 @@ public final class TableRestore {
             epoch.confirm(); // A later recovery invalidates the reads of this transaction.
           });
       if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
-        add("its replicas", "ALTER TABLE %s SET (replicated = true)".formatted(Ddl.quoted(name)));
+        add("its replicas", "ALTER TABLE %s SET (replicated = true)".formatted(Token.quoted(name)));
       }
       if (!isCopy) {
         triggers.forEach(sql -> add("a trigger", sql));

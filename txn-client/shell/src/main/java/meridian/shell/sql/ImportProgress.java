@@ -117,8 +117,11 @@ final class ImportProgress {
           .isInterrupted()) { // the client notices an interrupt only when it has to wait
         throw new SQLException("cancelled", "57014");
       }
-      session.setBulkLoad(
-          attempt == 1); // retries leave bulk mode, so that they conflict with fewer transactions
+      session
+          .engine()
+          .setBulkLoad(
+              attempt
+                  == 1); // retries leave bulk mode, so that they conflict with fewer transactions
       try {
         storedProgress = attempt(work);
         return;
@@ -129,7 +132,7 @@ final class ImportProgress {
         }
         LockSupport.parkNanos(attempt * PAUSE_NANOS); // let a lagging replica catch up
       } finally {
-        session.setBulkLoad(false);
+        session.engine().setBulkLoad(false);
       }
     }
   }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Token;
 
@@ -58,7 +57,7 @@ final class MaskedStatement {
   }
 
   private static String requoted(String name) {
-    return Ddl.quoted(name.substring(1, Math.max(1, name.length() - 1)).replace("``", "`"));
+    return Token.quoted(name.substring(1, Math.max(1, name.length() - 1)).replace("``", "`"));
   }
 
   String text() {
@@ -67,7 +66,7 @@ final class MaskedStatement {
 
   /// Registers a quoted name, and returns its placeholder.
   String name(String name) {
-    return hide('"', Ddl.quoted(name));
+    return hide('"', Token.quoted(name));
   }
 
   /// Registers a string literal, and returns its placeholder.

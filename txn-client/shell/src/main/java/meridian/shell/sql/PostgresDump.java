@@ -10,10 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.SqlSession;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.syntax.Token;
 
 /// Translates the plain-text output of `pg_dump`, and other scripts for PostgreSQL.
 final class PostgresDump implements DumpDialect {
@@ -262,7 +262,7 @@ final class PostgresDump implements DumpDialect {
     return TranslatedStatement.run(
         "ALTER SEQUENCE %s RESTART WITH %d"
             .formatted(
-                Ddl.quoted(sequence.name()),
+                Token.quoted(sequence.name()),
                 new BigInteger(setval.group(2)).add(BigInteger.valueOf(step))));
   }
 }

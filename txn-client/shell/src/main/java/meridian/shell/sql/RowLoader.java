@@ -56,12 +56,12 @@ final class RowLoader {
       return;
     }
     SqlSession session = connection.unwrap(SqlSession.class);
-    session.setBulkLoad(true);
+    session.engine().setBulkLoad(true);
     try (var insert = new BulkInsert(connection, table.name(), columns)) {
       insert(insert, pending, failures);
-      session.upkeep().steps().advance("loading " + table.name(), loaded);
+      session.engine().steps().advance("loading " + table.name(), loaded);
     } finally {
-      session.setBulkLoad(false);
+      session.engine().setBulkLoad(false);
       pending.clear();
       rows = 0;
       chars = 0;

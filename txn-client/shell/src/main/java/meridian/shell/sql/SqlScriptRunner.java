@@ -176,6 +176,7 @@ final class SqlScriptRunner {
       throws SQLException {
     shell
         .session()
+        .engine()
         .setSearchPath(List.of()); // a dump's names are translated for the default schema
     Optional<LiteralInsert> insert = LiteralInsert.of(from, statement, this::table);
     if (insert.isPresent()) {

@@ -77,7 +77,7 @@ final class SqlShell implements AutoCloseable {
     this.err = err;
     this.isTiming = isForPeople;
     this.progress = new ProgressLine(err, isForPeople, System::nanoTime);
-    session.upkeep().steps().onProgress(progress::report);
+    session.engine().steps().onProgress(progress::report);
   }
 
   // --- scripts ---

@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Token;
 
 /// Translates the output of sqlite3's `.dump`.
 ///
@@ -323,8 +323,8 @@ final class SqliteDump implements DumpDialect {
       if (catalog.named(one.getKey()).isEmpty()) {
         continue; // the table's CREATE TABLE has failed
       }
-      String table = Ddl.quoted(one.getKey());
-      String column = Ddl.quoted(one.getValue());
+      String table = Token.quoted(one.getKey());
+      String column = Token.quoted(one.getValue());
       try (Statement query = connection.createStatement();
           ResultSet rows = query.executeQuery("SELECT MAX(%s) FROM %s".formatted(column, table))) {
         long last =

@@ -23,7 +23,7 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Token;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -112,7 +112,7 @@ class DumpPropertyTest {
       first.run(".output " + file + "\n.dump\n.output");
       // With such small steps the tables count as large, so their indexes and foreign keys are
       // added in steps.
-      second.shell().session().upkeep().steps().setRows(5);
+      second.shell().session().engine().steps().setRows(5);
       second.run(".read " + file + "\n.check");
       for (String name : relations) {
         assertEquals(rows(first, name), rows(second, name), name);
@@ -135,23 +135,23 @@ class DumpPropertyTest {
       s.execute("create view early as select 1 as id");
       s.execute("create sequence numbers start with 5 increment by -2 minvalue -99 maxvalue 9");
       for (int i = 0; i < 3; i++) {
-        String table = Ddl.quoted(pick(random, NAMES) + i);
+        String table = Token.quoted(pick(random, NAMES) + i);
         relations.add(table);
         var types = new ArrayList<Type>();
         var columns = new StringBuilder();
         for (String name : NAMES.subList(0, random.nextInt(2, NAMES.size() + 1))) {
           types.add(pick(random, TYPES));
-          columns.append(", ").append(Ddl.quoted(name)).append(' ').append(types.getLast().sql());
+          columns.append(", ").append(Token.quoted(name)).append(' ').append(types.getLast().sql());
         }
         s.execute(
             "create table %s(id int not null %s, parent int, note text default %s%s)"
                 .formatted(
                     table,
                     pick(random, List.of("primary key", "unique", "unique nulls not distinct")),
-                    Ddl.literal(text(random)),
+                    Token.literal(text(random)),
                     columns));
         insert(c, table, types, random);
-        s.execute("comment on table " + table + " is " + Ddl.literal(text(random)));
+        s.execute("comment on table " + table + " is " + Token.literal(text(random)));
         if (types.getFirst().isOrdered()) {
           s.execute("create index i%d on %s(a desc, parent)".formatted(i, table));
         }
@@ -164,7 +164,7 @@ class DumpPropertyTest {
       }
       s.execute(
           "create view late as select id, %s as s from %s"
-              .formatted(Ddl.literal("\"main\"." + text(random)), relations.getFirst()));
+              .formatted(Token.literal("\"main\"." + text(random)), relations.getFirst()));
       s.execute("create or replace view early as select id from late");
       s.execute("create force view broken as select id from missing");
     }

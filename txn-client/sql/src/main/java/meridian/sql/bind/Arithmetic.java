@@ -13,7 +13,7 @@ import meridian.sql.types.NumberRange;
 import meridian.sql.types.Type;
 
 /// Arithmetic and functions on numbers.
-final class Arithmetic {
+record Arithmetic(Binder binder) {
   /// The least number of decimal places in a quotient.
   private static final int QUOTIENT_SCALE = 20;
 
@@ -21,12 +21,6 @@ final class Arithmetic {
 
   /// Enough decimal places for quotients and floats, and enough digits for any realistic amount.
   private static final Type WIDE = Type.numeric(140, 60);
-
-  private final Binder binder;
-
-  Arithmetic(Binder binder) {
-    this.binder = binder;
-  }
 
   Typed apply(String operator, Typed first, Typed second) {
     Typed left = number(first, second.kind().isNumber() ? second.type() : Type.NUMERIC);

@@ -19,7 +19,7 @@ import meridian.sql.types.Type;
 
 /// Resolves a function call: by a rule of its own, by the table of signatures, or as one of the
 /// [H2Functions].
-final class Calls {
+record Calls(Binder binder) {
   private static final Set<String> VOLATILE =
       Token.words("random rand random_uuid gen_random_uuid uuid secure_rand clock_timestamp");
 
@@ -31,12 +31,6 @@ final class Calls {
 
   /// The functions that a definition stores together with a guard.
   private static final Set<String> GUARDED = Token.words("nullif concat_ws left right");
-
-  private final Binder binder;
-
-  Calls(Binder binder) {
-    this.binder = binder;
-  }
 
   /// Maps synonyms to one name. JSON and JSONB are one type, so their functions are the same.
   static String canonical(String name) {

@@ -16,17 +16,11 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// Explicit conversions.
-final class Casts {
+record Casts(Binder binder) {
   /// PostgreSQL's types that no value can have.
   private static final Set<String> MISSING_TYPES =
       Token.words(
           "macaddr xml point polygon varbit hstore citext int4range int8range numrange daterange tsrange tstzrange");
-
-  private final Binder binder;
-
-  Casts(Binder binder) {
-    this.binder = binder;
-  }
 
   Type resolve(TypeName written) {
     TypeName name = binder.domains.base(written);

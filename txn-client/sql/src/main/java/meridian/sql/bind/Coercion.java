@@ -16,20 +16,14 @@ import meridian.sql.types.Type;
 
 /// The implicit conversions: of untyped literals and parameters, to a common type, and in
 /// assignments.
-final class Coercion {
+record Coercion(Binder binder) {
   /// Text that is parsed as JSON. Through JDBC any other text becomes a JSON string.
   private static final Pattern JSON_TEXT =
       Pattern.compile(
           "(?s)\\s*([{\\[\"].*|true|false|null|-?(0|[1-9]\\d*)(\\.\\d+)?([eE][+-]?\\d+)?)\\s*");
 
-  private final Binder binder;
-
   /// Values and their common type.
   record Unified(Type type, List<Typed> values) {}
-
-  Coercion(Binder binder) {
-    this.binder = binder;
-  }
 
   /// Converts a value, except where H2 does so correctly by itself. A cast would hide a column's
   /// index.

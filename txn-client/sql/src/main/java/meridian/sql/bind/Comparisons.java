@@ -14,18 +14,12 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// Comparisons and other predicates, and the keys by which values are compared and sorted.
-final class Comparisons {
+record Comparisons(Binder binder) {
   static final Set<String> OPERATORS =
       Set.of("=", "<>", "<", "<=", ">", ">=", "IS DISTINCT FROM", "IS NOT DISTINCT FROM");
 
   /// Keeps H2 from converting a constant while it prepares a statement.
   static final String NOT_FOLDED = "CASE WHEN CURRENT_DATE IS NOT NULL THEN # END";
-
-  private final Binder binder;
-
-  Comparisons(Binder binder) {
-    this.binder = binder;
-  }
 
   static Typed not(Typed condition) {
     return Typed.of(Type.BOOL, "(NOT #)", condition);

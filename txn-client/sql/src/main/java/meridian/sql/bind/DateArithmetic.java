@@ -9,16 +9,10 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// Arithmetic on dates, times and intervals.
-final class DateArithmetic {
+record DateArithmetic(Binder binder) {
   /// The type of a difference of dates: an integer that a cast to an interval reads as days.
   static final Type DAY_COUNT =
       new Type(Kind.INT4, Kind.INT4, Type.INT4.precision(), 0, "INT", List.of());
-
-  private final Binder binder;
-
-  DateArithmetic(Binder binder) {
-    this.binder = binder;
-  }
 
   static boolean applies(Typed operand) {
     return isPoint(operand) || operand.kind() == Kind.INTERVAL;

@@ -16,7 +16,7 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// The functions on dates and times that need more than a signature.
-final class DateCalls {
+record DateCalls(Binder binder, String name, List<Typed> arguments) {
   /// The fields that include the seconds and their fraction, with their units per second.
   private static final Map<String, Integer> SECONDS =
       Map.of("SECOND", 1, "S", 1, "MILLISECOND", 1_000, "MS", 1_000, "MICROSECOND", 1_000_000);
@@ -33,16 +33,6 @@ final class DateCalls {
   private static final Pattern DIGITS = Pattern.compile("(?i)\"[^\"]*\"|HH24|HH12|FF\\d|(\\d+)");
 
   private static final Pattern FRACTION = Pattern.compile("(?i)FF([1-5])");
-
-  private final Binder binder;
-  private final String name;
-  private final List<Typed> arguments;
-
-  DateCalls(Binder binder, String name, List<Typed> arguments) {
-    this.binder = binder;
-    this.name = name;
-    this.arguments = arguments;
-  }
 
   Optional<Typed> bind() {
     Typed last = arguments.getLast();

@@ -11,13 +11,7 @@ import meridian.sql.types.Type;
 
 /// Operations on enums. H2 holds a value as its label, so equality needs nothing, and ordering
 /// looks up the label's position.
-final class Enums {
-  private final Binder binder;
-
-  Enums(Binder binder) {
-    this.binder = binder;
-  }
-
+record Enums(Binder binder) {
   /// Converts a text to an enum, or an array of texts to an array of enums.
   Typed checked(Typed value, Type type) {
     if (value.type().equals(type)) {

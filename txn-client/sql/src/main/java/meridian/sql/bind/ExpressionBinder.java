@@ -18,14 +18,8 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// Binds expressions: resolves their names, and passes their operands to the rules for their types.
-final class ExpressionBinder {
-
+record ExpressionBinder(Binder binder) {
   private static final Pattern LONG_EXPONENT = Pattern.compile("[\\d.]++[eE][+-]?\\d{6,}");
-  private final Binder binder;
-
-  ExpressionBinder(Binder binder) {
-    this.binder = binder;
-  }
 
   Typed bind(Expr expression, Scope scope) {
     return bind(expression, scope, false);

@@ -26,9 +26,7 @@ import meridian.sql.syntax.Token;
 import meridian.sql.types.Type;
 
 /// Binds FROM clauses.
-final class FromBinder {
-  private final Binder binder;
-
+record FromBinder(Binder binder) {
   /// A bound item, and the names that it makes visible.
   record Item(Relation relation, List<Range> ranges, boolean isJoin) {
     Sql operand() {
@@ -41,10 +39,6 @@ final class FromBinder {
       List<Range> mapped = ranges.stream().map(range -> range.map(change)).toList();
       return new Item(table.get().with(fields), mapped, false);
     }
-  }
-
-  FromBinder(Binder binder) {
-    this.binder = binder;
   }
 
   /// Binds a list of one or more items as their cross join.

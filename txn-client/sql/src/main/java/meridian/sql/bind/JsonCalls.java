@@ -14,13 +14,7 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// The functions that build JSON, and JSON subscripts.
-final class JsonCalls {
-  private final Binder binder;
-
-  JsonCalls(Binder binder) {
-    this.binder = binder;
-  }
-
+record JsonCalls(Binder binder) {
   Optional<Typed> call(String name, List<Typed> arguments) {
     return Optional.ofNullable(
         switch (name) {

@@ -14,13 +14,7 @@ import meridian.sql.types.Signatures;
 import meridian.sql.types.Type;
 
 /// Resolves an operator by the types of its operands.
-final class Operators {
-  private final Binder binder;
-
-  Operators(Binder binder) {
-    this.binder = binder;
-  }
-
+record Operators(Binder binder) {
   Typed prefix(String operator, Typed operand) {
     return switch (operator) {
       case "NOT" -> Comparisons.not(binder.coercion.implicit(operand, Type.BOOL));

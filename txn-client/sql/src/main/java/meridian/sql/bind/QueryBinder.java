@@ -17,13 +17,7 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// Binds queries: set operations, VALUES and limits. [SelectBinder] binds each SELECT.
-final class QueryBinder {
-  private final Binder binder;
-
-  QueryBinder(Binder binder) {
-    this.binder = binder;
-  }
-
+record QueryBinder(Binder binder) {
   /// Binds a query whose untyped columns may still get a type from its context.
   BoundQuery bind(Query query, Scope scope) {
     BoundQuery bound =

@@ -14,14 +14,8 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// The functions that read the session, the clock or a sequence.
-final class SessionCalls {
+record SessionCalls(Binder binder) {
   private static final Type NAME = Type.of(Kind.NAME);
-
-  private final Binder binder;
-
-  SessionCalls(Binder binder) {
-    this.binder = binder;
-  }
 
   Typed keyword(String name, String precision) {
     if (name.equals("rownum")) {

@@ -13,7 +13,7 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// The signatures of the set-returning functions.
-final class SetCalls {
+record SetCalls(Binder binder) {
   static final Set<String> NAMES =
       Token.words(
           """
@@ -21,12 +21,6 @@ final class SetCalls {
       regexp_matches json_array_elements json_array_elements_text json_each json_each_text json_object_keys pg_options_to_table
           pg_partition_ancestors
       """);
-
-  private final Binder binder;
-
-  SetCalls(Binder binder) {
-    this.binder = binder;
-  }
 
   /// The calls in one select list. They run side by side, as one table.
   final class InSelectList {

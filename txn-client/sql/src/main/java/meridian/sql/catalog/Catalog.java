@@ -216,10 +216,6 @@ public record Catalog(
   }
 
   /// Decodes the rows of [SqlKeyLayout#definitions].
-  public static Catalog decode(Map<Key, Value> rows) {
-    return decodeOf(DatabaseId.DEFAULT, rows);
-  }
-
   public static Catalog decodeOf(DatabaseId database, Map<Key, Value> rows) {
     return DistinctNames.of(asStored(database, rows));
   }
@@ -248,11 +244,6 @@ public record Catalog(
       }
     }
     return new Catalog(counts[0], counts[1], definitions);
-  }
-
-  /// The version of the default database's definitions.
-  public static long version(ReadTransaction tx) {
-    return DatabaseId.DEFAULT.version(tx);
   }
 
   static long version(Value stored) {

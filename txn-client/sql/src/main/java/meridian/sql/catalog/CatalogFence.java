@@ -109,10 +109,6 @@ public final class CatalogFence {
   /// Raises the fence before the first schema change of a recovered store, and returns whether it
   /// has done so. A recovery cannot tell a store that has lost all its SQL keys from one that never
   /// had any.
-  public static boolean raiseIfEmpty(Database kv, Transaction tx) {
-    return raiseIfEmpty(kv, tx, DatabaseId.DEFAULT);
-  }
-
   public static boolean raiseIfEmpty(Database kv, Transaction tx, DatabaseId database) {
     ClusterEpoch epoch = database.version(tx) == 0 ? kv.epoch() : ClusterEpoch.UNKNOWN;
     if (epoch.number() > 0) {

@@ -1,24 +1,18 @@
 package meridian.sql.catalog;
 
+import static meridian.sql.syntax.Token.literal;
+import static meridian.sql.syntax.Token.quoted;
+
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.syntax.Token;
 
 /// Generates the DDL statements that recreate definitions in H2.
 public final class Ddl {
   private Ddl() {}
-
-  /// Quotes an identifier, which may contain any characters.
-  public static String quoted(String name) {
-    return '"' + name.replace("\"", "\"\"") + '"';
-  }
-
-  /// Returns a SQL string literal.
-  public static String literal(String text) {
-    return "'" + text.replace("'", "''") + "'";
-  }
 
   /// Returns the CREATE SEQUENCE statement.
   public static String create(Definition.Sequence sequence) {
@@ -93,6 +87,6 @@ public final class Ddl {
   }
 
   static String names(List<String> names) {
-    return names.stream().map(Ddl::quoted).collect(Collectors.joining(", "));
+    return names.stream().map(Token::quoted).collect(Collectors.joining(", "));
   }
 }

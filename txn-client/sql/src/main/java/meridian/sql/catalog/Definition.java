@@ -14,6 +14,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.RegionId;
 import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.Token;
 import meridian.sql.syntax.TriggerSource;
 import meridian.txn.PlacementRequest;
 
@@ -224,7 +225,7 @@ public sealed interface Definition {
           .results()
           .anyMatch(
               call ->
-                  Ddl.literal(name())
+                  Token.literal(name())
                       .equals(call.group(1) == null ? call.group(2) : unescaped(call.group(2))));
     }
 

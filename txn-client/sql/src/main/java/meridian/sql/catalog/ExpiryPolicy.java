@@ -3,6 +3,7 @@ package meridian.sql.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.sql.syntax.Token;
 
 /// Declares that the rows of a table expire at the time in one column. Clients delete them with
 /// ordinary statements, so that indexes and foreign keys do not break (rule X11).
@@ -46,7 +47,7 @@ public record ExpiryPolicy(TableDefinition table, String constraint, ColumnDefin
   }
 
   private static String expression(ColumnDefinition column) {
-    return "%1$s IS NOT DISTINCT FROM %1$s".formatted(Ddl.quoted(column.name()));
+    return "%1$s IS NOT DISTINCT FROM %1$s".formatted(Token.quoted(column.name()));
   }
 
   /// Whether a column is a TIMESTAMP WITH TIME ZONE, as an expiry column must be. Without a time

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
+import meridian.sql.syntax.Token;
 
 /// Fits a table of an earlier catalog into the current one. Rows and index entries do not contain
 /// their table's number, so they can be copied unchanged.
@@ -270,10 +271,10 @@ public final class RestoredTable {
         statements.add(
             "ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s) ON DELETE %s ON UPDATE %s"
                 .formatted(
-                    Ddl.quoted(name),
-                    Ddl.quoted(names.apply(key.name())),
+                    Token.quoted(name),
+                    Token.quoted(names.apply(key.name())),
                     columns(table, key.places()),
-                    Ddl.quoted(parent.name()),
+                    Token.quoted(parent.name()),
                     columns(parent, key.parentPlaces()),
                     key.onDelete().name().replace('_', ' '),
                     key.onUpdate().name().replace('_', ' ') + key.timing().clause()));

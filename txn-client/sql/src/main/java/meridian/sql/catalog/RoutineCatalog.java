@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Token;
 
 /// Answers questions about the functions and triggers of a catalog.
 public record RoutineCatalog(Catalog catalog) {
@@ -139,7 +140,7 @@ public record RoutineCatalog(Catalog catalog) {
             .formatted(
                 name,
                 String.join(", ", function.source().types()),
-                Ddl.literal(function.comment()));
+                Token.literal(function.comment()));
     return function.comment().isEmpty() ? List.of(create) : List.of(create, comment);
   }
 

@@ -3,6 +3,7 @@ package meridian.sql.catalog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import meridian.sql.syntax.Token;
 
 /// A condition that the stored rows of a table must satisfy before a schema change can take effect.
 public sealed interface SchemaChangeRequirement {
@@ -100,7 +101,7 @@ public sealed interface SchemaChangeRequirement {
   private static List<SchemaChangeRequirement> between(
       TableDefinition table, ColumnDefinition old, ColumnDefinition wanted) {
     var all = new ArrayList<SchemaChangeRequirement>();
-    String name = Ddl.quoted(old.name());
+    String name = Token.quoted(old.name());
     String ofColumn = " of column " + wanted.name();
     switch (ColumnTypeChange.of(old.type(), wanted.type())) {
       case ColumnTypeChange.Widening() -> {}
@@ -120,7 +121,7 @@ public sealed interface SchemaChangeRequirement {
       TableDefinition table, String expression, String subject, String state) {
     List<Integer> places =
         table.columns().stream()
-            .filter(column -> expression.contains(Ddl.quoted(column.name())))
+            .filter(column -> expression.contains(Token.quoted(column.name())))
             .sorted(Comparator.comparing(ColumnDefinition::name))
             .map(ColumnDefinition::place)
             .toList();

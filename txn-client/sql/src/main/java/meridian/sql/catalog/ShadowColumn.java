@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.syntax.Token;
 
 /// Changes the type of a column whose values must be re-encoded. The change adds a temporary
 /// generated column of the new type, called the guard. Once every row has a value for the guard,
@@ -45,7 +46,7 @@ final class ShadowColumn {
   }
 
   private static boolean isInExpression(TableDefinition table, ColumnDefinition column) {
-    String name = Ddl.quoted(column.name());
+    String name = Token.quoted(column.name());
     return table.constraints().stream()
             .anyMatch(
                 one ->
@@ -82,7 +83,7 @@ final class ShadowColumn {
             table.placesUsed(),
             change.type(),
             true,
-            new Filling.Generated(Ddl.quoted(table.columnAt(change.place()).name())),
+            new Filling.Generated(Token.quoted(table.columnAt(change.place()).name())),
             Optional.empty(),
             comment(change, zone),
             Optional.empty(),

@@ -76,11 +76,6 @@ public final class SqlKeyLayout {
     return NUMBERED.contains(key);
   }
 
-  /// Returns the range of the keys that are reserved for SQL.
-  public static KeyRange reserved() {
-    return NUMBERED;
-  }
-
   /// Returns the prefix of a table's stamp, rows and index entries.
   public static byte[] table(long number) {
     return of(number).toBytes();
@@ -195,10 +190,6 @@ public final class SqlKeyLayout {
   }
 
   /// Returns the key of a note: private state that a tool stores outside the tables.
-  public static Key note(String name) {
-    return note(DatabaseId.DEFAULT, name);
-  }
-
   public static Key note(DatabaseId database, String name) {
     return Key.wrap(in(database, -2).text(name).toBytes());
   }

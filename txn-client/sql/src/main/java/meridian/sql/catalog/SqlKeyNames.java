@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.codec.TupleReader;
+import meridian.sql.syntax.Token;
 
 /// Shows the keys of SQL to people: `orders(id=1)` for a row, and `orders@by_city(city='Oslo')` for
 /// an index entry. A value that the key has only in part, as a shard boundary may, ends with `...`.
@@ -140,7 +141,7 @@ public record SqlKeyNames(Catalog catalog) {
       return "NULL";
     }
     return switch (type.replaceFirst("\\W.*", "")) {
-      case "CHARACTER" -> Ddl.literal(in.text());
+      case "CHARACTER" -> Token.literal(in.text());
       case "BINARY" -> "'\\x" + HexFormat.of().formatHex(in.bytes()) + "'";
       case "BOOLEAN" -> String.valueOf(in.bool());
       case "UUID" -> in.uuid().toString();

@@ -14,7 +14,6 @@ import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition.Filling;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Definition.EnumType;
 import meridian.sql.catalog.Definition.UserType;
@@ -222,8 +221,8 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
                             type.isTypeOf(column.declared())
                                     && column
                                         .filling()
-                                        .equals(new Filling.Default(Ddl.literal(from)))
-                                ? column.with(new Filling.Default(Ddl.literal(to)))
+                                        .equals(new Filling.Default(Token.literal(from)))
+                                ? column.with(new Filling.Default(Token.literal(to)))
                                 : column));
     // In stored SQL, a label cannot be told from an equal text.
     Predicate<String> mayHaveLabel =

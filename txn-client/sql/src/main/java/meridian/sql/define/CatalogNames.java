@@ -9,7 +9,6 @@ import java.util.regex.Pattern;
 import meridian.sql.bind.StoredNames;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexExpressions;
@@ -20,6 +19,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.routine.Program;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// Resolves a statement's names in a catalog.
 public record CatalogNames(SearchPath path) implements StoredNames {
@@ -157,7 +157,7 @@ public record CatalogNames(SearchPath path) implements StoredNames {
                     ? identity.sequence() == one.number()
                     : filling instanceof ColumnDefinition.Filling.Default(String sql)
                         && sql.contains("NEXT VALUE FOR")
-                        && sql.contains(Ddl.quoted(one.name())));
+                        && sql.contains(Token.quoted(one.name())));
   }
 
   @Override

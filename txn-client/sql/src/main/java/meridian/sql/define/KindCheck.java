@@ -3,7 +3,6 @@ package meridian.sql.define;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
@@ -11,6 +10,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SchemaAction.ObjectKind;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// Refuses a statement that names an object of another kind than it says. To H2, a materialized
 /// view is a table, and so is a view in several statements.
@@ -28,7 +28,7 @@ record KindCheck(SearchPath path) {
           "42809",
           "%s is not %s, but %s"
               .formatted(
-                  Ddl.quoted(expected.name().getLast()),
+                  Token.quoted(expected.name().getLast()),
                   described(expected.kind()),
                   described(found.getFirst())));
     }

@@ -5,13 +5,13 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.Token;
 
 /// Creates, refreshes and drops [MaterializedViews], and keeps other statements from treating them
 /// as tables.
@@ -42,18 +42,18 @@ record MaterializedViewEdits(DefinitionChange change) {
 
   private void refuse(String name, String remedy) {
     if (isMaterialized(name)) {
-      throw new SqlError("42809", Ddl.quoted(name) + " is a materialized view: " + remedy);
+      throw new SqlError("42809", Token.quoted(name) + " is a materialized view: " + remedy);
     }
   }
 
   private void require(String name) {
     if (!isMaterialized(name)) {
-      throw new SqlError("42809", Ddl.quoted(name) + " is not a materialized view");
+      throw new SqlError("42809", Token.quoted(name) + " is not a materialized view");
     }
   }
 
   private static String query(String name) {
-    return Ddl.quoted(MaterializedViews.queryName(name));
+    return Token.quoted(MaterializedViews.queryName(name));
   }
 
   Stream<String> materialize(boolean hasData) {
@@ -65,9 +65,9 @@ record MaterializedViewEdits(DefinitionChange change) {
           : Stream.of("CREATE VIEW " + query(name) + " AS " + change.bound().query());
     }
     require(name);
-    String clear = "DELETE FROM " + Ddl.quoted(name);
+    String clear = "DELETE FROM " + Token.quoted(name);
     return hasData
-        ? Stream.of(clear, "INSERT INTO " + Ddl.quoted(name) + " SELECT * FROM " + query(name))
+        ? Stream.of(clear, "INSERT INTO " + Token.quoted(name) + " SELECT * FROM " + query(name))
         : Stream.of(clear);
   }
 

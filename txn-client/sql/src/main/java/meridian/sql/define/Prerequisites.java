@@ -1,6 +1,6 @@
 package meridian.sql.define;
 
-import static meridian.sql.catalog.Ddl.quoted;
+import static meridian.sql.syntax.Token.quoted;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDefinition;
@@ -392,8 +391,8 @@ final class Prerequisites {
         .formatted(
             quoted(table.name()),
             quoted(column.name()),
-            Ddl.literal(rename.from()),
-            Ddl.literal(rename.to()),
+            Token.literal(rename.from()),
+            Token.literal(rename.to()),
             kept);
   }
 }

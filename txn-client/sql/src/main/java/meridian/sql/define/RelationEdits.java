@@ -9,7 +9,6 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDeclaration;
@@ -229,7 +228,7 @@ record RelationEdits(DefinitionChange change) {
   /// Refuses if a view reads a column, or an expression of its table that contains `call`.
   private void refuseUse(TableDefinition table, ColumnDefinition column, String call) {
     long number = CatalogNames.table(change.before(), table.name()).number();
-    String name = Ddl.quoted(column.name());
+    String name = Token.quoted(column.name());
     AuxiliaryEdits.refuseUse(
         change.before(),
         "an expression that depends on the type of column " + column.name(),

@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Definition.Sequence;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// Alters sequences, and their links to columns.
 record SequenceEdits(DefinitionChange change) {
@@ -205,7 +205,7 @@ record SequenceEdits(DefinitionChange change) {
   }
 
   private static Filling nextValue(String sequence) {
-    return new Filling.Default("NEXT VALUE FOR \"main\"." + Ddl.quoted(sequence));
+    return new Filling.Default("NEXT VALUE FOR \"main\"." + Token.quoted(sequence));
   }
 
   static boolean isDefaultOf(ColumnDefinition column, Definition.Named sequence) {

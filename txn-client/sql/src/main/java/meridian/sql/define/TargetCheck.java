@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// Checks a gateway's schema change that drops or reuses an object which PostgreSQL would leave
 /// alone. H2 matches names in any letter case, and its DROP TABLE also drops views.
@@ -36,7 +36,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
       String stored = change.names().relation(name);
       if (change.before().named(stored).filter(ViewDefinition.class::isInstance).isPresent()) {
 
-        warnings.accept("DROP TABLE applies to the view " + Ddl.quoted(name.getLast()));
+        warnings.accept("DROP TABLE applies to the view " + Token.quoted(name.getLast()));
       }
       checkTable(stored, TargetCheck::checkCase);
       warnOfRelation(stored);
@@ -119,7 +119,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
     if (!written.equals(existing)) {
       warnings.accept(
           "the name %s refers to the existing %s, because letter case is ignored"
-              .formatted(Ddl.quoted(written), Ddl.quoted(existing)));
+              .formatted(Token.quoted(written), Token.quoted(existing)));
     }
   }
 
@@ -127,7 +127,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
     if (!written.equals(existing)) {
       throw SqlError.unsupported(
           "the name %s beside %s, which differs only in letter case,"
-              .formatted(Ddl.quoted(written), Ddl.quoted(existing)),
+              .formatted(Token.quoted(written), Token.quoted(existing)),
           "quote the existing name exactly, or choose another");
     }
   }

@@ -10,7 +10,6 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnTypeChange;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
@@ -38,8 +37,8 @@ record TypeChanges(DefinitionChange change) {
                     ? Stream.of(
                         "ALTER TABLE %s ALTER COLUMN %s SET DEFAULT CAST(%s AS %s)"
                             .formatted(
-                                Ddl.quoted(change.subject()),
-                                Ddl.quoted(column.name()),
+                                Token.quoted(change.subject()),
+                                Token.quoted(column.name()),
                                 text,
                                 column.type()))
                     : Stream.empty());

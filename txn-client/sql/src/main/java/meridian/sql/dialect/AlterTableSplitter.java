@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.SqlTree;
@@ -134,7 +133,7 @@ public final class AlterTableSplitter {
             SqlTree.text(SqlTree.tail(table, start)),
             SqlTree.text(List.of(column)),
             kept.stream()
-                .map(name -> ", %1$s = %1$s".formatted(Ddl.quoted(name)))
+                .map(name -> ", %1$s = %1$s".formatted(Token.quoted(name)))
                 .collect(Collectors.joining()));
   }
 

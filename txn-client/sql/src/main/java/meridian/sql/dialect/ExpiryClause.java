@@ -8,6 +8,7 @@ import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.Token;
 
 /// Translates `ALTER TABLE t SET EXPIRY (column)` and `ALTER TABLE t DROP EXPIRY POLICY` to changes
 /// of the constraint that stores an [ExpiryPolicy].
@@ -61,6 +62,6 @@ public final class ExpiryClause {
         ExpiryPolicy.of(table)
             .orElseThrow(() -> new SQLException(table.name() + " has no expiry policy", "42704"));
     return "ALTER TABLE main.%s DROP CONSTRAINT %s"
-        .formatted(Ddl.quoted(table.name()), Ddl.quoted(policy.constraint()));
+        .formatted(Token.quoted(table.name()), Token.quoted(policy.constraint()));
   }
 }

@@ -14,19 +14,9 @@ import org.h2.table.Table;
 ///
 /// H2 does so for ADD CONSTRAINT, but not when a constraint comes with a new column, nor when a
 /// column is converted to another type.
-final class AlterTableValidator {
-  private final SessionLocal session;
-  private final Schema schema;
-
-  /// The catalog before the change.
-  private final Catalog before;
-
-  AlterTableValidator(SessionLocal session, Schema schema, Catalog before) {
-    this.session = session;
-    this.schema = schema;
-    this.before = before;
-  }
-
+///
+/// @param before the catalog before the change
+record AlterTableValidator(SessionLocal session, Schema schema, Catalog before) {
   /// @throws org.h2.message.DbException if a row violates a constraint
   void check() {
     Set<String> known =

@@ -37,22 +37,9 @@ import org.h2.util.HasSQL;
 import org.h2.value.ValueNull;
 
 /// Converts H2's in-memory schema into catalog definitions after a schema change.
-final class CatalogExtractor {
-  private final Engine engine;
-  private final KvSchema schema;
-
-  /// The catalog before the schema change.
-  private final Catalog before;
-
-  private final Sequences sequences;
-
-  CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequences sequences) {
-    this.engine = engine;
-    this.schema = schema;
-    this.before = before;
-    this.sequences = sequences;
-  }
-
+///
+/// @param before the catalog before the schema change
+record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequences sequences) {
   List<Definition.Named> describe() {
     nameSequencesOfColumns();
     if (engine.isAltering()) {

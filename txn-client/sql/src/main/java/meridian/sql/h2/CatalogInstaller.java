@@ -21,7 +21,6 @@ import org.h2.constraint.ConstraintUnique;
 import org.h2.engine.NullsDistinct;
 import org.h2.engine.SessionLocal;
 import org.h2.index.IndexType;
-import org.h2.table.Column;
 import org.h2.table.IndexColumn;
 import org.h2.table.TableView;
 
@@ -62,13 +61,11 @@ final class CatalogInstaller {
       }
       table(table).setComment(table.comment());
       addIndexes(table);
-      for (ConstraintDefinition constraint : table.constraints()) {
-        if (constraint instanceof ConstraintDefinition.Check check) {
-          try {
-            engine.execute(FunctionAliases.ofTable(Ddl.add(table, check)));
-          } catch (SQLException notYet) {
-            late.addCheck(table, check);
-          }
+      for (var check : table.constraints(ConstraintDefinition.Check.class)) {
+        try {
+          engine.execute(FunctionAliases.ofTable(Ddl.add(table, check)));
+        } catch (SQLException notYet) {
+          late.addCheck(table, check);
         }
       }
     }
@@ -106,16 +103,12 @@ final class CatalogInstaller {
                     type,
                     index.isFilled()));
           }
-          for (ConstraintDefinition constraint : definition.constraints()) {
-            if (constraint instanceof ConstraintDefinition.Unique unique) {
-              add(table, unique);
-            }
-          }
+          definition.constraints(ConstraintDefinition.Unique.class).forEach(key -> add(table, key));
         });
   }
 
   private void add(KvTable table, ConstraintDefinition.Unique unique) {
-    KvIndex index = index(table, unique.index());
+    KvIndex index = table.index(unique.index()).orElseThrow();
     // A UNIQUE constraint on the primary key's columns shares the primary index. That index has no
     // NULLS DISTINCT setting to copy, so use the default.
     NullsDistinct nulls =
@@ -138,19 +131,13 @@ final class CatalogInstaller {
 
   private void addForeignKeys(TableDefinition definition) {
     KvTable table = table(definition);
-    engine.withMeta(
-        () -> {
-          for (ConstraintDefinition constraint : definition.constraints()) {
-            if (constraint instanceof ConstraintDefinition.ForeignKey key) {
-              add(table, key);
-            }
-          }
-        });
+    var keys = definition.constraints(ConstraintDefinition.ForeignKey.class);
+    engine.withMeta(() -> keys.forEach(key -> add(table, key)));
   }
 
   private void add(KvTable table, ConstraintDefinition.ForeignKey key) {
     KvTable parent = table((TableDefinition) catalog.get(key.parent()));
-    KvIndex index = index(table, key.index());
+    KvIndex index = table.index(key.index()).orElseThrow();
     var constraint =
         new ConstraintReferential(schema, engine.database().allocateObjectId(), key.name(), table);
     constraint.setColumns(columns(table, key.places()));
@@ -200,30 +187,14 @@ final class CatalogInstaller {
     return (KvTable) schema.getTableOrView(session, definition.name());
   }
 
-  private static KvIndex index(KvTable table, int number) {
-    return table.namedIndexes().stream()
-        .filter(index -> index.number() == number)
-        .findFirst()
-        .orElseThrow(
-            () -> new IllegalArgumentException(table.getName() + " has no index " + number));
-  }
-
   private static IndexColumn[] columns(KvTable table, List<Integer> places) {
     // information_schema.key_column_usage reads the names, which IndexColumn.wrap leaves out.
     IndexColumn[] columns =
         places.stream()
-            .map(place -> new IndexColumn(columnAt(table, place).getName()))
+            .map(place -> new IndexColumn(table.columnAt(place).orElseThrow().getName()))
             .toArray(IndexColumn[]::new);
     IndexColumn.mapColumns(columns, table);
     return columns;
-  }
-
-  private static Column columnAt(KvTable table, int place) {
-    return Arrays.stream(table.getColumns())
-        .filter(column -> table.place(column) == place)
-        .findFirst()
-        .orElseThrow(
-            () -> new IllegalArgumentException(table.getName() + " has no column " + place));
   }
 
   static IndexType type(IndexDefinition.Kind kind, int columns) {

@@ -9,6 +9,7 @@ import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.types.Type;
+import org.h2.command.CommandInterface;
 import org.h2.value.Value;
 
 /// The properties of a statement that determine how a session runs it.
@@ -20,9 +21,7 @@ import org.h2.value.Value;
 /// @param isOneRequest whether a query probably needs only one store request, whose result is
 ///   consistent without commit validation
 /// @param isKeyedWrite see [KeyedWrite]
-/// @param alters whether it may copy a table
-/// @param renames whether it renames a table, view or column
-/// @param createsIndex whether it is a CREATE INDEX
+/// @param commandType H2's kind of statement, from [CommandInterface]
 /// @param readsCatalog whether it relies on definitions that no per-table version check covers
 /// @param definitions H2's schema modification ID when the statement was planned
 public record ClassifiedStatement(
@@ -34,9 +33,7 @@ public record ClassifiedStatement(
     Kind kind,
     boolean isOneRequest,
     boolean isKeyedWrite,
-    boolean alters,
-    boolean renames,
-    boolean createsIndex,
+    int commandType,
     boolean readsCatalog,
     long definitions) {
 
@@ -61,9 +58,7 @@ public record ClassifiedStatement(
         Kind.CONTROL,
         false,
         false,
-        false,
-        false,
-        false,
+        CommandInterface.UNKNOWN,
         false,
         -1);
   }
@@ -106,7 +101,25 @@ public record ClassifiedStatement(
 
   /// Whether it is a CREATE TABLE.
   public boolean createsTable() {
-    return kind == Kind.DEFINITION && h2Sql().matches("(?is)CREATE\\s+TABLE\\b.*");
+    return commandType == CommandInterface.CREATE_TABLE;
+  }
+
+  /// Whether it may copy a table.
+  boolean alters() {
+    return commandType == CommandInterface.ALTER_TABLE_ADD_COLUMN
+        || commandType == CommandInterface.ALTER_TABLE_DROP_COLUMN
+        || commandType == CommandInterface.ALTER_TABLE_ALTER_COLUMN_CHANGE_TYPE;
+  }
+
+  /// Whether it renames a table, view or column. The session may not know the table yet, and then
+  /// has no statement for H2.
+  boolean renames() {
+    return hasAction(SchemaAction.Rename.class)
+        || commandType == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME;
+  }
+
+  public boolean createsIndex() {
+    return commandType == CommandInterface.CREATE_INDEX;
   }
 
   /// Whether the statement is a DROP with CASCADE, which also drops dependent views.
@@ -124,14 +137,15 @@ public record ClassifiedStatement(
   /// Whether the statement is an ALTER TABLE without CASCADE, which may drop a column but not the
   /// foreign keys that reference it.
   boolean keepsForeignKeys() {
-    return alters
+    return alters()
         && translation.actions().stream()
             .noneMatch(action -> action instanceof SchemaAction.DropColumn drop && drop.cascades());
   }
 
   /// Returns whether this is an ALTER TABLE that converts values with USING.
   boolean converts() {
-    return alters && Lexer.verbatim(h2Sql()).remaining().stream().anyMatch(one -> one.is("USING"));
+    return alters()
+        && Lexer.verbatim(h2Sql()).remaining().stream().anyMatch(one -> one.is("USING"));
   }
 
   public boolean hasAction(Class<? extends SchemaAction> action) {

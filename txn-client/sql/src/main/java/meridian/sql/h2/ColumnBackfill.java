@@ -1,7 +1,6 @@
 package meridian.sql.h2;
 
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
@@ -33,16 +32,12 @@ public final class ColumnBackfill {
   }
 
   private static Optional<BackfillPass.PageWork> work(KvTable table, int from, int to) {
-    Optional<Column> source = columnAt(table, from);
-    Optional<Column> target = columnAt(table, to);
+    Optional<Column> source = table.columnAt(from);
+    Optional<Column> target = table.columnAt(to);
     if (source.isEmpty() || target.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of((tx, rows) -> write(tx, table, source.get(), target.get(), rows));
-  }
-
-  private static Optional<Column> columnAt(KvTable table, int place) {
-    return Arrays.stream(table.getColumns()).filter(one -> table.place(one) == place).findFirst();
   }
 
   private static long write(

@@ -11,7 +11,6 @@ import meridian.sql.bind.Binder;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
@@ -26,6 +25,7 @@ import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.Token;
 import meridian.sql.types.Type;
 import org.h2.api.ErrorCode;
 import org.h2.message.DbException;
@@ -162,7 +162,7 @@ final class DefinitionRun {
   private IndexExpressions rebound(IndexExpressions old, KvTable table) throws SQLException {
     BoundKeys keys =
         Binder.translate(
-                "CREATE INDEX ON main." + Ddl.quoted(table.getName()) + old.source(),
+                "CREATE INDEX ON main." + Token.quoted(table.getName()) + old.source(),
                 engine.environment(),
                 number -> Type.UNKNOWN)
             .definition()
@@ -219,7 +219,7 @@ final class DefinitionRun {
                                   engine.session(), MaterializedViews.queryName(old.name()))
                           == null)
               .isPresent()) {
-        engine.execute("DROP TABLE " + Ddl.quoted(old.name()) + " CASCADE");
+        engine.execute("DROP TABLE " + Token.quoted(old.name()) + " CASCADE");
         return true;
       }
     }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
@@ -49,21 +48,18 @@ public final class IndexBackfill {
     for (int pass = 1; pass <= PASSES_MAX; pass++) {
       boolean isThere =
           rows.run(
-              pass == 1, table -> index(table).map(index -> (tx, page) -> write(tx, index, page)));
+              pass == 1,
+              table -> table.index(indexNumber).map(index -> (tx, page) -> write(tx, index, page)));
       if (!isThere) {
         return false;
       }
-      KvIndex index = rows.table().flatMap(this::index).orElseThrow();
+      KvIndex index = rows.table().flatMap(table -> table.index(indexNumber)).orElseThrow();
       if (!index.getIndexType().isUnique() || hasAllEntries(index)) {
         return true;
       }
     }
     throw new SQLTransactionRollbackException(
         "other sessions kept writing duplicates while " + activity + ": try again", "40001");
-  }
-
-  private Optional<KvIndex> index(KvTable table) {
-    return table.namedIndexes().stream().filter(index -> index.number() == indexNumber).findFirst();
   }
 
   /// Writes the index entries of a page of rows. It does not check for existing entries, because

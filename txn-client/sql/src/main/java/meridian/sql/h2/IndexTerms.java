@@ -8,13 +8,13 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.define.IndexTexts;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.lower.BoundKeys;
+import meridian.sql.syntax.Token;
 import org.h2.command.Parser;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
@@ -106,7 +106,7 @@ final class IndexTerms {
     Set<String> texts =
         references(expression)
             .filter(column -> column.getType().getValueType() == Value.VARCHAR)
-            .map(column -> Ddl.quoted(column.getColumn().getName()))
+            .map(column -> Token.quoted(column.getColumn().getName()))
             .collect(Collectors.toSet());
     return TEXT_CAST
         .matcher(sql)

@@ -3,6 +3,7 @@ package meridian.sql.h2;
 import java.sql.SQLException;
 import java.util.List;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
@@ -20,16 +21,7 @@ import org.h2.util.StringUtils;
 ///
 /// H2 lets a foreign key share any index on its columns. It then refuses to drop that index, and
 /// keeps the index of a dropped key, which continues to reject duplicates.
-final class KeyConstraintDropHandler {
-
-  private final Engine engine;
-  private final KvSchema schema;
-
-  KeyConstraintDropHandler(Engine engine, KvSchema schema) {
-    this.engine = engine;
-    this.schema = schema;
-  }
-
+record KeyConstraintDropHandler(Engine engine, KvSchema schema) {
   /// Before DROP INDEX, gives the foreign keys that use the index their own indexes.
   void prepare(String sql) {
     if (sql.regionMatches(true, 0, "DROP INDEX ", 0, 11)
@@ -48,7 +40,8 @@ final class KeyConstraintDropHandler {
       for (KvTable table : kept(old)) {
         for (KvIndex index : table.namedIndexes()) {
           if (index.getIndexType().getBelongsToConstraint()
-              && wasOfKey(old, index)
+              && old.constraints(Unique.class).stream()
+                  .anyMatch(key -> key.index() == index.number())
               && !isOfKey(table, index)) {
             engine.withMeta(
                 () -> {
@@ -87,16 +80,11 @@ final class KeyConstraintDropHandler {
   /// either their rows are still keyed by it, or a UNIQUE constraint has inherited its index.
   List<KvTable> tablesToCopy() {
     return engine.catalog().all(TableDefinition.class).stream()
-        .filter(KeyConstraintDropHandler::hadPrimaryKey)
+        .filter(old -> old.constraints(Unique.class).stream().anyMatch(Unique::isPrimary))
         .flatMap(old -> kept(old).stream())
         .filter(table -> !table.hasPrimaryKey())
         .filter(table -> table.primary().isPresent() || table.findPrimaryKey() != null)
         .toList();
-  }
-
-  private static boolean hadPrimaryKey(TableDefinition old) {
-    return old.constraints().stream()
-        .anyMatch(one -> one instanceof ConstraintDefinition.Unique key && key.isPrimary());
   }
 
   /// Rewrites a table so that its rows are keyed by row number. An ALTER COLUMN with USING makes H2
@@ -123,12 +111,6 @@ final class KeyConstraintDropHandler {
     return engine.table(old.name()).stream()
         .filter(table -> table.layout().number() == old.number())
         .toList();
-  }
-
-  private static boolean wasOfKey(TableDefinition old, KvIndex index) {
-    return old.constraints().stream()
-        .anyMatch(
-            one -> one instanceof ConstraintDefinition.Unique key && key.index() == index.number());
   }
 
   private static boolean isOfKey(KvTable table, KvIndex index) {

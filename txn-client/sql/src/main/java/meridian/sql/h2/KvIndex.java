@@ -56,7 +56,7 @@ final class KvIndex extends Index {
   private int rowsExpected = Limits.PAGE_ROWS_MAX;
 
   /// Present for a partial or expression index, whose columns are merely those that it reads.
-  private final Optional<IndexTerms> terms;
+  private Optional<IndexTerms> terms = Optional.empty();
 
   KvIndex(
       KvTable table,
@@ -67,7 +67,11 @@ final class KvIndex extends Index {
       int uniqueColumns,
       IndexType type,
       boolean isFilled) {
-    this(table, number, id, name, columns, uniqueColumns, type, isFilled, Optional.empty());
+    super(table, id, name, inKeyOrder(columns), uniqueColumns, type);
+    this.kv = table;
+    this.number = number;
+    this.isFilled = isFilled;
+    this.prefix = new TupleWriter().raw(table.format().prefix()).integer(number).toBytes();
   }
 
   KvIndex(
@@ -80,26 +84,8 @@ final class KvIndex extends Index {
         IndexColumn.wrap(terms.columnsRead()),
         0,
         type,
-        isFilled,
-        Optional.of(terms));
-  }
-
-  private KvIndex(
-      KvTable table,
-      int number,
-      int id,
-      @Nullable String name,
-      IndexColumn[] columns,
-      int uniqueColumns,
-      IndexType type,
-      boolean isFilled,
-      Optional<IndexTerms> terms) {
-    super(table, id, name, inKeyOrder(columns), uniqueColumns, type);
-    this.terms = terms;
-    this.kv = table;
-    this.number = number;
-    this.isFilled = isFilled;
-    this.prefix = new TupleWriter().raw(table.format().prefix()).integer(number).toBytes();
+        isFilled);
+    this.terms = Optional.of(terms);
   }
 
   /// Returns the columns with their actual sort order: ascending with NULL first, whatever CREATE

@@ -1,6 +1,7 @@
 package meridian.sql.h2;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -95,6 +96,14 @@ final class KvTable extends TableBase {
   /// Returns a column's position in the stored row.
   int place(Column column) {
     return layout.places()[column.getColumnId()];
+  }
+
+  Optional<Column> columnAt(int place) {
+    return Arrays.stream(getColumns()).filter(column -> place(column) == place).findFirst();
+  }
+
+  Optional<KvIndex> index(int number) {
+    return namedIndexes().stream().filter(index -> index.number() == number).findFirst();
   }
 
   RowFormat format() {

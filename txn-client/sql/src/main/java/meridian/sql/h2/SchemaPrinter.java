@@ -13,7 +13,6 @@ import meridian.sql.catalog.ColumnDeclaration;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
@@ -25,10 +24,11 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.syntax.Token;
 import org.h2.util.ParserUtil;
 
 /// Prints definitions as human-readable DDL that recreates them.
-public final class SchemaPrinter {
+public record SchemaPrinter(Catalog catalog) {
   private static final String IN_DEFAULT = " TABLESPACE pg_default";
   private static final String NAMED_BY_H2 = "CONSTRAINT_";
 
@@ -45,22 +45,16 @@ public final class SchemaPrinter {
   private static final Pattern HIDDEN_BY_STORAGE =
       Pattern.compile("(varchar|char\\w* varying|json)\\b[^(]*|time.*\\(6\\).*");
 
-  private final Catalog catalog;
-
-  public SchemaPrinter(Catalog catalog) {
-    this.catalog = catalog;
-  }
-
   /// A name, in quotes only where it needs them.
   public static String name(String name) {
-    return ParserUtil.isSimpleIdentifier(name, false, false) ? name : Ddl.quoted(name);
+    return ParserUtil.isSimpleIdentifier(name, false, false) ? name : Token.quoted(name);
   }
 
   /// Returns a single-line SQL string literal. It escapes line breaks, which editors and version
   /// control change, and unpaired surrogates, which UTF-8 cannot encode.
   static String literal(String text) {
     if (text.codePoints().noneMatch(SchemaPrinter::needsEscape)) {
-      return Ddl.literal(text);
+      return Token.literal(text);
     }
     var escaped = new StringBuilder();
     text.codePoints()
@@ -68,7 +62,7 @@ public final class SchemaPrinter {
             c ->
                 escaped.append(
                     needsEscape(c) || c == '\\' ? "\\%04x".formatted(c) : Character.toString(c)));
-    return "U&" + Ddl.literal(escaped.toString());
+    return "U&" + Token.literal(escaped.toString());
   }
 
   private static boolean needsEscape(int c) {
@@ -207,7 +201,7 @@ public final class SchemaPrinter {
     // A query that a dump has already enclosed gets the casts in place, so that it does not grow.
     Matcher enclosed = ENCLOSED.matcher(query);
     List<String> items =
-        enclosed.matches() && enclosed.group(3).equals(Ddl.quoted(view.name()))
+        enclosed.matches() && enclosed.group(3).equals(Token.quoted(view.name()))
             ? List.of(enclosed.group(1).split(",\n {4}", -1))
             : List.of();
     boolean isEnclosed =

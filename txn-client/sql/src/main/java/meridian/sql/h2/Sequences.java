@@ -17,10 +17,10 @@ import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.SharedSequences;
+import meridian.sql.syntax.Token;
 import org.h2.result.Row;
 import org.h2.schema.Sequence;
 import org.h2.table.Column;
@@ -365,7 +365,7 @@ public final class Sequences {
         Definition.Sequence is = entry.getValue();
         if (sequence.isValid()
             && sequence.getCycle() == Sequence.Cycle.EXHAUSTED
-            && error.contains(Ddl.quoted(is.name()))
+            && error.contains(Token.quoted(is.name()))
             && !borrowed.containsKey(is)
             && !ended.contains(is)) {
           // Borrow the values that follow the last one used: they are the least likely to collide

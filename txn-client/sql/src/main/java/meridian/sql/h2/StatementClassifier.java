@@ -77,11 +77,7 @@ final class StatementClassifier {
                 && translation.operators().isEmpty()
                 && isOneRequest(session.prepare(sql)),
             KeyedWrite.is(parsed.statement(), translation, engine.environment()),
-            isAlter(type),
-            // The session may not know the table yet, and then has no statement for H2.
-            translation.actions().stream().anyMatch(SchemaAction.Rename.class::isInstance)
-                || type == CommandInterface.ALTER_TABLE_ALTER_COLUMN_RENAME,
-            type == CommandInterface.CREATE_INDEX,
+            type,
             CatalogReadDetector.occurIn(
                     translation.operators().isEmpty() ? sql : written.sql(), engine.catalog())
                 || (!translation.operators().isEmpty()
@@ -123,16 +119,6 @@ final class StatementClassifier {
         && (!((KvTable) index.getTable()).hasManyRows()
             || select.getFetch() != null
             || Restrictions.of(filter).hasEquality(index.getColumns()[0]));
-  }
-
-  private static boolean isAlter(int type) {
-    return switch (type) {
-      case CommandInterface.ALTER_TABLE_ADD_COLUMN,
-          CommandInterface.ALTER_TABLE_DROP_COLUMN,
-          CommandInterface.ALTER_TABLE_ALTER_COLUMN_CHANGE_TYPE ->
-          true;
-      default -> false;
-    };
   }
 
   private static Kind kind(int type, String sql) throws SQLException {

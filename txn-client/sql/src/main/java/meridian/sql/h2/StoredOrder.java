@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.model.Loops;
-import meridian.sql.catalog.Ddl;
+import meridian.sql.syntax.Token;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
 import org.h2.expression.ExpressionVisitor;
@@ -85,7 +85,7 @@ record StoredOrder(Set<String> constants, List<Key> keys) {
   }
 
   static String text(Column column) {
-    return Ddl.quoted(column.getName());
+    return Token.quoted(column.getName());
   }
 
   private static boolean isConstant(Restrictions known, Column column) {

@@ -13,7 +13,6 @@ import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
@@ -22,6 +21,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.internals.PlanTree;
+import meridian.sql.syntax.Token;
 import meridian.txn.Entry;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintCheck;
@@ -223,7 +223,8 @@ public final class TableCheck {
                   column.getName(),
                   name
                       + " has a value that its expression no longer gives: recompute it with UPDATE %s SET %s = DEFAULT"
-                          .formatted(Ddl.quoted(table.getName()), Ddl.quoted(column.getName()))));
+                          .formatted(
+                              Token.quoted(table.getName()), Token.quoted(column.getName()))));
         }
       }
       for (KvIndex index : table.namedIndexes()) {

@@ -18,16 +18,9 @@ import meridian.sql.types.Type;
 /// H2 finds a key in the select list by its text, ignoring case, or even by its label, and never
 /// within a larger expression. So each use of a computed key becomes the aggregate
 /// `ANY_VALUE(key)`, and the key itself is disguised.
-public final class Grouping {
-  private final Lowering lowering;
-  private final UnaryOperator<Typed> equalityKey;
-
-  /// @param equalityKey maps a value to one that H2 compares correctly
-  public Grouping(Lowering lowering, UnaryOperator<Typed> equalityKey) {
-    this.lowering = lowering;
-    this.equalityKey = equalityKey;
-  }
-
+///
+/// @param equalityKey maps a value to one that H2 compares correctly
+public record Grouping(Lowering lowering, UnaryOperator<Typed> equalityKey) {
   public void apply(SelectBlock block, List<List<Typed>> sets) {
     if (sets.size() > 1 || block.outputs().has(Sql.Trait.GROUPING)) {
       bySets(block, sets);

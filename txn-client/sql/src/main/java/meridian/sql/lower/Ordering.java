@@ -11,25 +11,14 @@ import meridian.sql.types.Kind;
 
 /// Lowers the last steps of a SELECT, in PostgreSQL's order: set-returning functions, DISTINCT,
 /// ORDER BY, the limit, and calls of `nextval`.
-public final class Ordering {
-  private final Lowering lowering;
-  private final SelectBlock block;
-  private final UnaryOperator<Typed> equalityKey;
-  private final UnaryOperator<Typed> sortKey;
-
-  /// @param equalityKey maps a value to one whose equality H2 decides correctly
-  /// @param sortKey maps a value to one that H2 sorts correctly
-  public Ordering(
-      Lowering lowering,
-      SelectBlock block,
-      UnaryOperator<Typed> equalityKey,
-      UnaryOperator<Typed> sortKey) {
-    this.lowering = lowering;
-    this.block = block;
-    this.equalityKey = equalityKey;
-    this.sortKey = sortKey;
-  }
-
+///
+/// @param equalityKey maps a value to one whose equality H2 decides correctly
+/// @param sortKey maps a value to one that H2 sorts correctly
+public record Ordering(
+    Lowering lowering,
+    SelectBlock block,
+    UnaryOperator<Typed> equalityKey,
+    UnaryOperator<Typed> sortKey) {
   /// Joins the rows, after any grouping and window functions, with those of set-returning
   /// functions.
   public void expand(List<Lowering.SetCall> calls, Source source) {

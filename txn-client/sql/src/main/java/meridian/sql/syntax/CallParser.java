@@ -9,7 +9,7 @@ import java.util.Set;
 import meridian.sql.syntax.Token.Category;
 
 /// Parses the arguments and clauses of function calls, and windows.
-final class CallParser {
+record CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
   /// H2's functions with keywords among their arguments, and those keywords.
   private static final Set<String> WITH_KEYWORDS =
       Token.words("json_object json_array json_objectagg json_arrayagg listagg group_concat");
@@ -33,16 +33,6 @@ final class CallParser {
   };
   private static final List<String> INTERVAL_PARAMETERS =
       List.of("years", "months", "weeks", "days", "hours", "mins", "secs");
-
-  private final Tokens in;
-  private final ExpressionParser expressions;
-  private final QueryParser queries;
-
-  CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
-    this.in = in;
-    this.expressions = expressions;
-    this.queries = queries;
-  }
 
   /// Reads a call, from its opening parenthesis.
   Expr call(int at, String name) {

@@ -7,24 +7,9 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /// Parses the items of a FROM clause.
-final class FromParser {
+record FromParser(
+    Tokens in, ExpressionParser expressions, QueryParser queries, Supplier<Statement> statements) {
   private static final Set<String> JOINS = Token.words("JOIN INNER LEFT RIGHT FULL CROSS NATURAL");
-
-  private final Tokens in;
-  private final ExpressionParser expressions;
-  private final QueryParser queries;
-  private final Supplier<Statement> statements;
-
-  FromParser(
-      Tokens in,
-      ExpressionParser expressions,
-      QueryParser queries,
-      Supplier<Statement> statements) {
-    this.in = in;
-    this.expressions = expressions;
-    this.queries = queries;
-    this.statements = statements;
-  }
 
   From joined() {
     From left = primary();

@@ -20,7 +20,7 @@ class PostgresDefaultsTest {
 
   private Connection gatewaySession() throws SQLException {
     Connection connection = store.connect();
-    connection.unwrap(SqlSession.class).usePostgresDefaults(TextFunctions.class);
+    connection.unwrap(SqlSession.class).engine().usePostgresDefaults(TextFunctions.class);
     return connection;
   }
 

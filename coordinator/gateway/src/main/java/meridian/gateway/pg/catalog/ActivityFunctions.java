@@ -16,23 +16,14 @@ import org.h2.message.DbException;
 
 /// The functions behind `pg_stat_activity`, `pg_stat_statements`, `pg_cancel_backend` and
 /// `pg_terminate_backend`.
-public final class ActivityFunctions {
+public record ActivityFunctions(
+    ActivityView view, Consumer<String> warnings, Runnable beforeCancel) {
   /// The instance of the running statement.
   public static final ScopedValue<ActivityFunctions> CURRENT = ScopedValue.newInstance();
 
   private static final Pattern INNERMOST_GROUP = Pattern.compile("\\([^()]*\\)");
   private static final Pattern LIMITED_CALL =
       Pattern.compile("pg_(cancel|terminate)_backend.*\\b(limit|fetch|offset)\\b");
-
-  private final ActivityView view;
-  private final Consumer<String> warnings;
-  private final Runnable beforeCancel;
-
-  public ActivityFunctions(ActivityView view, Consumer<String> warnings, Runnable beforeCancel) {
-    this.view = view;
-    this.warnings = warnings;
-    this.beforeCancel = beforeCancel;
-  }
 
   static List<Row> sessions() {
     return show(false).sessions().stream().map(ActivityFunctions::session).toList();

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import meridian.sql.bind.Environment;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.h2.H2Environment;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.StatementText;
@@ -107,7 +106,7 @@ final class CatalogEnvironment extends H2Environment {
       reader.addLocalTempTable(new RowsTable(reader, relation, rows, isDeferred));
     }
     return new Environment.Table(
-        Ddl.quoted(relation.name()),
+        Token.quoted(relation.name()),
         relation.columns().stream()
             .map(
                 column -> {

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.h2.function.JsonOrder;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Token;
@@ -51,7 +50,8 @@ final class ComparedConstants {
           instanceof Expr.Literal(_, Token token)) {
         if (token.category() == Token.Category.BYTES) {
           texts.put(
-              key, Ddl.literal(decode.apply(HexFormat.of().parseHex(token.value()))) + "::" + type);
+              key,
+              Token.literal(decode.apply(HexFormat.of().parseHex(token.value()))) + "::" + type);
         } else if (token.is("NULL")) {
           texts.put(key, "NULL::" + type);
         }

@@ -14,7 +14,6 @@ import meridian.gateway.pg.wire.PgType;
 import meridian.sql.bind.Environment;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.RoutineCatalog;
@@ -72,7 +71,7 @@ final class ExpressionPrinter {
   }
 
   private Optional<Expr> inTable(String sql, TableDefinition table, Environment environment) {
-    if (!(query("SELECT " + sql + " FROM " + Ddl.quoted(table.name()), Profile.JDBC).orElse(null)
+    if (!(query("SELECT " + sql + " FROM " + Token.quoted(table.name()), Profile.JDBC).orElse(null)
         instanceof Query.Select select)) {
       return Optional.empty();
     }
@@ -138,7 +137,7 @@ final class ExpressionPrinter {
                   case Expr.Literal literal -> print(literal);
                   case Expr.Array array when column.isArray() ->
                       arrayText(array, type)
-                          .map(text -> Ddl.literal(text) + "::" + type + "[]")
+                          .map(text -> Token.literal(text) + "::" + type + "[]")
                           .orElseGet(() -> print(value));
                   default -> print(value);
                 })
@@ -355,7 +354,7 @@ final class ExpressionPrinter {
   }
 
   String sequenceCall(String function, String stored) {
-    return function + "(" + Ddl.literal(relation(stored)) + "::regclass)";
+    return function + "(" + Token.literal(relation(stored)) + "::regclass)";
   }
 
   private String qualifier(List<String> table) {
@@ -442,7 +441,7 @@ final class ExpressionPrinter {
       // In PostgreSQL, a sign applies only to the first field.
       String positive =
           "INTERVAL "
-              + Ddl.literal(text.value().replaceFirst("^-", ""))
+              + Token.literal(text.value().replaceFirst("^-", ""))
               + cast.type().element().replaceAll("INTERVAL| ?\\([^)]*\\)", "");
       return (text.value().startsWith("-") ? "(- " : "(") + positive + ")";
     }

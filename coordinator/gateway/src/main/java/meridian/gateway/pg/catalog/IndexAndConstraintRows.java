@@ -17,7 +17,6 @@ import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.catalog.ConstraintDefinition.Check;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
@@ -26,6 +25,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Token;
 import org.h2.util.StringUtils;
 
 /// Fills the system tables with the indexes and constraints of one table.
@@ -114,7 +114,7 @@ record IndexAndConstraintRows(
 
   private static boolean reads(Predicate<String> hasText, ColumnDefinition column) {
     return hasText.test(StringUtils.quoteIdentifier(column.name()))
-        || hasText.test(Ddl.quoted(column.name()));
+        || hasText.test(Token.quoted(column.name()));
   }
 
   private void index(IndexDefinition index, long oid, String name) {

@@ -20,8 +20,9 @@ import meridian.sql.syntax.Token;
 import org.h2.value.Value;
 
 /// The system catalogs as one connection sees them.
-public final class PgCatalog {
-
+///
+/// @param textCast the class that implements casts to text
+public record PgCatalog(SqlSession session, Supplier<SessionFacts> values, Class<?> textCast) {
   /// Matches H2's SQLSTATEs for an unknown table, column, function or type, and for unsupported
   /// syntax.
   private static final Pattern UNSUPPORTED = Pattern.compile("42S.*|4200.|90...|HY...|07001");
@@ -30,18 +31,6 @@ public final class PgCatalog {
       Token.words("regclass regtype regnamespace regproc regprocedure regrole");
   private static final Set<String> BEFORE_TABLE = Token.words("from join update");
   private static final Set<String> SEQUENCE_COLUMNS = Token.words("last_value is_called");
-
-  private final SqlSession session;
-  private final Supplier<SessionFacts> values;
-
-  private final Class<?> textCast;
-
-  /// @param textCast the class that implements casts to text
-  public PgCatalog(SqlSession session, Supplier<SessionFacts> values, Class<?> textCast) {
-    this.textCast = textCast;
-    this.session = session;
-    this.values = values;
-  }
 
   /// Whether a statement names a system table, function or type.
   public boolean isQueried(List<Node> statement) throws SQLException {

@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.gateway.pg.catalog.ObjectNames.Category;
 import meridian.sql.UserRights;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
+import meridian.sql.syntax.Token;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that ask about privileges. Their arguments are an optional user, an object by name
@@ -56,7 +56,7 @@ public final class PrivilegeFunctions {
                   Category.SCHEMA,
                   ObjectNames.isOid(schema)
                       ? schema
-                      : Ddl.quoted(schema)); // fails if it is missing
+                      : Token.quoted(schema)); // fails if it is missing
           return onDatabase(user, privilege);
         });
   }
@@ -85,7 +85,7 @@ public final class PrivilegeFunctions {
           if (name.equals(user)) {
             return true;
           }
-          context().names().oid(Category.ROLE, Ddl.quoted(name)); // fails if it is not listed
+          context().names().oid(Category.ROLE, Token.quoted(name)); // fails if it is not listed
           return (name.equals(SessionRows.OWNER) || name.equals("pg_database_owner"))
               && context().rightsOf(user).mayDefine();
         });

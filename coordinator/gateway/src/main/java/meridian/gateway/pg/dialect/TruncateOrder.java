@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.Ddl;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
@@ -73,7 +72,7 @@ public final class TruncateOrder {
 
   private List<String> statements(boolean restarts) {
     var statements = new ArrayList<String>();
-    ordered.forEach(table -> statements.add("truncate table public." + Ddl.quoted(table.name())));
+    ordered.forEach(table -> statements.add("truncate table public." + Token.quoted(table.name())));
     if (restarts) {
       ordered.forEach(table -> statements.addAll(newSequences(table)));
     }
@@ -89,15 +88,15 @@ public final class TruncateOrder {
           .filter(one -> column.declared().ownedSequences().contains(one.number()))
           .forEach(
               one ->
-                  statements.add("alter sequence public." + Ddl.quoted(one.name()) + " restart"));
+                  statements.add("alter sequence public." + Token.quoted(one.name()) + " restart"));
       if (column.filling()
           instanceof ColumnDefinition.Filling.Identity(long number, boolean isAlways)) {
         var old = (Definition.Sequence) catalog.get(number);
         statements.add(
             "alter table public.%s alter column %s %s generated %s as identity"
                     .formatted(
-                        Ddl.quoted(table.name()),
-                        Ddl.quoted(column.name()),
+                        Token.quoted(table.name()),
+                        Token.quoted(column.name()),
                         column.type(),
                         isAlways ? "always" : "by default")
                 + " (start with %s increment by %s minvalue %s maxvalue %s)"
