@@ -44,7 +44,7 @@ final class CatalogDatabase {
 
   private static void register(Class<?> functions, String prefix) {
     for (Method method : functions.getDeclaredMethods()) {
-      if (Modifier.isPublic(method.getModifiers())) {
+      if (Modifier.isPublic(method.getModifiers()) && Modifier.isStatic(method.getModifiers())) {
         FUNCTIONS.put(
             prefix + method.getName().replaceAll("[A-Z]", "_$0").toLowerCase(Locale.ROOT),
             functions.getName() + "." + method.getName());
