@@ -81,10 +81,6 @@ class OnlineSchemaChangeTest {
     return connection;
   }
 
-  private static TableMaintenance upkeep(Connection connection) throws SQLException {
-    return connection.unwrap(SqlSession.class).upkeep();
-  }
-
   /// Runs an action at the nth progress report of `c`.
   private AtomicBoolean atReport(int nth, Action action) throws SQLException {
     var reports = new AtomicInteger();

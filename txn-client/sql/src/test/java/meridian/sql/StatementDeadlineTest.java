@@ -4,15 +4,19 @@ import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import meridian.jdbc.MeridianDriver;
 import meridian.sql.h2.ClassifiedStatement;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Statements that compute for longer than the connection's timeout.
 class StatementDeadlineTest {
@@ -57,6 +61,34 @@ class StatementDeadlineTest {
         assertEquals("1", rows(c, QUERY));
         each(c, "commit");
       }
+    }
+  }
+
+  /// H2 reads so few rows without checking for a cancellation, which leaves that to the sort.
+  @ParameterizedTest
+  @CsvSource({
+    "median(-x)::int, -5",
+    "percentile_disc(0.5) within group (order by x), 5",
+    "percentile_cont(0.25) within group (order by x desc)::int, 7",
+    "(median(x) over ())::int, 5"
+  })
+  void theSortOfAnAggregateCanBeCancelled(String call, String expected) throws SQLException {
+    try (var store = new Local(1_000);
+        var session = new SqlSession(store.database())) {
+      ClassifiedStatement plan =
+          session.plan("select " + call + " from system_range(1, 9) where random() < 2 limit 1");
+      SqlSession.Work<String> query = () -> rows(session.h2(), plan.h2Sql());
+      assertEquals(expected, session.execute(plan, query));
+
+      session.engine().cancel();
+      SQLException ended = assertThrows(SQLException.class, () -> session.execute(plan, query));
+      assertEquals("57014", ended.getSQLState());
+      assertTrue(
+          Stream.of(ended.getStackTrace())
+              .anyMatch(frame -> frame.getClassName().endsWith("SortingAggregate")),
+          "cancelled outside the sort");
+      session.engine().clearCancellation();
+      assertEquals(expected, session.execute(plan, query));
     }
   }
 

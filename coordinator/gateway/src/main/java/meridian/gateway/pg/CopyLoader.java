@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.sql.h2.CopyProgress;
 import org.h2.value.Value;
 
 /// Inserts the rows of one COPY in batches. Either all batches belong to the current transaction,
@@ -36,6 +37,8 @@ final class CopyLoader {
   private long skipped;
 
   private boolean isInserting;
+  private final CopyProgress progress = new CopyProgress();
+  private int batches;
 
   CopyLoader(
       String insert,
@@ -69,8 +72,16 @@ final class CopyLoader {
 
   /// Describes, for an error message, the current row position and how many rows have been
   /// committed.
-  String position() {
-    return (isInserting ? "rows " + (inserted + 1) + " to " + received : "row " + (received + 1))
+  String position(SQLException failure) {
+    // A limit, a conflict or a cancellation is not the fault of the row that meets it.
+    boolean isOfRow =
+        progress.unfinishedRow().isPresent()
+            && !String.valueOf(failure.getSQLState()).matches("(08|40|5.)...");
+    return (!isInserting
+            ? "row " + (received + 1)
+            : isOfRow
+                ? "row " + (inserted + progress.unfinishedRow().getAsLong())
+                : "rows " + (inserted + 1) + " to " + received)
         + (isInPieces ? "; the first " + inserted + " rows have been committed" : "");
   }
 
@@ -88,12 +99,13 @@ final class CopyLoader {
   }
 
   private void insertAtomically(List<List<Value>> rows) throws SQLException {
+    int number = batches++;
     try {
       count(
           rows,
           transaction.run(
               new ExecutableStatement(
-                  () -> insert(rows), ExecutableStatement.Effect.CHANGES_ROWS, batchBytes),
+                  () -> insert(rows, number), ExecutableStatement.Effect.CHANGES_ROWS, batchBytes),
               false));
     } catch (SQLException failure) {
       throw TOO_LARGE.equals(failure.getSQLState())
@@ -106,7 +118,7 @@ final class CopyLoader {
   }
 
   /// Inserts rows atomically. If they are many, each execution of INSERT takes an equal group.
-  private Result insert(List<List<Value>> rows) throws SQLException {
+  private Result insert(List<List<Value>> rows, int batchNumber) throws SQLException {
     int columns = rows.getFirst().size();
     int size = rows.size() < GROUPED_ROWS_MIN ? 1 : Math.max(1, GROUP_VALUES_MAX / columns);
     while (rows.size() % size != 0) {
@@ -125,7 +137,8 @@ final class CopyLoader {
               .mapToObj(number -> "$" + number)
               .collect(Collectors.joining(", ", "(", ")")));
     }
-    return planner.batch(text.toString(), groups);
+    progress.beginBatch(batchNumber);
+    return planner.batch(text.toString(), groups, progress);
   }
 
   private void count(List<List<Value>> rows, Result batchResult) {
@@ -135,7 +148,7 @@ final class CopyLoader {
 
   private void commit(List<List<Value>> rows) throws SQLException {
     try {
-      count(rows, insert(rows));
+      count(rows, insert(rows, 0));
       canceller.restartTimeout();
     } catch (SQLException failure) {
       if (!TOO_LARGE.equals(failure.getSQLState()) || rows.size() == 1) {

@@ -136,7 +136,7 @@ record CopyProtocol(
       return Result.of("COPY " + loader.finish());
     } catch (SQLException failure) {
       failure.addSuppressed(
-          new Report.Context("COPY " + copy.table().getLast() + ", " + loader.position()));
+          new Report.Context("COPY " + copy.table().getLast() + ", " + loader.position(failure)));
       throw failure;
     }
   }

@@ -27,6 +27,7 @@ import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.h2.ClassifiedStatement;
+import meridian.sql.h2.CopyProgress;
 import meridian.sql.routine.Program;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Node;
@@ -328,7 +329,7 @@ final class Planner implements AutoCloseable {
 
   /// Runs a statement in the engine's dialect for each list of parameters, atomically. The result's
   /// tag is the number of changed rows.
-  Result batch(String text, List<List<Value>> rows) throws SQLException {
+  Result batch(String text, List<List<Value>> rows, CopyProgress copy) throws SQLException {
     try {
       PreparedStatement statement = prepare(Script.of(text, Profile.GATEWAY));
       statement.clearBatch(); // a cancellation may have left one
@@ -338,11 +339,13 @@ final class Planner implements AutoCloseable {
       }
       canceller.watch(statement);
       sql.routines().setBatchOneStatement(true);
+      sql.engine().setCopy(Optional.of(copy));
       return Result.of(Integer.toString(IntStream.of(statement.executeBatch()).sum()));
     } catch (BatchUpdateException failure) {
       throw failure.getNextException();
     } finally {
       sql.routines().setBatchOneStatement(false);
+      sql.engine().setCopy(Optional.empty());
     }
   }
 

@@ -12,6 +12,7 @@ import java.io.StringReader;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -100,14 +101,49 @@ class LargeCopyTest {
   }
 
   @Test
-  void aFailedPieceNamesItsRowsAndKeepsTheEarlierOnes() throws SQLException {
+  void aFailedPieceNamesItsRowAndKeepsTheEarlierOnes() throws SQLException {
     each(client, "set meridian.copy = pieces", "create table t(id int primary key)");
     SQLException duplicate =
         assertThrows(
             SQLException.class, () -> copy("t", 1, 15_000, id -> "" + (id == 7_000 ? 6_999 : id)));
     assertEquals("23505", duplicate.getSQLState());
-    assertTrue(duplicate.getMessage().contains("rows 5001 to 10000"), duplicate.getMessage());
+    assertTrue(duplicate.getMessage().contains("row 7000;"), duplicate.getMessage());
     assertEquals("5000", rows(client, "select count(*) from t"));
+  }
+
+  /// Row 5,601 is alone in its INSERT if there are 5,700 rows, and in a group if there are 6,200.
+  @ParameterizedTest
+  @ValueSource(ints = {5_700, 6_200})
+  void aViolatedConstraintNamesItsRow(int count) throws SQLException {
+    each(
+        client,
+        "create table parent(id int primary key)",
+        "insert into parent values (1)",
+        "create table t(id int primary key, n int not null check (n > 0), p int references parent)",
+        "insert into t values (0, 1, 1)");
+    for (String bad : List.of("0\t1\t1", "17\t1\t1", "5601\t\\N\t1", "5601\t0\t1", "5601\t1\t2")) {
+      SQLException failure =
+          assertThrows(
+              SQLException.class,
+              () -> copy("t", 1, count, id -> id == 5_601 ? bad : id + "\t1\t1"));
+      assertTrue(failure.getSQLState().startsWith("23"), failure.getMessage());
+      assertTrue(failure.getMessage().endsWith("COPY t, row 5601"), failure.getMessage());
+    }
+    assertEquals("1", rows(client, "select count(*) from t"));
+  }
+
+  @Test
+  void aStableDefaultSeesNoRowOfItsCopy() throws Exception {
+    each(
+        client,
+        "create table t(id int primary key, seen bigint)",
+        "insert into t values (0, 0)",
+        "create function present() returns bigint stable language sql as 'select count(*) from t where id < 9'",
+        "alter table t alter seen set default present()");
+    copy("t(id)", 1, 5_003, id -> "" + id);
+    assertEquals("1", rows(client, "select distinct seen from t where id > 0"));
+    each(client, "insert into t(id) values (-1)");
+    assertEquals("9", rows(client, "select seen from t where id = -1"));
   }
 
   private long copy(String target, int first, int last, IntFunction<String> row)

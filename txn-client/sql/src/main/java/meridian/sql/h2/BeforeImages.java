@@ -16,13 +16,13 @@ import meridian.txn.Entry;
 /// Records the previous values of the keys that a statement writes. H2 evaluates the subqueries of
 /// VALUES, DO UPDATE and RETURNING between or after its writes, and they must not see those writes.
 final class BeforeImages {
-  private final NavigableMap<Key, Optional<Value>> images;
+  private NavigableMap<Key, Optional<Value>> images;
 
   /// Those of the statement within which a function or a trigger runs this one.
   private final Optional<BeforeImages> outer;
 
-  /// Whether `images` are those of the outer statement, whose snapshot this one reads.
-  private final boolean isShared;
+  /// Whether `images` are those of the outer statement or of a COPY, whose snapshot this one reads.
+  private boolean isShared;
 
   /// The keys that functions and triggers have written during this statement.
   private final Set<Key> writtenWithin = new HashSet<>();
@@ -47,6 +47,12 @@ final class BeforeImages {
   /// Returns the images for a statement that runs within this one.
   BeforeImages nested(boolean seesWrites) {
     return new BeforeImages(seesWrites ? new TreeMap<>() : images, Optional.of(this), !seesWrites);
+  }
+
+  /// Makes all executions add to the images of a COPY, or ends that.
+  void share(Optional<NavigableMap<Key, Optional<Value>>> ofCopy) {
+    images = ofCopy.orElseGet(TreeMap::new);
+    isShared = ofCopy.isPresent();
   }
 
   /// Starts an execution of a statement.

@@ -123,6 +123,7 @@ public final class Engine implements AutoCloseable {
   private boolean dropsWithViews;
   private boolean keepsForeignKeys;
   private boolean isBulkLoad;
+  private Optional<CopyProgress> copy = Optional.empty();
   private Optional<Class<?>> postgresTextCast = Optional.empty();
   private boolean hasReadCatalog;
 
@@ -502,6 +503,7 @@ public final class Engine implements AutoCloseable {
             rowLocks.map(RowLocks::beginRun).orElseGet(RunFootprint::new),
             bounds);
     setRun(Optional.of(begun));
+    copy.ifPresent(progress -> beforeImages.share(Optional.of(progress.beginRun())));
     executionId = h2.database().getNextModificationDataId();
     views =
         plan.renames()
@@ -515,6 +517,17 @@ public final class Engine implements AutoCloseable {
   /// write to it.
   public void setBulkLoad(boolean on) {
     isBulkLoad = on;
+  }
+
+  /// Sets the COPY to which the next statements belong, if any.
+  public void setCopy(Optional<CopyProgress> progress) {
+    copy = progress;
+    beforeImages.share(Optional.empty());
+  }
+
+  /// Returns the COPY, unless a function or a trigger is running.
+  Optional<CopyProgress> copy() {
+    return routines.isNested() ? Optional.empty() : copy;
   }
 
   /// Begins a query whose rows are fetched on demand from a snapshot, until [#end].
@@ -591,6 +604,7 @@ public final class Engine implements AutoCloseable {
       throw DbException.toSQLException(failed);
     }
     order.end();
+    copy().ifPresent(CopyProgress::endRow);
     routines.endExecution();
   }
 

@@ -352,6 +352,7 @@ final class KvTable extends TableBase {
   @Override
   public void convertInsertRow(SessionLocal session, Row row, @Nullable Boolean overridingSystem) {
     order().received();
+    engine.copy().ifPresent(CopyProgress::beginRow);
     TextCoercion.convert(getColumns(), row, session, engine.hasPostgresDefaults());
     engine.declaredTypes().prepare(this, row);
     engine.sequences().supply(getColumns(), row);

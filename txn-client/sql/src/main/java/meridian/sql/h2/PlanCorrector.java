@@ -19,6 +19,7 @@ import meridian.sql.h2.correct.DecimalChecks;
 import meridian.sql.h2.correct.FilteredAggregates;
 import meridian.sql.h2.correct.LoopBreaker;
 import meridian.sql.h2.correct.PostgresImplicitConversions;
+import meridian.sql.h2.correct.SortingAggregate;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.correct.ValuesAndFunctionTables;
 import meridian.sql.h2.correct.WindowCancellation;
@@ -191,6 +192,7 @@ final class PlanCorrector implements DatabaseEventListener {
     var dateSums = new HashSet<IntervalOperation>();
     var searches = new ArrayList<ConditionInQuery>();
     List<Object> parts = PlanTree.parts(statement, table -> source(table, recursive));
+    SortingAggregate.installAll(parts);
     for (Object part : parts) {
       ComputedIndexSearch.apply(part);
       if (part instanceof Expression expression) {

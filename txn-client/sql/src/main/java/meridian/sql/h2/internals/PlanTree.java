@@ -21,12 +21,14 @@ import org.h2.constraint.ConstraintCheck;
 import org.h2.expression.Expression;
 import org.h2.expression.Parameter;
 import org.h2.expression.ValueExpression;
+import org.h2.expression.aggregate.Aggregate;
 import org.h2.mode.ModeFunction;
 import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.DataChangeDeltaTable;
 import org.h2.table.Table;
 import org.h2.table.TableFilter;
+import org.jspecify.annotations.Nullable;
 
 /// Traverses the queries, table references and expressions within a prepared statement. H2's own
 /// visitors skip some nodes, such as join conditions and windows, so this class uses reflection.
@@ -72,6 +74,7 @@ public final class PlanTree {
         && type != Parameter.class
         && (type == TableFilter.class
             || type == MappedExpression.class
+            || Aggregate.class.isAssignableFrom(type)
             || ModeFunction.class.isAssignableFrom(type)
             || name.startsWith("org.h2.expression.")
             || name.startsWith("org.h2.command."));
@@ -96,6 +99,26 @@ public final class PlanTree {
         .filter(Expression.class::isInstance)
         .map(Expression.class::cast)
         .toList();
+  }
+
+  /// Replaces an expression wherever it is a direct operand of a plan node.
+  public static void replace(Object node, Expression old, Expression next) {
+    for (H2Field<Object> field : FIELDS.get(node.getClass())) {
+      field.find(node).ifPresent(value -> field.set(node, replaced(value, old, next)));
+    }
+  }
+
+  @SuppressWarnings("unchecked") // only an expression is replaced, by one of a subclass
+  private static @Nullable Object replaced(
+      @Nullable Object value, Expression old, Expression next) {
+    List<?> several =
+        value instanceof Object[] array
+            ? Arrays.asList(array)
+            : value instanceof ArrayList<?> list ? list : List.of();
+    if (!several.isEmpty()) {
+      ((List<Object>) several).replaceAll(one -> replaced(one, old, next));
+    }
+    return old.equals(value) ? next : value;
   }
 
   /// Returns the nodes of a table's checks, defaults and generated columns.
