@@ -116,6 +116,16 @@ class DatabasesTest {
     }
     assertEquals("1", ask(admin, "select * from postgres.public.t"));
     assertEquals("1", ask(admin, "select nextval('postgres.public.' || 's')"));
+    run(
+        admin,
+        "create table named(name text)",
+        "insert into named values ('test.main.s')",
+        "create view drawing as select nextval(name) from named",
+        "create table drawn(a int, b bigint default nextval('test.main.' || 's'))");
+    assertEquals("0A000", ask(admin, "select * from drawing"));
+    assertEquals("0A000", ask(admin, "insert into drawn(a) values (1)"));
+    run(admin, "update named set name = 'postgres.main.s'");
+    assertEquals("2", ask(admin, "select * from drawing"));
     assertEquals("a", ask(admin, "select 'a'::postgres.public.mood"));
     assertEquals("", ask(admin, "analyze postgres.public.t"));
     CopyManager copy = admin.unwrap(PGConnection.class).getCopyAPI();

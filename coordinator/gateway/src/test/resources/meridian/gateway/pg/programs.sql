@@ -345,3 +345,30 @@ select id from sought where n = any(array[3000000000, 2, null]::bigint[])
 select id from sought where id = any(array[1e30, 1.5, 2]::numeric[])
 select id from sought where id in (select n * 2000000000::bigint - 1999999999 from sought)
 delete from sought where id = any(array[3000000000, 3]::bigint[]) returning id
+
+-- Functions are called for the rows that OFFSET skips, and for each comparison of BETWEEN
+create sequence counted
+create function counting() returns bigint language sql as 'select nextval(''counted'')'
+select counting() from generate_series(1, 5) offset 3 -- gateway
+select g, nextval('counted') from generate_series(1, 9) g limit 2 offset 3 -- gateway
+select g, counting(), 'x', null from generate_series(1, 9) g order by g desc limit 2 offset 3 -- gateway
+select counting() from generate_series(1, 9) g limit 2 offset null -- gateway
+select counting() from generate_series(1, 3) g limit 2147483647 offset 7 -- gateway
+select g, (select counting() from generate_series(1, 3) limit 1 offset g) from generate_series(1, 2) g -- gateway
+create table skipped(n bigint, d date)
+insert into skipped select counting(), '2020-01-02' from generate_series(1, 3) offset 2 -- gateway
+select * from skipped -- gateway
+create view skipping as select counting() n from generate_series(1, 3) offset 2 -- gateway
+select * from skipping -- gateway
+select counting() between 0 and 1000, counting() between 1000 and 2000, counting() not between 0 and 1000 -- gateway
+select counting() between symmetric 1000 and 0, 5 between symmetric counting() and 0 -- gateway
+select counting()
+select g / 4, counting() from generate_series(1, 9) g order by 1 offset 1 fetch first 3 rows with ties -- gateway
+
+-- A subquery reads a sequence
+select (select last_value from drawn) > 0, (select is_called from public.drawn) -- gateway
+create sequence untouched
+do $$ begin if (select last_value from untouched) > 1 or not (select is_called from untouched) then raise notice 'at %', (select last_value from untouched); end if; end $$
+
+-- JSON paths in lax mode
+select jsonb_path_exists(j, '$'), jsonb_path_exists(j, '$.a'), jsonb_path_exists(j, 'lax $.a.b'), jsonb_path_exists(j, '$.a.c'), jsonb_path_exists(j, '$."x y"'), jsonb_path_exists(j, '$."*"'), jsonb_path_exists(j, '$.*.b'), jsonb_path_exists(j, '$.l.k'), jsonb_path_exists(j, '$.l[2].k'), jsonb_path_exists(j, '$.l[*][*].deep'), jsonb_path_exists(j, '$.l[3]'), jsonb_path_exists(j, '$.a[0].b'), jsonb_path_exists(j, '$.a[1]'), jsonb_path_exists(j, '$.e[last]'), jsonb_path_exists(j, '$.l [ last ] . k'), jsonb_path_exists(j, '$.n.b'), jsonb_path_exists(j, '$.n'), jsonb_path_exists(j, '$.l.deep'), jsonb_path_exists(j, null) from (values ('{"a":{"b":1},"x y":2,"l":[1,{"k":3},[{"k":4,"deep":5}]],"e":[],"n":null}'::jsonb), ('[{"a":1}]'), ('7'), (null)) v(j)

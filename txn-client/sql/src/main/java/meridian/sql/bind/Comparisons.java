@@ -224,11 +224,13 @@ record Comparisons(Binder binder) {
   Typed between(List<Typed> operands, boolean isSymmetric) {
     Typed value = operands.getFirst();
     // A REAL has no common type with both bounds, and no dump can restore an address's sort key.
+    // PostgreSQL calls a volatile function for each comparison.
     boolean needsPairs =
-        (value.kind().isNetwork()
-                || value.type().isArray()
-                || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
-            && !value.has(Sql.Trait.VOLATILE);
+        (binder.isGateway() && operands.stream().anyMatch(one -> one.has(Sql.Trait.VOLATILE)))
+            || ((value.kind().isNetwork()
+                    || value.type().isArray()
+                    || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
+                && !value.has(Sql.Trait.VOLATILE));
     if (needsPairs && isSymmetric) {
       return connect(
           "OR",

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.Grouping;
+import meridian.sql.lower.InnerQuery;
 import meridian.sql.lower.Ordering;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Relation;
@@ -21,6 +22,7 @@ import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
+import meridian.sql.syntax.TypeName;
 import meridian.sql.types.Type;
 
 /// Binds one SELECT with its ORDER BY.
@@ -112,7 +114,36 @@ final class SelectBinder {
         .qualify()
         .ifPresent(condition -> block.qualify.add(binder.expressions.filter(condition, scope)));
     bindLimit();
-    return withOuterLimit(lower(groups, sets));
+    return withOuterLimit(
+        tail.offset().isPresent() && block.outputs().has(Sql.Trait.SEQUENCE) && binder.isGateway()
+            ? computingSkippedRows(groups, sets)
+            : lower(groups, sets));
+  }
+
+  /// Applies OFFSET in an outer query. H2 would not call the functions of the rows that it skips.
+  private BoundQuery computingSkippedRows(List<List<Typed>> groups, SetCalls.InSelectList sets) {
+    var skipping = new SelectBlock();
+    Optional<Query.Limit> exact = tail.limit().filter(limit -> !limit.hasTies());
+    skipping.limit = binder.queries.limit(tail.offset(), exact, outer);
+    block.limit =
+        binder.queries.limit(Optional.empty(), tail.limit().map(this::withSkipped), outer);
+    BoundQuery all = lower(groups, sets);
+    Relation rows = new InnerQuery(binder.lowering).table(binder.queries.resolved(all));
+    skipping.read(rows);
+    for (Field field : all.fields()) {
+      Typed column = rows.fields().get(skipping.fields.size()).value();
+      skipping.fields.add(field.value().isUnknown() ? field : field.with(column));
+    }
+    return skipping.build();
+  }
+
+  private Query.Limit withSkipped(Query.Limit limit) {
+    int at = limit.count().at();
+    var zero = new Expr.Literal(at, new Token(Token.Category.NUMBER, "0", "", at, at));
+    List<Expr> skipped =
+        List.of(tail.offset().orElseThrow(), new Expr.Cast(at, zero, TypeName.of("bigint"), false));
+    var sum = new Expr.Infix(at, "+", limit.count(), new Expr.Call(at, "coalesce", skipped));
+    return new Query.Limit(sum, limit.isPercent(), limit.hasTies());
   }
 
   private void bindLimit() {

@@ -132,16 +132,8 @@ record SessionCalls(Binder binder) {
         .orElseGet(
             () ->
                 binder.isGatewayStatement() && isWhole
-                    ? binder.library("sequence_name", Type.TEXT, local(name))
-                    : isWhole ? local(name) : name);
-  }
-
-  /// Makes a statement check the database in a name that it computes, which H2 would ignore.
-  private Typed local(Typed name) {
-    return binder.isIn(Place.STATEMENT)
-        ? Typed.of(Type.TEXT, "MERIDIAN_ROUTINE('local_name', #)", binder.casts.text(name))
-            .cast(Type.TEXT)
-        : name;
+                    ? binder.library("sequence_name", Type.TEXT, binder.casts.text(name))
+                    : name);
   }
 
   private List<Typed> schemas() {

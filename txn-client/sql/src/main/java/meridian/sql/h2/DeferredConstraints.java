@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
@@ -16,6 +17,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.ConstraintTiming;
 import org.h2.constraint.Constraint;
 import org.h2.message.DbException;
+import org.h2.table.Table;
 
 /// The deferred constraints of a connection's transaction.
 ///
@@ -27,13 +29,11 @@ public final class DeferredConstraints {
   /// @param violations only grows, so that a savepoint need not copy it
   /// @param duplicated the keys of unique indexes that may have [spare
   ///   entries][Violation.Duplicate]
-  /// @param modes whether SET CONSTRAINTS has deferred a constraint, by its stored name
-  /// @param modeOfAll the same for all others
+  /// @param modes whether SET CONSTRAINTS has deferred a constraint, by its stored name or [#ALL]
   private record State(
-      List<Violation> violations,
-      Set<Key> duplicated,
-      Map<String, Boolean> modes,
-      Optional<Boolean> modeOfAll) {}
+      List<Violation> violations, Set<Key> duplicated, Map<String, Boolean> modes) {}
+
+  private static final String ALL = "";
 
   private final Engine engine;
   private Optional<State> state = Optional.empty();
@@ -43,7 +43,7 @@ public final class DeferredConstraints {
   }
 
   public void begin() {
-    state = Optional.of(new State(new ArrayList<>(), new HashSet<>(), Map.of(), Optional.empty()));
+    state = Optional.of(new State(new ArrayList<>(), new HashSet<>(), Map.of()));
   }
 
   public void end() {
@@ -65,9 +65,8 @@ public final class DeferredConstraints {
   public void setMode(List<String> names, boolean defers) {
     State old = state.orElseThrow();
     var modes = new HashMap<>(names.isEmpty() ? Map.of() : old.modes);
-    names.forEach(name -> modes.put(name, defers));
-    Optional<Boolean> ofAll = names.isEmpty() ? Optional.of(defers) : old.modeOfAll;
-    state = Optional.of(new State(old.violations, old.duplicated, modes, ofAll));
+    (names.isEmpty() ? List.of(ALL) : names).forEach(name -> modes.put(name, defers));
+    state = Optional.of(new State(old.violations, old.duplicated, modes));
   }
 
   public boolean hasViolations() {
@@ -87,24 +86,21 @@ public final class DeferredConstraints {
     var remaining = new ArrayList<Violation>();
     try {
       for (Violation violation : old.violations) {
-        Runnable check =
-            () ->
-                violation
-                    .recheck(engine)
-                    .ifPresent(
-                        error -> {
-                          if (isFinal || !isDeferred(violation.constraint(engine))) {
-                            throw error;
-                          }
-                          remaining.add(violation);
-                        });
-        engine.run().orElseThrow().check(check);
+        boolean mayRemain = !isFinal && isDeferred(violation.constraint(engine));
+        check(violation, mayRemain ? any -> remaining.add(violation) : DeferredConstraints::fail);
       }
     } catch (DbException violated) {
       throw DbException.toSQLException(violated);
     }
-    return () ->
-        state = Optional.of(new State(remaining, old.duplicated, old.modes, old.modeOfAll));
+    return () -> state = Optional.of(new State(remaining, old.duplicated, old.modes));
+  }
+
+  private void check(Violation violation, Consumer<DbException> ifViolated) {
+    engine.run().orElseThrow().check(() -> violation.recheck(engine).ifPresent(ifViolated));
+  }
+
+  private static void fail(DbException violated) {
+    throw violated;
   }
 
   /// Refuses a schema change after which a violation could not be checked again.
@@ -133,30 +129,27 @@ public final class DeferredConstraints {
   // --- for tables and indexes ---
 
   boolean isDeferred(Constraint constraint) {
-    if (state.isEmpty() || engine.isDefining()) {
-      return false;
-    }
-    for (ConstraintDefinition one :
-        definition((KvTable) constraint.getTable())
-            .map(TableDefinition::constraints)
-            .orElse(List.of())) {
-      if (one.timing().isDeferrable() && one.name().equals(constraint.getName())) {
-        return isDeferred(one);
-      }
-    }
-    return false;
+    return mayDefer()
+        && definition(constraint.getTable())
+            .flatMap(table -> table.constraint(constraint.getName()))
+            .filter(this::isDeferred)
+            .isPresent();
   }
 
-  private boolean isDeferred(ConstraintDefinition deferrable) {
-    State now = state.orElseThrow();
-    return Optional.ofNullable(now.modes.get(deferrable.name()))
-        .or(now::modeOfAll)
-        .orElse(deferrable.timing() == ConstraintTiming.DEFERRED);
+  private boolean mayDefer() {
+    return state.isPresent() && !engine.isDefining();
+  }
+
+  private boolean isDeferred(ConstraintDefinition one) {
+    Map<String, Boolean> modes = state.orElseThrow().modes;
+    boolean initially = one.timing() == ConstraintTiming.DEFERRED;
+    return one.timing().isDeferrable()
+        && modes.getOrDefault(one.name(), modes.getOrDefault(ALL, initially));
   }
 
   /// Returns the constraints that a unique index enforces, if they are all deferrable.
   List<ConstraintDefinition.Unique> deferrableKeys(KvIndex index) {
-    return definition((KvTable) index.getTable())
+    return definition(index.getTable())
         .map(table -> table.deferrableKeys(index.number()))
         .orElse(List.of());
   }
@@ -165,16 +158,15 @@ public final class DeferredConstraints {
   /// BEFORE triggers make a statement write row by row, so there any deferrable one does.
   Optional<String> allowingDuplicates(KvIndex index) {
     List<ConstraintDefinition.Unique> keys = deferrableKeys(index);
-    return state.isPresent()
-            && !engine.isDefining()
+    return mayDefer()
             && (keys.stream().allMatch(this::isDeferred)
                 || ((KvTable) index.getTable()).triggers().precedeAny())
         ? keys.stream().map(ConstraintDefinition::name).findFirst()
         : Optional.empty();
   }
 
-  private Optional<TableDefinition> definition(KvTable table) {
-    return engine.catalog().table(table.layout().number());
+  private Optional<TableDefinition> definition(Table table) {
+    return engine.catalog().table(((KvTable) table).layout().number());
   }
 
   void add(Violation violation) {
@@ -183,17 +175,8 @@ public final class DeferredConstraints {
       state.orElseThrow().duplicated.add(duplicate.key());
       var index = (KvIndex) duplicate.constraint(engine).getIndex();
       if (!deferrableKeys(index).stream().allMatch(this::isDeferred)) {
-        engine
-            .triggers()
-            .addCheck(() -> engine.run().orElseThrow().check(() -> require(duplicate)));
+        engine.triggers().checks.add(() -> check(duplicate, DeferredConstraints::fail));
       }
-    }
-  }
-
-  private void require(Violation violation) {
-    Optional<DbException> error = violation.recheck(engine);
-    if (error.isPresent()) {
-      throw error.get();
     }
   }
 

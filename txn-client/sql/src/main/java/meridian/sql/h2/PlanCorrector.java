@@ -29,6 +29,8 @@ import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.MappedExpression;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.h2.operator.SeriesIndex;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.SqlError;
 import org.h2.api.DatabaseEventListener;
 import org.h2.command.CommandContainer;
 import org.h2.command.CommandInterface;
@@ -45,6 +47,7 @@ import org.h2.command.query.TableValueConstructor;
 import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.IntervalOperation;
+import org.h2.expression.Operation1_2;
 import org.h2.expression.OperationN;
 import org.h2.expression.Parameter;
 import org.h2.expression.analysis.DataAnalysisOperation;
@@ -54,6 +57,7 @@ import org.h2.expression.condition.Comparison;
 import org.h2.expression.condition.ConditionInQuery;
 import org.h2.expression.condition.ExistsPredicate;
 import org.h2.expression.function.CastSpecification;
+import org.h2.expression.function.CompatibilitySequenceValueFunction;
 import org.h2.index.Index;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RecursiveIndex;
@@ -84,6 +88,7 @@ final class PlanCorrector implements DatabaseEventListener {
   private static final H2Field<Expression> SOUGHT = H2Field.of(ConditionInQuery.class, "left");
   private static final H2Field<Query> SEARCHED =
       H2Field.of(ConditionInQuery.class.getSuperclass(), "query");
+  private static final H2Field<Expression> SEQUENCE_NAME = H2Field.of(Operation1_2.class, "left");
   private static final List<H2Field<Expression>> OPERANDS =
       List.of(H2Field.of(Comparison.class, "left"), H2Field.of(Comparison.class, "right"));
   private static final List<H2Field<Expression>> RANGE_OPERANDS =
@@ -213,8 +218,12 @@ final class PlanCorrector implements DatabaseEventListener {
         case Query query when corrected.add(query) -> correct(query);
         case DataChangeStatement change -> {
           IndexUnion.apply(change);
-          PlanTree.ofDefinition(change.getTable()).forEach(loops::add);
+          for (Object stored : PlanTree.ofDefinition(change.getTable())) {
+            loops.add(stored);
+            checkSequenceName(stored);
+          }
         }
+        case CompatibilitySequenceValueFunction call -> checkSequenceName(call);
         case BinaryOperation operation when corrected.add(operation) ->
             DecimalChecks.install(operation);
         case CastSpecification cast when corrected.add(cast) -> {
@@ -256,6 +265,34 @@ final class PlanCorrector implements DatabaseEventListener {
       }
     }
     statements.add(statement);
+  }
+
+  /// Makes `nextval` and `currval` check the database in a computed name, which H2 would ignore.
+  private void checkSequenceName(Object part) {
+    if (part instanceof CompatibilitySequenceValueFunction call && corrected.add(call)) {
+      Expression name = SEQUENCE_NAME.get(call);
+      if (!name.isConstant() || hasThreeParts(name.getValue(engine.session()))) {
+        MappedExpression.install(SEQUENCE_NAME, call, this::local);
+      }
+    }
+  }
+
+  private static boolean hasThreeParts(Value name) {
+    String text = name.getString();
+    return text != null && text.indexOf('.') < text.lastIndexOf('.');
+  }
+
+  private Value local(Value name) {
+    try {
+      if (hasThreeParts(name)) {
+        engine
+            .searchPath()
+            .requireLocal(Identifiers.parts(name.getString(), engine.environment().profile()));
+      }
+      return name;
+    } catch (SqlError foreign) {
+      throw DbException.fromUser(foreign.state(), foreign.getMessage());
+    }
   }
 
   /// This comes last, because the other corrections look for the stored index of a table.

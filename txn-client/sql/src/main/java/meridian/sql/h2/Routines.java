@@ -18,7 +18,6 @@ import meridian.sql.routine.Program;
 import meridian.sql.routine.Report;
 import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
@@ -86,12 +85,12 @@ public final class Routines {
   }
 
   public void endBatch() throws SQLException {
-    engine.triggers().fireAll(this);
+    engine.triggers().fireAll();
   }
 
   void endExecution() throws SQLException {
     if (!isBatchOneStatement || isNested()) {
-      engine.triggers().fireAll(this);
+      engine.triggers().fireAll();
     }
   }
 
@@ -104,34 +103,13 @@ public final class Routines {
   public static Value routine(Connection h2, String signature, Value... arguments) {
     Engine engine = DeclaredTypes.engine(h2);
     Routines routines = engine.routines();
-    return switch (signature) {
-      case "pg_trigger_depth" -> ValueInteger.get(routines.stack.triggerDepth());
-      case "local_name" -> unchecked(() -> routines.local(arguments[0]));
-      default ->
-          engine
-              .order()
-              .compute(
-                  () ->
-                      unchecked(
-                          () -> routines.call(routines.function(signature), List.of(arguments))));
-    };
-  }
-
-  private Value local(Value name) throws SQLException {
-    String text = name.getString();
-    if (text != null && text.indexOf('.') < text.lastIndexOf('.')) {
-      SqlError.checked(
-          "",
-          () ->
-              engine
-                  .searchPath()
-                  .relation(Identifiers.parts(text, engine.environment().profile())));
-    }
-    return name;
+    return signature.equals("pg_trigger_depth")
+        ? ValueInteger.get(routines.stack.triggerDepth())
+        : engine.order().compute(() -> unchecked(() -> routines.call(signature, arguments)));
   }
 
   /// H2 would take some errors of a function or a trigger for its own, such as a duplicate key.
-  static <T> T unchecked(SqlError.Checked<T> work) {
+  private static <T> T unchecked(SqlError.Checked<T> work) {
     try {
       return work.get();
     } catch (SQLException failed) {
@@ -162,12 +140,12 @@ public final class Routines {
         .anyMatch(one -> one.signature().equals(signature) && one.source().isVolatile());
   }
 
-  private Definition.Routine function(String signature) throws SQLException {
-    return Optional.ofNullable(bySignature().get(signature))
-        .orElseThrow(() -> new SQLException("function " + signature + " does not exist", "42883"));
-  }
-
-  private Value call(Definition.Routine function, List<Value> arguments) throws SQLException {
+  private Value call(String signature, Value[] values) throws SQLException {
+    Definition.Routine function = bySignature().get(signature);
+    if (function == null) {
+      throw new SQLException("function " + signature + " does not exist", "42883");
+    }
+    List<Value> arguments = List.of(values);
     Optional<ClassifiedStatement> plan = engine.triggers().plan();
     if (gateway.isPresent()
         && !isNested()
@@ -193,12 +171,12 @@ public final class Routines {
         && sql.indexOf(RoutineCatalog.CALL) == sql.lastIndexOf(RoutineCatalog.CALL);
   }
 
-  boolean holds(Firing firing) throws SQLException {
-    return stack.holds(statements.begin(), firing);
+  boolean holds(Firing firing) {
+    return unchecked(() -> stack.holds(statements.begin(), firing));
   }
 
-  Optional<List<Value>> fire(Firing firing) throws SQLException {
-    return stack.fire(statements.begin(), firing);
+  Optional<List<Value>> fire(Firing firing) {
+    return unchecked(() -> stack.fire(statements.begin(), firing));
   }
 
   // --- notices ---

@@ -1,6 +1,5 @@
 package meridian.sql.h2;
 
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -136,7 +135,7 @@ final class TableTriggers {
       return false;
     }
     engine.beforeImages().keep();
-    if (!Routines.unchecked(() -> withAllForeignKeys(event, old, next))) {
+    if (!withAllForeignKeys(event, old, next)) {
       if (isCascading()) {
         throw DbException.fromUser(
             "27000",
@@ -159,8 +158,7 @@ final class TableTriggers {
   }
 
   /// During its cascade, H2 does not check a foreign key, but a trigger may write any value.
-  private boolean withAllForeignKeys(Event event, @Nullable Row old, @Nullable Row next)
-      throws SQLException {
+  private boolean withAllForeignKeys(Event event, @Nullable Row old, @Nullable Row next) {
     List<Constraint> suspended = new ArrayList<>();
     for (Constraint one : isCascading() ? table.getConstraints() : List.<Constraint>of()) {
       if (one instanceof ConstraintReferential && SKIPS_CHECK.get(one)) {
@@ -181,8 +179,7 @@ final class TableTriggers {
     }
   }
 
-  private boolean fireBefore(Event event, @Nullable Row old, @Nullable Row next)
-      throws SQLException {
+  private boolean fireBefore(Event event, @Nullable Row old, @Nullable Row next) {
     for (Definition.Trigger trigger : of(event, true)) {
       Firing firing = firing(trigger, old, next);
       if (engine.routines().holds(firing)) {
@@ -226,8 +223,9 @@ final class TableTriggers {
   }
 
   private void queue(Firing firing) {
-    if (Routines.unchecked(() -> engine.routines().holds(firing))) {
-      engine.triggers().addRow(firing, isCascading());
+    if (engine.routines().holds(firing)) {
+      TriggerQueue queue = engine.triggers();
+      (isCascading() ? queue.ofCascades : queue.ofRows).add(() -> engine.routines().fire(firing));
     }
   }
 

@@ -6,19 +6,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.sql.routine.Firing;
+import meridian.sql.h2.internals.PassThroughException;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 
 /// What the triggers of one statement still have to do, and which rows they have skipped.
 final class TriggerQueue {
   private Optional<ClassifiedStatement> plan = Optional.empty();
-  private final List<Runnable> checks = new ArrayList<>();
 
-  /// The firings of AFTER triggers, in the order in which they run.
-  private final List<Firing> ofRows = new ArrayList<>();
+  /// The work for the end of the statement, in the order in which it runs.
+  final List<Runnable> checks = new ArrayList<>();
 
-  private final List<Firing> ofCascades = new ArrayList<>();
+  final List<Runnable> ofRows = new ArrayList<>();
+  final List<Runnable> ofCascades = new ArrayList<>();
 
   /// The values of the rows that a BEFORE trigger has skipped, each with its count.
   private final Map<List<Value>, Integer> skipped = new HashMap<>();
@@ -32,28 +32,14 @@ final class TriggerQueue {
     return plan;
   }
 
-  void addRow(Firing firing, boolean isCascaded) {
-    (isCascaded ? ofCascades : ofRows).add(firing);
-  }
-
-  /// Queues the check of a constraint, which precedes the AFTER triggers.
-  void addCheck(Runnable check) {
-    checks.add(check);
-  }
-
-  void fireAll(Routines routines) throws SQLException {
+  void fireAll() throws SQLException {
     try {
-      checks.forEach(Runnable::run);
-    } catch (DbException violated) {
-      throw DbException.toSQLException(violated);
-    } finally {
-      checks.clear();
-    }
-    for (List<Firing> queue : List.of(ofRows, ofCascades)) {
-      for (Firing firing : queue) {
-        routines.fire(firing);
+      for (List<Runnable> queue : List.of(checks, ofRows, ofCascades)) {
+        queue.forEach(Runnable::run);
+        queue.clear();
       }
-      queue.clear();
+    } catch (DbException | PassThroughException failed) {
+      throw PassThroughException.unwrap(DbException.toSQLException(failed));
     }
   }
 

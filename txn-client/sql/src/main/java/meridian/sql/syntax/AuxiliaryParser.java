@@ -74,7 +74,7 @@ record AuxiliaryParser(Tokens in, ExpressionParser expressions, UtilityBuilder o
       throw SqlError.unsupported("CREATE TYPE without AS ENUM", "use columns or jsonb")
           .at(in.offset());
     }
-    return new SchemaAction.CreateEnum(name, in.enclosedList(this::label));
+    return new SchemaAction.CreateEnum(name, in.enclosedList(in::string));
   }
 
   private void expectDomain(ObjectKind kind, List<String> name) {
@@ -115,29 +115,22 @@ record AuxiliaryParser(Tokens in, ExpressionParser expressions, UtilityBuilder o
     return switch (in.expectAny("ADD VALUE", "RENAME VALUE", "RENAME TO", "SET SCHEMA")) {
       case "ADD VALUE" -> {
         out.condition();
-        String label = label();
+        String label = in.string();
         String side = in.takeAny("BEFORE", "AFTER");
         yield new SchemaAction.AddLabel(
             type,
             label,
             side.equals("BEFORE"),
-            side.isEmpty() ? Optional.empty() : Optional.of(label()));
+            side.isEmpty() ? Optional.empty() : Optional.of(in.string()));
       }
       case "RENAME VALUE" -> {
-        String from = label();
+        String from = in.string();
         in.expect("TO");
-        yield new SchemaAction.RenameLabel(type, from, label());
+        yield new SchemaAction.RenameLabel(type, from, in.string());
       }
       case "RENAME TO" -> new SchemaAction.RenameType(type, List.of(in.name()));
       default -> new SchemaAction.RenameType(type, List.of(in.name(), type.getLast()));
     };
-  }
-
-  private String label() {
-    if (!in.is(Token.Category.STRING)) {
-      throw in.expected("a string");
-    }
-    return in.next().value();
   }
 
   /// Reads a schema's name. A gateway's client would not expect `main` to denote `public`.

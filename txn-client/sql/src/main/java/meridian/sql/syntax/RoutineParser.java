@@ -15,7 +15,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
   /// Reads DO, after that word.
   Statement block() {
     Optional<String> language = in.after("LANGUAGE", this::language);
-    String body = string();
+    String body = in.string();
     if (language.or(() -> in.after("LANGUAGE", this::language)).equals(Optional.of("sql"))) {
       throw SqlError.unsupported("DO in the language sql", "use plpgsql");
     }
@@ -40,12 +40,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
       functions.forEach(one -> out.act(new RoutineAction.DropFunction(one, cascades)));
     } else {
-      out.act(
-          switch (verb) {
-            case "CREATE" -> createFunction(replaces);
-            case "ALTER" -> owned(signature());
-            default -> new RoutineAction.AlterFunction(signature(), Optional.of(comment()));
-          });
+      out.act(verb.equals("CREATE") ? createFunction(replaces) : alterFunction(verb));
     }
     return true;
   }
@@ -73,10 +68,8 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
       if (in.take("LANGUAGE")) {
         language = Optional.of(language());
       } else if (in.take("AS")) {
-        body = Optional.of(string());
-        if (in.take(",")) {
-          string(); // of a function in C, whose language is refused
-        }
+        body = Optional.of(in.string());
+        in.after(",", in::string); // of a function in C, whose language is refused
       } else if (in.peek().isAny(Set.of("IMMUTABLE", "STABLE", "VOLATILE"))) {
         volatility = FunctionSource.Volatility.valueOf(in.next().key());
       } else if (!in.takeAny("STRICT", "RETURNS NULL ON NULL INPUT").isEmpty()) {
@@ -122,15 +115,14 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
   private FunctionSource.Parameter parameter() {
     mode();
     int start = in.index();
-    String name = "";
+    TypeName.parse(in);
     // Only the end of a parameter shows whether its first word is its name.
-    boolean isNamed = !isTypeAlone();
+    boolean isNamed = !in.peek().isAny(Set.of(",", ")", "DEFAULT", "=", "%"));
     in.seek(start);
-    if (isNamed) {
-      // The body's names are folded, also if the statement's are not.
-      name = in.is(Token.Category.WORD) ? Lexer.folded(in.label()) : in.label();
-      mode();
-    }
+    // The body's names are folded, also if the statement's are not.
+    String name =
+        !isNamed ? "" : in.is(Token.Category.WORD) ? Lexer.folded(in.label()) : in.label();
+    mode();
     String type = type();
     if (in.is("DEFAULT") || in.is("=")) {
       throw SqlError.unsupported("a parameter's DEFAULT", "add a function without that parameter");
@@ -138,18 +130,11 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     return new FunctionSource.Parameter(name, type);
   }
 
-  private boolean isTypeAlone() {
-    TypeName.parse(in);
-    return in.peek().isAny(Set.of(",", ")", "DEFAULT", "=", "%"));
-  }
-
   private void mode() {
-    for (String mode : List.of("OUT", "INOUT", "IN OUT", "VARIADIC")) {
-      if (in.is(mode.split(" ", -1))) {
-        throw SqlError.unsupported("a parameter with " + mode, MANUAL).at(in.offset());
-      }
-    }
     in.take("IN");
+    if (in.peek().isAny(Set.of("OUT", "INOUT", "VARIADIC"))) {
+      throw SqlError.unsupported("a parameter with " + in.peek().key(), MANUAL).at(in.offset());
+    }
   }
 
   private String type() {
@@ -202,24 +187,18 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
         in.is("(") ? Optional.of(in.enclosedList(() -> parameter().type())) : Optional.empty());
   }
 
-  private RoutineAction owned(RoutineAction.Signature function) {
+  private RoutineAction alterFunction(String verb) {
+    RoutineAction.Signature function = signature();
+    if (verb.equals("COMMENT")) {
+      in.expect("IS");
+      return new RoutineAction.AlterFunction(
+          function, Optional.of(in.take("NULL") ? "" : in.string()));
+    }
     if (!in.take("OWNER", "TO")) {
       throw SqlError.unsupported("ALTER FUNCTION ... " + in.next().key(), "create it again");
     }
     in.label();
     return new RoutineAction.AlterFunction(function, Optional.empty());
-  }
-
-  private String comment() {
-    in.expect("IS");
-    return in.take("NULL") ? "" : string();
-  }
-
-  private String string() {
-    if (!in.is(Token.Category.STRING)) {
-      throw in.expected("a string");
-    }
-    return in.next().value();
   }
 
   // --- triggers ---

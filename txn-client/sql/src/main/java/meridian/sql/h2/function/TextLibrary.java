@@ -359,7 +359,8 @@ final class TextLibrary {
   private static String sequenceName(Arguments in) {
     List<String> parts = Identifiers.parts(in.text(0), Profile.GATEWAY);
     String schema = parts.size() > 1 ? parts.get(parts.size() - 2) : QualifiedName.DEFAULT_SCHEMA;
-    return "main." + Token.quoted(new QualifiedName(schema, parts.getLast()).stored());
+    String database = parts.size() > 2 ? Token.quoted(parts.getFirst()) + "." : "";
+    return database + "main." + Token.quoted(new QualifiedName(schema, parts.getLast()).stored());
   }
 
   /// Compares CHARs without their blanks, and returns the first of equal ones.
