@@ -20,10 +20,10 @@ import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SchemaChangeRequirement;
 import meridian.sql.catalog.SchemaChangeStage;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.ColumnBackfill;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.IndexBackfill;
-import meridian.sql.h2.TableCheck;
+import meridian.sql.h2.backfill.ColumnBackfill;
+import meridian.sql.h2.backfill.IndexBackfill;
+import meridian.sql.h2.snapshot.TableCheck;
 
 /// Runs one schema change on a large table in many transactions, concurrently with writers.
 ///

@@ -21,7 +21,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableKeys;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.LastSequenceValues;
-import meridian.sql.h2.TableCheck;
+import meridian.sql.h2.snapshot.TableCheck;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Token;
 

@@ -22,7 +22,7 @@ import meridian.sql.Local;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.client.MeridianException;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

@@ -10,7 +10,7 @@ import java.io.StringWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

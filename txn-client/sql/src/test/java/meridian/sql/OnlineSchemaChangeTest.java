@@ -30,7 +30,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.SchemaPrinter;
+import meridian.sql.h2.snapshot.SchemaPrinter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;

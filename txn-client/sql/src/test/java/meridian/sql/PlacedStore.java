@@ -18,7 +18,7 @@ import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Tablespaces;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
 

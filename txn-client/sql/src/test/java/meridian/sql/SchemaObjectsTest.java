@@ -27,7 +27,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -25,7 +25,7 @@ import meridian.model.TxnId;
 import meridian.shell.KeyArgumentParser;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.RecordedRows;
+import meridian.sql.h2.snapshot.RecordedRows;
 import meridian.terminal.TableLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

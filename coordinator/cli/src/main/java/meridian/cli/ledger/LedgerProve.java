@@ -38,7 +38,7 @@ import meridian.shell.KeyArgumentParser;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.RecordedRows;
+import meridian.sql.h2.snapshot.RecordedRows;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;

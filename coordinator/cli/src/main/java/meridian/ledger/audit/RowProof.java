@@ -13,7 +13,7 @@ import meridian.ledger.format.InvalidChain;
 import meridian.model.Value;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.RecordedRows;
+import meridian.sql.h2.snapshot.RecordedRows;
 
 /// Proves the columns of a row, or its absence. A row's bytes mean nothing without its table's
 /// definition, so it consists of the proofs of two reads at the same time (rule T29).

@@ -31,7 +31,7 @@ import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
-import meridian.sql.h2.RowDecoder;
+import meridian.sql.h2.snapshot.RowDecoder;
 
 /// Writes one line in Debezium's envelope for each changed row of the selected SQL tables.
 ///

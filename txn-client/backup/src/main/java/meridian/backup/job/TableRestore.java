@@ -39,7 +39,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.catalog.TableKeys;
 import meridian.sql.catalog.Tablespaces;
-import meridian.sql.h2.RowDecoder;
+import meridian.sql.h2.snapshot.RowDecoder;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.h2.SchemaPrinter;
+import meridian.sql.h2.snapshot.SchemaPrinter;
 
 /// Inserts many rows of text fields with one statement, which takes an array for each column. With
 /// one statement per row, the statement overhead would dominate.

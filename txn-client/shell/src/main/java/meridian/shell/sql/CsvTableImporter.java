@@ -17,7 +17,7 @@ import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.SchemaPrinter;
+import meridian.sql.h2.snapshot.SchemaPrinter;
 import meridian.terminal.StatusLine;
 
 /// Imports a CSV file into a table, a few thousand rows per transaction. Each transaction records

@@ -21,8 +21,8 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.h2.SchemaPrinter;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SchemaPrinter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 
 /// Runs the SQL shell's meta-commands, which begin with a dot as in sqlite3, or with a backslash as
 /// in psql.

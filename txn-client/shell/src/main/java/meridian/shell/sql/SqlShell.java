@@ -20,7 +20,7 @@ import meridian.shell.ClusterCommands;
 import meridian.shell.RowPrinter;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
-import meridian.sql.h2.SchemaPrinter;
+import meridian.sql.h2.snapshot.SchemaPrinter;
 
 /// Carries out statements and commands until there are no more, one at a time, on one thread.
 final class SqlShell implements AutoCloseable {

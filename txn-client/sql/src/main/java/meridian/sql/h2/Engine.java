@@ -757,7 +757,7 @@ public final class Engine implements AutoCloseable {
   // --- support for tables ---
 
   /// Returns the table with a name, if any.
-  Optional<KvTable> table(String name) {
+  public Optional<KvTable> table(String name) {
     return schema.orElseThrow().findTableOrView(h2.session(), name) instanceof KvTable table
         ? Optional.of(table)
         : Optional.empty();
@@ -825,11 +825,11 @@ public final class Engine implements AutoCloseable {
     return isConverting;
   }
 
-  Database database() {
+  public Database database() {
     return h2.database();
   }
 
-  SessionLocal session() {
+  public SessionLocal session() {
     return h2.session();
   }
 

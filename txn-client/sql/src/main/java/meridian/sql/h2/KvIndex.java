@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 
 /// An H2 index over a key range of the store. Its entries are either the rows themselves, for full
 /// scans and the primary key, or pointers to rows.
-final class KvIndex extends Index {
+public final class KvIndex extends Index {
   /// How much larger each page of a scan is than all before it.
   private static final int PAGE_GROWTH = 32;
 
@@ -100,24 +100,24 @@ final class KvIndex extends Index {
     return columns;
   }
 
-  int number() {
+  public int number() {
     return number;
   }
 
-  SessionLocal session() {
+  public SessionLocal session() {
     return kv.session();
   }
 
-  byte[] prefix() {
+  public byte[] prefix() {
     return prefix;
   }
 
-  boolean isFilled() {
+  public boolean isFilled() {
     return isFilled;
   }
 
   /// Whether this index stores the rows themselves, rather than pointers to them.
-  boolean isRows() {
+  public boolean isRows() {
     return number == IndexDefinition.ROWS;
   }
 
@@ -138,7 +138,7 @@ final class KvIndex extends Index {
   // --- entries ---
 
   /// Whether a row has an entry in this index.
-  boolean covers(Row row) {
+  public boolean covers(Row row) {
     return terms.isEmpty() || terms.get().covers(row);
   }
 
@@ -203,7 +203,7 @@ final class KvIndex extends Index {
   }
 
   /// Returns the key of a row's entry in this index.
-  Key entry(Row row, byte[] rowSuffix) {
+  public Key entry(Row row, byte[] rowSuffix) {
     var out = new TupleWriter().raw(prefix);
     if (terms.isPresent()) {
       int key = 0;
@@ -226,7 +226,7 @@ final class KvIndex extends Index {
   }
 
   /// Returns the duplicate-key error for a row.
-  DbException duplicate(Row row) {
+  public DbException duplicate(Row row) {
     List<String> values =
         terms
             .map(computed -> computed.keys(row).stream())
@@ -286,7 +286,7 @@ final class KvIndex extends Index {
 
   /// Returns where a unique index stores a key that begins with its [#prefix], unless no row can
   /// have it.
-  Optional<Key> stored(Key key) {
+  public Optional<Key> stored(Key key) {
     Optional<RowHomes> homes = kv.format().homes();
     return homes.isEmpty() || homes.get().isGlobal(this)
         ? Optional.of(key)

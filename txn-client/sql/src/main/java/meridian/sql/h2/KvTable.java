@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /// An H2 table whose rows are key-value pairs in the store.
 ///
 /// [RowFormat] encodes the rows, [RowWriter] changes them, and [TableIndexes] manages the indexes.
-final class KvTable extends TableBase {
+public final class KvTable extends TableBase {
   private final Engine engine;
   private boolean isListingDependencies;
   private final TableStorageLayout layout;
@@ -81,11 +81,11 @@ final class KvTable extends TableBase {
 
   // --- components ---
 
-  TableStorageLayout layout() {
+  public TableStorageLayout layout() {
     return layout;
   }
 
-  long stamp() {
+  public long stamp() {
     return stamp;
   }
 
@@ -98,15 +98,15 @@ final class KvTable extends TableBase {
     return layout.places()[column.getColumnId()];
   }
 
-  Optional<Column> columnAt(int place) {
+  public Optional<Column> columnAt(int place) {
     return Arrays.stream(getColumns()).filter(column -> place(column) == place).findFirst();
   }
 
-  Optional<KvIndex> index(int number) {
+  public Optional<KvIndex> index(int number) {
     return namedIndexes().stream().filter(index -> index.number() == number).findFirst();
   }
 
-  RowFormat format() {
+  public RowFormat format() {
     return format;
   }
 
@@ -114,7 +114,7 @@ final class KvTable extends TableBase {
     return ownTriggers;
   }
 
-  TableCopies copies() {
+  public TableCopies copies() {
     return copies;
   }
 
@@ -149,11 +149,11 @@ final class KvTable extends TableBase {
     return indexes.scan();
   }
 
-  List<KvIndex> namedIndexes() {
+  public List<KvIndex> namedIndexes() {
     return indexes.named();
   }
 
-  Optional<KvIndex> primary() {
+  public Optional<KvIndex> primary() {
     return indexes.primary();
   }
 
@@ -253,7 +253,7 @@ final class KvTable extends TableBase {
     isHidden = true;
   }
 
-  SessionLocal session() {
+  public SessionLocal session() {
     return engine.session();
   }
 
@@ -374,7 +374,7 @@ final class KvTable extends TableBase {
     checkDeclaredTypes(row);
   }
 
-  void checkDeclaredTypes(Row row) {
+  public void checkDeclaredTypes(Row row) {
     engine.declaredTypes().check(this, row);
   }
 

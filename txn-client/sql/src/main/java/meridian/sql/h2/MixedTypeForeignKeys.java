@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Enforces foreign keys between columns of different types. H2 converts a key to the other table's
 /// type, even if that changes its value, and does not check what a cascade has stored.
-final class MixedTypeForeignKeys {
+public final class MixedTypeForeignKeys {
   private MixedTypeForeignKeys() {}
 
   /// Checks a constraint of any kind after a row has changed, and runs its cascading actions.
@@ -54,7 +54,7 @@ final class MixedTypeForeignKeys {
   }
 
   /// Whether the referenced column can hold a value equal to `value`.
-  static boolean canReference(Value value, Column parent, SessionLocal session) {
+  public static boolean canReference(Value value, Column parent, SessionLocal session) {
     return converted(value, parent, session)
         .filter(one -> session.areEqual(one, value))
         .isPresent();

@@ -38,7 +38,7 @@ import org.h2.value.ValueVarchar;
 
 /// Encodes column values: order-preserving in keys, and lossless in rows. These encodings must
 /// never change. Arrays, and DECFLOAT in keys, belong to format 2.
-final class RowCodec {
+public final class RowCodec {
   private static final BigInteger NANOS_PER_DAY = BigInteger.valueOf(DateTimeUtils.NANOS_PER_DAY);
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -112,7 +112,8 @@ final class RowCodec {
   ///
   /// @param session supplies the time zone
   /// @return whether the value could be converted; if not, the search is unbounded in this column
-  static boolean writeKey(TupleWriter out, Value value, TypeInfo type, CastDataProvider session) {
+  public static boolean writeKey(
+      TupleWriter out, Value value, TypeInfo type, CastDataProvider session) {
     if (value.equals(ValueNull.INSTANCE)) {
       out.nullValue();
       return true;
@@ -164,7 +165,7 @@ final class RowCodec {
   }
 
   /// Whether an exact number or a time is more precise than the column type can represent.
-  static boolean isFiner(Value value, TypeInfo type, SessionLocal session) {
+  public static boolean isFiner(Value value, TypeInfo type, SessionLocal session) {
     return switch (type.getValueType()) {
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT, Value.NUMERIC ->
           value.getValueType() == Value.NUMERIC

@@ -17,7 +17,7 @@ import org.h2.value.DataType;
 ///
 /// A row's key ends with its primary key, or with a generated row number if there is none. Its
 /// value holds all columns, ordered by stored position.
-final class RowFormat {
+public final class RowFormat {
   private static final int ROW_BYTES = 80;
   private static final int SMALL_VALUE_BYTES = 32;
 
@@ -71,7 +71,7 @@ final class RowFormat {
   }
 
   /// Returns the suffix of a row's key: its encoded primary key or row number.
-  byte[] suffix(SearchRow row) {
+  public byte[] suffix(SearchRow row) {
     Optional<KvIndex> primary = table.primary();
     var out = new TupleWriter();
     if (primary.isEmpty()) {
@@ -84,7 +84,7 @@ final class RowFormat {
   }
 
   /// Returns the full row key for a suffix.
-  Key key(byte[] suffix) {
+  public Key key(byte[] suffix) {
     Key key =
         Key.wrap(new TupleWriter().raw(prefix).integer(IndexDefinition.ROWS).raw(suffix).toBytes());
     return homes.isPresent() ? homes.get().locate(key, suffix) : key;
@@ -95,7 +95,7 @@ final class RowFormat {
     return homes;
   }
 
-  Value encode(Row row) {
+  public Value encode(Row row) {
     var out = new TupleWriter();
     if (table.primary().isEmpty()) {
       out.integer(row.getKey());
@@ -113,7 +113,7 @@ final class RowFormat {
   /// Decodes a stored row.
   ///
   /// @throws IllegalArgumentException if the value is not a valid row
-  Row decode(Value value) {
+  public Row decode(Value value) {
     var in = new TupleReader(value.unsafeBytes());
     boolean isNumbered = table.primary().isEmpty();
     long number = isNumbered ? in.integer() : 0;

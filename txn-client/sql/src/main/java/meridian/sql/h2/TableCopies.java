@@ -16,7 +16,7 @@ import meridian.txn.Entry;
 
 /// Repeats a table's writes in all its copies, and serves reads from the copy in the session's
 /// home. Its callers see only the keys of the primary copy.
-final class TableCopies {
+public final class TableCopies {
   /// The most bytes that a tablespace adds to a key.
   private static final int PREFIX_BYTES_MAX = 8;
 
@@ -128,7 +128,7 @@ final class TableCopies {
   }
 
   /// Writes outside a statement's run, and returns about how many bytes that adds to the commit.
-  long put(Transaction tx, Key key, Value value) {
+  public long put(Transaction tx, Key key, Value value) {
     tx.put(key, value);
     mirrors.forEach(mirror -> tx.put(SqlKeyLayout.in(mirror, key), value));
     return (1L + mirrors.size()) * (key.size() + value.size());

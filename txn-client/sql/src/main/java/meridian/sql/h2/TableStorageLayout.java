@@ -12,7 +12,7 @@ import org.h2.value.Value;
 /// @param added each column's value in rows that predate it
 /// @param isNew whether the table is being created, so that it has only this run's rows
 /// @param source the table whose stored rows this table reuses, if any
-record TableStorageLayout(
+public record TableStorageLayout(
     long number,
     long stamp,
     int[] places,
@@ -22,7 +22,7 @@ record TableStorageLayout(
     boolean isNew,
     Optional<KvTable> source,
     Placement placement) {
-  TableKeys keys() {
+  public TableKeys keys() {
     return new TableKeys(number, placement);
   }
 }

@@ -27,7 +27,7 @@ import meridian.gateway.pg.generated.Comparison.Verdict;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.H2Functions;
-import meridian.sql.h2.SqlDumpWriter;
+import meridian.sql.h2.snapshot.SqlDumpWriter;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

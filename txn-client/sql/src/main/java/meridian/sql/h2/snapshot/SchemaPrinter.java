@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.snapshot;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +24,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.h2.Engine;
 import meridian.sql.syntax.Token;
 import org.h2.util.ParserUtil;
 

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.snapshot;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -20,6 +20,12 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.DdlBatching;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.KvIndex;
+import meridian.sql.h2.KvTable;
+import meridian.sql.h2.MixedTypeForeignKeys;
+import meridian.sql.h2.RowCodec;
 import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.syntax.Token;
 import meridian.txn.Entry;

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.backfill;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -7,6 +7,8 @@ import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.KvTable;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.txn.Entry;
 import org.h2.message.DbException;

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.backfill;
 
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
@@ -13,6 +13,11 @@ import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.KvIndex;
+import meridian.sql.h2.KvTable;
+import meridian.sql.h2.RowFormat;
+import meridian.sql.h2.snapshot.TablePages;
 import meridian.txn.Entry;
 import org.h2.message.DbException;
 import org.h2.result.Row;

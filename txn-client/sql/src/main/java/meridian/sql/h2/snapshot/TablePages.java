@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.snapshot;
 
 import java.util.Collections;
 import java.util.Iterator;
@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import meridian.client.Snapshot;
 import meridian.model.KeyRange;
+import meridian.sql.h2.KvTable;
 import meridian.txn.Entry;
 
 /// The pages of several ranges in a snapshot, read on demand.
-record TablePages(Snapshot then, List<KeyRange> ranges) implements Iterable<List<Entry>> {
-  static TablePages ofRows(Snapshot then, KvTable table) {
+public record TablePages(Snapshot then, List<KeyRange> ranges) implements Iterable<List<Entry>> {
+  public static TablePages ofRows(Snapshot then, KvTable table) {
     return new TablePages(then, table.layout().keys().rows());
   }
 

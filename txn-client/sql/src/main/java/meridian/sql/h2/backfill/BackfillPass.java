@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.backfill;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -15,6 +15,9 @@ import meridian.model.Value;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
+import meridian.sql.h2.DdlBatching;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.KvTable;
 import meridian.txn.Entry;
 
 /// Processes all rows of a table in many transactions. Each transaction stores its position, so

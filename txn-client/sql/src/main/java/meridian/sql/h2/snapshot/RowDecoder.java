@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.snapshot;
 
 import java.sql.SQLException;
 import java.time.format.DateTimeFormatter;
@@ -9,6 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.KvTable;
 import org.h2.result.Row;
 import org.h2.table.Column;
 import org.h2.util.JSR310Utils;

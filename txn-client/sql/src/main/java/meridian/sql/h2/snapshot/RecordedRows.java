@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.snapshot;
 
 import java.math.BigDecimal;
 import java.sql.SQLException;
@@ -12,6 +12,8 @@ import meridian.model.Key;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.h2.KvTable;
+import meridian.sql.h2.RowCodec;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
 import org.h2.table.Column;

@@ -1,4 +1,4 @@
-package meridian.sql.h2;
+package meridian.sql.h2.snapshot;
 
 import java.io.PrintWriter;
 import java.math.BigInteger;
@@ -21,6 +21,8 @@ import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.h2.Engine;
+import meridian.sql.h2.KvTable;
 import meridian.sql.syntax.StatementText;
 import meridian.txn.Entry;
 import org.h2.engine.SessionLocal;

@@ -1,0 +1,2 @@
+/// Checks, dumps and decodes stored tables outside any statement.
+package meridian.sql.h2.snapshot;
