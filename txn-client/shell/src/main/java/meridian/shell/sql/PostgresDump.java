@@ -78,7 +78,9 @@ final class PostgresDump implements DumpDialect {
       List.of(
           spelling("^(ALTER TABLE (?:IF EXISTS )?)ONLY ", "$1"),
           spelling("^CREATE UNLOGGED ", "CREATE "),
-          spelling("^((?:CREATE|ALTER) TABLE .*\\)) WITH \\(\\w+=[^()]*\\)$", "$1"),
+          spelling(
+              "^((?:CREATE|ALTER) TABLE .*\\)) WITH \\((?!replicated|tablespace_)\\w+=[^()]*\\)$",
+              "$1"),
           spelling(" NOT VALID$", ""),
           spelling("::(?:text|character varying|bpchar)\\[]|::bpchar", ""),
           spelling(" !~~\\* ", " NOT ILIKE "),
@@ -93,6 +95,7 @@ final class PostgresDump implements DumpDialect {
   private boolean isOfPgDump;
 
   private boolean hasSearchPath;
+  private boolean placesTables;
 
   PostgresDump(SqlSession session) {
     this.session = session;
@@ -138,6 +141,16 @@ final class PostgresDump implements DumpDialect {
   @Override
   public TranslatedStatement translate(MaskedStatement statement) throws SQLException {
     String text = unqualified(statement);
+    Matcher setting = SETTING.matcher(text);
+    if (setting.matches() && setting.group(1).equalsIgnoreCase("default_tablespace")) {
+      // Without tablespaces of its own, a database is taken to need none of PostgreSQL's.
+      placesTables |=
+          statement.value(setting.group(2)).equals(Definition.Tablespace.DEFAULT_NAME)
+              || !session.catalog().all(Definition.Tablespace.class).isEmpty();
+      if (placesTables) {
+        return TranslatedStatement.run(statement.restore(text));
+      }
+    }
     if (recognizes(text) || isMeaningless(text)) {
       checkSetting(statement, text);
       isOfPgDump |= EMPTY_SEARCH_PATH.matcher(text).matches();

@@ -54,6 +54,35 @@ class ForeignDumpTest {
   }
 
   @Test
+  void aDumpOfAGatewayKeepsThePlacement() throws IOException {
+    sql.run(
+        "create tablespace eu with (regions = 'belgium');"
+            + PG_DUMP
+            + """
+            SET default_tablespace = eu;
+            CREATE TABLE public.audit (id integer NOT NULL);
+            SET default_tablespace = '';
+            CREATE TABLE public.products (id integer NOT NULL)
+            WITH (replicated='true');
+            CREATE TABLE public.users (home text NOT NULL, id integer NOT NULL, email text)
+            WITH (tablespace_column=home, primary_key=users_pkey, key_column=home, key_column=id);
+            INSERT INTO public.users VALUES ('eu', 1, 'ada');
+            SET default_tablespace = pg_default;
+            ALTER TABLE ONLY public.users ADD CONSTRAINT users_email_key UNIQUE (email);
+            """);
+    String schema = sql.run(".schema");
+    for (String clause :
+        List.of(
+            ") TABLESPACE eu",
+            "(replicated = true)",
+            "(tablespace_column = 'home')",
+            "USING INDEX TABLESPACE pg_default")) {
+      assertTrue(schema.contains(clause), schema);
+    }
+    assertRefused(PG_DUMP + "SET default_tablespace = asia;", "asia");
+  }
+
+  @Test
   void anActionIsNotSkippedWithAChangeOfOwner() throws IOException {
     sql.run(POSTGRES + "create table t(a int); alter table only public.t add b int, add c int;");
     sql.run(POSTGRES + "alter table t alter c set statistics 9, owner to ada;");

@@ -23,7 +23,8 @@ import meridian.shell.ClusterCommands;
 final class TestShell implements AutoCloseable {
   private final Database database =
       Meridian.connect(
-          new InMemoryTransport(new FakeStore(100, "m"), "oregon"), Options.defaults());
+          new InMemoryTransport(new FakeStore(100, "m"), "oregon").acceptingTablespaces(),
+          Options.defaults());
   private final StringWriter out = new StringWriter();
   private final StringWriter err = new StringWriter();
   private final SqlShell shell;

@@ -16,7 +16,10 @@ import meridian.sql.syntax.SchemaAction;
 /// The work of one schema change before and after H2 runs its statement.
 ///
 /// @param names resolves names in the catalog before the change
-public record DefinitionChange(BoundDefinition bound, CatalogNames names, Profile profile) {
+/// @param allowsGlobalKeys whether `default_tablespace` names `pg_default`, as `pg_dump` does in
+///   place of an index's TABLESPACE clause
+public record DefinitionChange(
+    BoundDefinition bound, CatalogNames names, Profile profile, boolean allowsGlobalKeys) {
   Catalog before() {
     return names.path().catalog();
   }

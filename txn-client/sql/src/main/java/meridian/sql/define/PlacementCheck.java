@@ -94,10 +94,12 @@ record PlacementCheck(DefinitionChange change) {
   }
 
   private void requireConsent(TableDefinition table, IndexDefinition index) {
-    if (clauses(SchemaAction.PlaceIndex.class).stream()
-        .noneMatch(
-            one ->
-                one.columns().isEmpty() || folded(one.columns()).equals(columns(table, index)))) {
+    if (!change.allowsGlobalKeys()
+        && clauses(SchemaAction.PlaceIndex.class).stream()
+            .noneMatch(
+                one ->
+                    one.columns().isEmpty()
+                        || folded(one.columns()).equals(columns(table, index)))) {
       throw new SqlError(
           "42P16",
           "a unique key of %s on (%s) would store its values outside their tablespaces: begin it with the plain column %s, or add %s pg_default"

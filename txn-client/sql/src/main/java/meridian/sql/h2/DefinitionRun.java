@@ -45,7 +45,10 @@ final class DefinitionRun {
     this.engine = engine;
     this.change =
         new DefinitionChange(
-            bound, new CatalogNames(engine.searchPath()), engine.environment().profile());
+            bound,
+            new CatalogNames(engine.searchPath()),
+            engine.environment().profile(),
+            engine.placement().namesDefaultTablespace());
   }
 
   /// Does the work that precedes H2's statement.

@@ -45,6 +45,10 @@ public final class SessionPlacement {
     defaultTablespace = tablespace;
   }
 
+  boolean namesDefaultTablespace() {
+    return defaultTablespace.equalsIgnoreCase(Tablespace.DEFAULT_NAME);
+  }
+
   /// Returns the number of the tablespace whose copies the session reads. It follows a failover.
   long home(Engine engine) {
     if (resolved.isEmpty()) {
@@ -112,7 +116,7 @@ public final class SessionPlacement {
       throw new SqlError("42P16", "a table takes only one placement: omit the others");
     }
     if (clauses.isEmpty()) {
-      if (defaultTablespace.isEmpty()) {
+      if (defaultTablespace.isEmpty() || namesDefaultTablespace()) {
         return Placement.inDefault();
       }
       if (actions.stream().anyMatch(SchemaAction.Materialize.class::isInstance)) {

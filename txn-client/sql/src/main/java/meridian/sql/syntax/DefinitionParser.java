@@ -178,11 +178,13 @@ final class DefinitionParser {
       in.next();
     }
     boolean hasColumns = in.is("(");
+    int elementsEnd = out.position();
     if (hasColumns && kind == ObjectKind.VIEW) {
       out.columns();
     } else if (hasColumns) {
-      new TableParser(in, queries.expressions(), out).elements();
+      elementsEnd = new TableParser(in, queries.expressions(), out).elements();
     }
+    var key = new ArrayList<String>();
     var placement = new PlacementParser(in);
     while (!in.isAtEnd() && !in.is("AS")) {
       if (kind == ObjectKind.TABLE && placement.clause(out)) {
@@ -192,11 +194,14 @@ final class DefinitionParser {
       if (in.is("WITH", "(")) {
         out.omitAny("WITH");
         out.omit(
-            () -> out.storageParameters(() -> kind == ObjectKind.TABLE && placement.option(out)));
+            () ->
+                out.storageParameters(
+                    () -> kind == ObjectKind.TABLE && placement.option(out, key)));
       } else if (!out.omitAny("WITHOUT OIDS")) {
         in.skip();
       }
     }
+    PlacementParser.addKey(out, key, elementsEnd);
     if (in.take("AS")) {
       int start = in.index();
       out.add(

@@ -12,7 +12,8 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   private static final Set<String> COLUMN_ACTIONS =
       Token.words("SET DROP RESTART SELECTIVITY NOT NULL ADD");
 
-  void elements() {
+  /// @return the position before the closing parenthesis
+  int elements() {
     in.expect("(");
     while (!in.is(")")) {
       element();
@@ -20,7 +21,9 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
         break;
       }
     }
+    int end = out.position();
     in.expect(")");
+    return end;
   }
 
   private void element() {

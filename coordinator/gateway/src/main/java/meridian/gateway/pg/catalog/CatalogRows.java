@@ -1,6 +1,7 @@
 package meridian.gateway.pg.catalog;
 
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.H2Environment;
 import meridian.sql.h2.internals.H2Internals;
@@ -306,12 +308,7 @@ final class CatalogRows {
       case Placement.Copies copies when copies.primary() != Placement.DEFAULT_TABLESPACE ->
           relation.set("reltablespace", oid(catalog.get(copies.primary())));
       case Placement.Copies copies -> {}
-      case Placement.ByColumn byColumn ->
-          relation.set(
-              "reloptions",
-              new Object[] {
-                "tablespace_column=" + Placement.ByColumn.column(table).orElseThrow().name()
-              });
+      case Placement.ByColumn byColumn -> relation.set("reloptions", rowPlacement(table).toArray());
     }
     if (MaterializedViews.hasQuery(catalog, table)) {
       relation
@@ -324,6 +321,19 @@ final class CatalogRows {
     }
     new IndexAndConstraintRows(rows, this, names, table, relation).addAll();
     return relation;
+  }
+
+  /// A dump needs the primary key before the rows, so it gets that as options too.
+  private List<String> rowPlacement(TableDefinition table) {
+    var options = new ArrayList<String>();
+    options.add("tablespace_column=" + Placement.ByColumn.column(table).orElseThrow().name());
+    for (ConstraintDefinition.Unique key : table.constraints(ConstraintDefinition.Unique.class)) {
+      if (key.isPrimary() && names.areForDump()) {
+        options.add("primary_key=" + ConstraintNames.shown(table, key.name()));
+        key.places().forEach(place -> options.add("key_column=" + table.columnAt(place).name()));
+      }
+    }
+    return options;
   }
 
   /// The columns in the order of their numbers, without those of a schema change in progress.

@@ -20,6 +20,7 @@ import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
@@ -56,7 +57,7 @@ record IndexAndConstraintRows(
     for (ConstraintDefinition constraint : table.constraints()) {
       // A guard may yet be withdrawn, so a dump must not make it permanent.
       if (SchemaChangeGuards.isGuard(constraint.name())
-          || (constraint instanceof Unique key && key.isImplied())) {
+          || (constraint instanceof Unique key && (key.isImplied() || isAmongOptions(key)))) {
         continue;
       }
       Row row =
@@ -78,6 +79,10 @@ record IndexAndConstraintRows(
         case ForeignKey key -> foreignKey(row, key);
       }
     }
+  }
+
+  private boolean isAmongOptions(Unique key) {
+    return key.isPrimary() && names.areForDump() && table.placement() instanceof Placement.ByColumn;
   }
 
   /// A key of an index: a column, or else an expression.
@@ -143,7 +148,11 @@ record IndexAndConstraintRows(
     Row own =
         rows.relation(oid, relation.number("relnamespace"), name, "i", keys.size())
             .set("relam", rows.find("pg_am", "amname", method).oid())
-            .set("reltablespace", relation.number("reltablespace"))
+            .set(
+                "reltablespace",
+                Placement.ByColumn.isGlobal(table, index)
+                    ? rows.find("pg_tablespace", "spcname", "pg_default").oid()
+                    : relation.number("reltablespace"))
             .definedAs(
                 Stream.concat(
                         Stream.of(

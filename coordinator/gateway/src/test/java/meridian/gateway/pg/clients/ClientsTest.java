@@ -207,6 +207,57 @@ class ClientsTest {
     assertEquals(expected, onGateway("cleaned", directory, replacing));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--clean", "--no-owner"})
+  void aDumpKeepsThePlacement(String option, @TempDir Path directory) throws Exception {
+    Files.writeString(
+        directory.resolve("placed.sql"),
+        """
+        create tablespace eu with (regions = 'belgium');
+        create table products(id int primary key) with (replicated);
+        create table audit(id int primary key, note text unique) tablespace eu;
+        create table users("Home" text, id serial, email text, constraint "Who" primary key("Home", id),
+          unique(email) using index tablespace pg_default) with (tablespace_column = 'Home');
+        create unique index on users(lower(email)) tablespace pg_default;
+        create index on users(id);
+        create table orders(home text, id int, product int references products, primary key(home, id),
+          foreign key(home, id) references users) with (tablespace_column = 'home');
+        insert into users values ('eu', 1, 'ada'), ('pg_default', 2, 'bob');
+        insert into orders values ('eu', 1, null);
+        """);
+    Files.writeString(
+        directory.resolve("empty.sql"), "create tablespace eu with (regions = 'belgium');");
+    Client dump =
+        endpoint ->
+            endpoint.run(directory, List.of(program("pg_dump"), option)).stream()
+                .filter(line -> !line.contains("restrict "))
+                .toList();
+    List<String> original =
+        onGateway(
+            "placed",
+            directory,
+            endpoint -> {
+              load(endpoint, directory, "placed.sql");
+              List<String> lines = dump.run(endpoint);
+              Files.write(directory.resolve("dump.sql"), lines);
+              if (option.equals("--clean")) {
+                load(endpoint, directory, "dump.sql");
+                assertEquals(lines, dump.run(endpoint));
+              }
+              return lines;
+            });
+    assertEquals(2, original.stream().filter(line -> line.contains("tablespace_column")).count());
+    if (!option.equals("--clean")) {
+      Client restoring =
+          endpoint -> {
+            load(endpoint, directory, "empty.sql");
+            load(endpoint, directory, "dump.sql");
+            return dump.run(endpoint);
+          };
+      assertEquals(original, onGateway("placed", directory, restoring));
+    }
+  }
+
   /// This is the transaction of each job of `pg_restore --jobs`.
   @Test
   void aCopySurvivesSchemaChangesOfOtherTables(@TempDir Path directory) throws Exception {
