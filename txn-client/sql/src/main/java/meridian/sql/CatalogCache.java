@@ -2,6 +2,8 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -9,7 +11,10 @@ import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.RetriableException;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
 import meridian.model.TxnId;
+import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.CatalogIndex;
@@ -19,6 +24,8 @@ import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.PlacedStamps;
+import meridian.sql.syntax.StatementText;
 
 /// Maintains a connection's cached copy of the catalog, or of the part that it has used.
 ///
@@ -66,6 +73,26 @@ final class CatalogCache {
       }
       return wasUnconfirmed || catalog().version() != version;
     } catch (MeridianException failed) {
+      throw translated(failed);
+    }
+  }
+
+  /// Whether the stamps in a statement's own tablespaces show that it needs no [#refresh].
+  boolean isCurrentFor(StatementText text) throws SQLException {
+    Optional<Map<Key, Value>> stamps =
+        unconfirmedBy.isPresent() || hasChanged()
+            ? Optional.empty()
+            : PlacedStamps.of(text, engine);
+    try {
+      return stamps.isPresent()
+          && kv.<Boolean>reading(
+              ReadOptions.STRICT,
+              tx -> tx.getAll(List.copyOf(stamps.get().keySet())).equals(stamps.get()));
+    } catch (MeridianException failed) {
+      // A name that only equals a table's needs no right to it.
+      if (failed.errorReason() == ErrorReason.PERMISSION_DENIED) {
+        return false;
+      }
       throw translated(failed);
     }
   }

@@ -187,6 +187,14 @@ public final class SqlSession implements AutoCloseable {
     }
   }
 
+  /// Like [#refreshKnown], but needs no other region for a query or change of local tables.
+  public void refreshFor(StatementText data) throws SQLException {
+    planner.loadFor(data);
+    if (holdsSnapshot() || !transaction.waits().during(() -> known.isCurrentFor(data))) {
+      refreshKnown();
+    }
+  }
+
   /// Adds the relation with a name to the [#knownCatalog], and returns it.
   public Optional<Definition.Named> relation(List<String> name) throws SQLException {
     planner.load(StatementNeeds.ofName(name, searchPath()));

@@ -68,7 +68,11 @@ record StatementDescriber(SqlSession sql, Planner planner, StatementRegistry nam
 
   /// Reads the current schema, and updates the types that were inferred from another one.
   private void refresh(PgPreparedStatement statement) throws SQLException {
-    sql.refreshKnown();
+    if (statement.command() instanceof Command.Sql(var own) && own.isData()) {
+      sql.refreshFor(own.text());
+    } else {
+      sql.refreshKnown();
+    }
     Optional<PgPreparedStatement.Inference> origin = statement.inference();
     if (origin.isPresent() && origin.get().schemaVersion() != sql.knownCatalog().version()) {
       inferTypes(statement, origin.get().given());
