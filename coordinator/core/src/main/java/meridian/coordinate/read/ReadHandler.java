@@ -48,6 +48,9 @@ public final class ReadHandler {
   private static final int DOUBLINGS_MAX = 4;
   private static final int WAITERS_SHOWN_MAX = 20;
 
+  /// The age up to which a snapshot is certainly not closed at a distant follower.
+  private static final long OPEN_MILLIS = 20;
+
   /// How long a read waits for the repair of a damaged range.
   private static final long REPAIR_MICROS = 3_000_000;
 
@@ -429,7 +432,7 @@ public final class ReadHandler {
           // Alternate with the leader: if the nearest replica cannot serve the snapshot yet, the
           // leader can close its timestamp on demand.
           case NEAREST ->
-              ask.isSnapshot() && ask.tries % 2 == 1
+              ask.isSnapshot() && (ask.tries % 2 == 1 || (ask.tries == 0 && isOpen(ask, now)))
                   ? router.leader(ask.question.shard().id())
                   : nextNearest(ask, now);
           // Every second try goes to another replica, to discover the current leader.
@@ -438,6 +441,15 @@ public final class ReadHandler {
         };
     ask.tried.add(target);
     return target;
+  }
+
+  /// Whether a snapshot is so recent that a replica far from the leader would wait for several
+  /// round trips until it is closed. With a clock bound, closed timestamps lead the clock.
+  private boolean isOpen(PendingShardRead ask, Now now) {
+    return !rule.bound().isKnown()
+        && !isFederated
+        && router.isFar(router.leader(ask.question.shard().id()))
+        && ask.fetch.request.at().plusMillis(OPEN_MILLIS).isAfter(hlc.peek(now.wallMicros()));
   }
 
   /// Returns the nearest untried replica. Starts a new round once all have been tried.
