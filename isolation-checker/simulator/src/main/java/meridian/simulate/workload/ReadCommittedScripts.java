@@ -40,7 +40,8 @@ final class ReadCommittedScripts {
   private static final List<String> METER_READS =
       List.of(
           "select n from meter where id = %d",
-          "select n from meter where id >= %d order by id limit 1");
+          "select n from meter where id >= %d order by id limit 1",
+          "select n from room r join meter m on m.id = %d where r.id = 1");
 
   private enum Promise {
     EXCLUSION,

@@ -18,14 +18,18 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.lower.Sql;
 
-/// A workload of SQL clients. They read and write registers, which are rows with an index and a
-/// foreign key, delete parent rows while others add children, change the schema, and move tables
-/// between tablespaces. Finally CHECK TABLE must find all indexes, foreign keys and copies
-/// consistent.
+/// A workload of SQL clients. They read and write registers, which are indexed rows of a table that
+/// moves, or rows that move between homes. They delete parent rows while others add children,
+/// change the schema, and move tables between tablespaces. Finally CHECK TABLE must find all
+/// indexes, foreign keys and copies consistent.
 public final class SqlWorkload implements Workload {
   public static final String NAME = "sql";
 
   private static final int REGISTERS = 24;
+
+  /// The registers after the first [#REGISTERS], in a table that is placed by a column.
+  private static final int ROAMERS = 8;
+
   private static final int PARENTS = 6;
   private static final int REGISTER_TABLE = 4;
 
@@ -85,6 +89,9 @@ public final class SqlWorkload implements Workload {
           "create table if not exists guest(home text default meridian_home(), id int, n int default 0, parent int default 0 references parent, primary key(home, id), unique(id) using index tablespace pg_default) with (tablespace_column = 'home')",
           "create table if not exists tally(id int primary key, n int default 0)",
           "create index if not exists by_tally on tally(n)",
+          "create table if not exists roamer(home text default meridian_home(), k int, alias int, v text, primary key(home, k), unique(k) using index tablespace pg_default) with (tablespace_column = 'home')",
+          "create index if not exists by_alias on roamer(alias)",
+          "create table if not exists ticket(id serial primary key) tablespace west",
           "insert into tally(id) select x from system_range(1, 14) on conflict do nothing",
           "insert into parent values (0, 0) on conflict do nothing",
           "insert into guest(home, id) select 'pg_default', x from system_range(1, %d) on conflict do nothing"
@@ -98,6 +105,11 @@ public final class SqlWorkload implements Workload {
           "select v from register where k = %d for update",
           "select v from register r join parent p on p.id = r.parent where k = %d");
 
+  private static final List<String> ROAMER_READS =
+      List.of(
+          "select v from roamer where k = %d",
+          "select v from roamer where alias = -%d",
+          "select v from roamer where alias = -%d for update");
   private static final List<String> CHANGES =
       List.of(
           "insert into parent values (%d, %d) on conflict (id) do update set tag = excluded.tag",
@@ -216,6 +228,10 @@ public final class SqlWorkload implements Workload {
     if (chance.percent(10)) {
       return chance.flip() ? countGuests() : atReadCommitted(countGuests());
     }
+    if (chance.percent(10)) {
+      Sql ticket = statement("insert into ticket default values"); // A duplicate is a fault.
+      return chance.flip() ? ticket : atReadCommitted(ticket);
+    }
     if (chance.percent(30)) {
       return chance.flip()
           ? change(chance)
@@ -303,32 +319,36 @@ public final class SqlWorkload implements Workload {
   }
 
   private Sql step(SeededRandom chance) {
-    long k = chance.between(1, REGISTERS);
+    long k = chance.between(1, REGISTERS + ROAMERS);
+    boolean roams = k > REGISTERS;
     if (chance.percent(40)) {
       return write(k, "v" + values++);
     }
     if (chance.percent(20)) {
-      return scan(k, k + 4);
+      return scan(k, Math.min(k + 4, REGISTERS + 1 + (roams ? ROAMERS : 0)));
     }
-    String read = chance.pick(READS).formatted(k);
+    String read = chance.pick(roams ? ROAMER_READS : READS).formatted(k);
     return sql -> sql.note(new Op.Read(register(k), sql.execute(read).stream().findFirst()));
   }
 
   private static Sql write(long k, String value) {
+    String table = k > REGISTERS ? "roamer" : "register";
     return sql -> {
       sql.note(new Op.Write(register(k), value));
       sql.execute(
-          "insert into register(k, alias, v) values (%d, %d, '%s') on conflict (k) do update set v = excluded.v"
-              .formatted(k, -k, value));
+          "insert into %s(k, alias, v) values (%d, %d, '%s') on conflict (k) do update set v = excluded.v%s"
+              .formatted(table, k, -k, value, k > REGISTERS ? ", home = excluded.home" : ""));
     };
   }
 
   private static Sql scan(long from, long to) {
     return sql -> {
       SortedMap<Key, String> found = new TreeMap<>();
-      for (String row :
-          sql.execute(
-              "select k || ' ' || v from register where k >= %d and k < %d".formatted(from, to))) {
+      String rows =
+          from > REGISTERS
+              ? "roamer where alias <= -%d and alias > -%d".formatted(from, to)
+              : "register where k >= %d and k < %d".formatted(from, to);
+      for (String row : sql.execute("select k || ' ' || v from " + rows)) {
         String[] fields = row.split(" ", 2);
         found.put(register(Long.parseLong(fields[0])), fields[1]);
       }
@@ -364,6 +384,8 @@ public final class SqlWorkload implements Workload {
   public List<Script> finish() {
     return List.of(
         scan(1, REGISTERS + 1),
+        scan(REGISTERS + 1, REGISTERS + ROAMERS + 1),
+        check("roamer"),
         check("parent"),
         check("register"),
         check("child"),
