@@ -98,6 +98,11 @@ public final class Database implements AutoCloseable {
     return new Database(driver, memory.counting(counter), options, recording, true);
   }
 
+  /// Internal: whether a request of this [#counting] view has waited for another region.
+  public boolean hasLeftRegion() {
+    return memory.hasLeftRegion();
+  }
+
   /// Returns a new session on this connection. The session is ordered only after its own reads and
   /// writes, so its [ReadOptions#SESSION] reads do not wait for the writes of other sessions.
   ///

@@ -36,6 +36,11 @@ public final class CausalContext {
     return new CausalContext(seen, budget, Optional.of(counter));
   }
 
+  /// Whether its counter has counted any round trip.
+  public boolean hasLeftRegion() {
+    return roundTrips.isPresent() && roundTrips.get().total() > 0;
+  }
+
   void count(RoundTrips.Request request, Crossing crossing, long nowMicros) {
     roundTrips.ifPresent(counter -> counter.add(request, crossing, nowMicros));
   }

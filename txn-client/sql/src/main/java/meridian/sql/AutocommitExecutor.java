@@ -13,6 +13,7 @@ import meridian.client.Work;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
+import meridian.sql.h2.lock.LockPolicy;
 
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
 /// a conflict. The client validates the reads of a failed statement too, so an error caused by
@@ -99,11 +100,28 @@ final class AutocommitExecutor {
   }
 
   private <T> T transact(Job<T> job) throws SQLException {
+    if (kv.hasLeftRegion()
+        && LockFreeAttempt.suits(job.plan(), engine, locking.isReadCommitted())) {
+      var attempt = new LockFreeAttempt(engine);
+      Work<T, SQLException> lockFree =
+          tx ->
+              attempt.within(
+                  tx, () -> runner.runLocking(tx, Optional.of(tx), job, LockPolicy.LOCK_FREE));
+      Optional<T> result = attempt.run(kv, once -> transact(once, job, lockFree));
+      if (result.isPresent()) {
+        return result.get();
+      }
+    }
+    return transact(kv, job, tx -> runLocking(tx, Optional.of(tx), job));
+  }
+
+  private <T> T transact(Database store, Job<T> job, Work<T, SQLException> statement)
+      throws SQLException {
     var body =
         new TimedBody<T>(
             tx -> {
               engine.deferred().begin();
-              T result = runLocking(tx, Optional.of(tx), job);
+              T result = statement.run(tx);
               runner.checkDeferred(tx, true);
               if (job.plan().kind() != ClassifiedStatement.Kind.QUERY) {
                 engine.advisoryLocks().fence(tx);
@@ -111,7 +129,7 @@ final class AutocommitExecutor {
               return result;
             });
     try {
-      return confirmed(kv.execute(body), job.cost());
+      return confirmed(store.execute(body), job.cost());
     } catch (RetriableException failed) {
       Duration limit = kv.options().timeout();
       if (body.took.compareTo(body.result.isPresent() ? limit : limit.plus(LATENESS_MAX)) < 0

@@ -62,7 +62,7 @@ public final class LockSettings {
 
   LockPolicy policy(boolean isReadCommitted, boolean isRepeatable) {
     return new LockPolicy(
-        isReadCommitted, timeout, isRepeatable, wantsStrongerLevel || isTransactionStronger);
+        isReadCommitted, timeout, isRepeatable, wantsStrongerLevel || isTransactionStronger, false);
   }
 
   /// Adopts the isolation level of a BEGIN or SET that has succeeded.

@@ -15,6 +15,7 @@ import meridian.simulate.cluster.ApplicationThread;
 import meridian.simulate.oracle.ClientHistory.End;
 import meridian.simulate.oracle.ClientHistory.Op;
 import meridian.sql.SqlSession;
+import meridian.sql.coordination.SharedSequences;
 import meridian.txn.Session;
 
 /// A JDBC connection over a simulated client's session. The history records SQL results, not the
@@ -24,7 +25,10 @@ final class SqlClient {
   /// several steps.
   private static final int STEP_ROWS = 3;
 
+  private static final long SCRIPT_NANOS = 200_000_000;
+
   private final ApplicationThread thread;
+  private long scripts;
   private Optional<Connection> connection = Optional.empty();
 
   /// The callback that receives the running script's outcome and operations.
@@ -38,6 +42,7 @@ final class SqlClient {
 
   /// Runs a script once.
   void begin(Workload.Sql script, BiConsumer<End, List<Op>> done) {
+    scripts++;
     ops.clear();
     waiter = Optional.of(done);
     thread.start(() -> end(run(script)));
@@ -69,7 +74,10 @@ final class SqlClient {
     try {
       if (connection.isEmpty()) {
         connection = Optional.of(MeridianDriver.connect(Meridian.over(thread, Options.defaults())));
-        connection.get().unwrap(SqlSession.class).engine().steps().setRows(STEP_ROWS);
+        SqlSession sql = connection.get().unwrap(SqlSession.class);
+        sql.engine().steps().setRows(STEP_ROWS);
+        // Like a gateway. A clock that counts scripts makes blocks idle within a short run.
+        sql.engine().sequences().share(new SharedSequences(() -> scripts * SCRIPT_NANOS));
       }
       script.run(this);
       return End.COMMITTED;

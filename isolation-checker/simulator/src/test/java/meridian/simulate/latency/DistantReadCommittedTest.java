@@ -96,6 +96,35 @@ class DistantReadCommittedTest {
     assertEquals(List.of("3"), regions.await("oregon").rows());
   }
 
+  /// Only the first statement of a batch decides how it runs.
+  @Test
+  void aBatchThatBeginsWithAnInsertWaitsForItsRows() throws SQLException {
+    assertWaitsForHolder(
+        "insert into account values (3, 0)"
+            + SqlRegions.BATCHED
+            + "insert into account values (1, 5) on conflict (id) do update set n = 5 where account.n > 0",
+        "5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"commit", "rollback"})
+  void aPlainInsertWaitsForAnUncommittedDuplicate(String end) throws SQLException {
+    regions.run("taiwan", "begin", "insert into account values (3, 1)");
+    regions.start("belgium", "insert into account values (3, 2)");
+    pause(40);
+    assertTrue(regions.isRunning("belgium"));
+    regions.run("taiwan", end);
+    if (end.equals("commit")) {
+      assertEquals(
+          "23505", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+    } else {
+      regions.await("belgium");
+    }
+    assertEquals(
+        List.of(end.equals("commit") ? "1" : "2"),
+        regions.run("oregon", "select n from account where id = 3").rows());
+  }
+
   @Test
   void anUpsertWhoseConditionFailsWaits() throws SQLException {
     assertWaitsForHolder(

@@ -66,6 +66,9 @@ final class SqlRegions {
           "create tablespace asia with (regions = 'taiwan')",
           "create tablespace wide with (regions = 'belgium, oregon, taiwan', survive = 'region')");
 
+  /// Separates the statements of one batch.
+  static final String BATCHED = " & ";
+
   static final long ROUND_TRIP_MICROS = 200_000;
   private static final long SECONDS = 1_000_000;
   private static final int SERVERS_EACH = 3;
@@ -242,7 +245,12 @@ final class SqlRegions {
         sql.locking().requestStrongerLevel(isSerializable);
         sql.setReadOnly(isSerializable);
         for (String text : statements) {
-          if (statement.execute(text)) {
+          if (text.contains(BATCHED)) {
+            for (String part : text.split(BATCHED, -1)) {
+              statement.addBatch(part);
+            }
+            statement.executeBatch();
+          } else if (statement.execute(text)) {
             for (ResultSet result = statement.getResultSet(); result.next(); ) {
               rows.add(result.getString(1));
             }
@@ -264,7 +272,7 @@ final class SqlRegions {
             .unwrap(SqlSession.class)
             .engine()
             .sequences()
-            .share(SharedSequences.of(database));
+            .share(new SharedSequences(() -> 1_000 * world.nowMicros()));
       }
       return connection.get();
     }

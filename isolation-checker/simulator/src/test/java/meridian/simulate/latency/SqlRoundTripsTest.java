@@ -24,6 +24,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SqlRoundTripsTest {
   private static final Path MANUAL = Path.of("../../docs/sql/regions.md");
 
+  /// After this time, a gateway checks a sequence's block before it uses it.
+  private static final long IDLE_MICROS = 1_100_000;
+
   /// @param statements each `#` stands for a number that no earlier run has used
   private record Operation(String name, String... statements) {}
 
@@ -199,19 +202,71 @@ class SqlRoundTripsTest {
   }
 
   @Test
-  void anIdleSequenceNoticesARestartThatItsNearestReplicaLacks()
-      throws SQLException, InterruptedException {
+  void anIdleSequenceNoticesARestartThatItsNearestReplicaLacks() throws SQLException {
     String next = "select nextval('invoices')";
     regions.run("taiwan", "create sequence invoices", next);
     regions.pause(3 * SqlRegions.ROUND_TRIP_MICROS);
     regions.cutOff("taiwan");
     regions.run("oregon", "alter sequence invoices restart with 2");
     assertEquals(List.of("2"), regions.run("oregon", next).rows());
-    Thread.sleep(1_100); // a block's age is measured in real time
+    regions.pause(IDLE_MICROS);
     regions.start("taiwan", next);
     regions.pause(5 * SqlRegions.ROUND_TRIP_MICROS);
     regions.reconnect();
     assertNotEquals(List.of("2"), regions.await("taiwan").rows());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "on"})
+  void anInsertWithAnIdleSequenceTakesOneRoundTrip(String isReadCommitted) throws SQLException {
+    String insert = "insert into invoices default values returning id";
+    regions.run("oregon", "create table invoices(id serial primary key, n int)");
+    var ids = new ArrayList<Integer>();
+    for (String region : List.of("taiwan", "belgium")) {
+      regions.run(region, "set meridian.read_committed = " + isReadCommitted, insert);
+    }
+    // Belgium first uses its block. Then each region finds that the other has moved the counter.
+    for (String region : List.of("belgium", "belgium", "taiwan", "belgium", "taiwan", "taiwan")) {
+      regions.pause(IDLE_MICROS);
+      SqlRegions.Cost cost = regions.run(region, insert);
+      assertEquals(1, cost.elapsed(), region + " after " + ids);
+      ids.add(Integer.valueOf(cost.rows().getFirst()));
+    }
+    assertEquals(List.of(18, 19, 33, 34, 35, 36), ids);
+    assertEquals(List.of("37"), regions.run("oregon", insert).rows());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anIdleInsertNoticesWhatItsNearestReplicaLacks(boolean isRestart) throws SQLException {
+    String insert = "insert into invoices values (nextval('numbers')) returning id";
+    regions.run("taiwan", "create sequence numbers", "create table invoices(id int)", insert);
+    regions.run("oregon", isRestart ? "select 1" : insert);
+    regions.pause(IDLE_MICROS);
+    regions.cutOff("taiwan");
+    regions.run("oregon", isRestart ? "alter sequence numbers restart with 2" : "select 1");
+    regions.run("belgium", insert, insert);
+    regions.start("taiwan", insert);
+    regions.pause(5 * SqlRegions.ROUND_TRIP_MICROS);
+    regions.reconnect();
+    regions.await("taiwan");
+    assertEquals(
+        List.of(),
+        regions.run("oregon", "select id from invoices group by id having count(*) > 1").rows());
+  }
+
+  @Test
+  void anIdleInsertThatFailsUsesUpItsValue() throws SQLException {
+    String insert = "insert into invoices default values returning id";
+    regions.run("oregon", "create table invoices(id serial primary key)");
+    regions.run("taiwan", insert);
+    regions.run("oregon", insert, "insert into invoices values (33)");
+    regions.pause(IDLE_MICROS);
+    assertEquals(
+        "23505",
+        assertThrows(SQLException.class, () -> regions.run("taiwan", insert)).getSQLState());
+    regions.pause(IDLE_MICROS);
+    assertEquals(List.of("34"), regions.run("taiwan", insert).rows());
   }
 
   @Test

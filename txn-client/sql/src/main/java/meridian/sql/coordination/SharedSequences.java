@@ -10,6 +10,7 @@ import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
@@ -32,8 +33,15 @@ public final class SharedSequences {
 
   private final Map<Long, Block> blocks = new ConcurrentHashMap<>();
 
+  private final LongSupplier nanos;
+
+  /// @param nanos a monotonic clock
+  public SharedSequences(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
   /// The unused values of a block, as the counter's values above `used` up to `end`.
-  private static final class Block {
+  private final class Block {
     /// Held during requests, so that blocks are used in the order of their reservation.
     final ReentrantLock requesting = new ReentrantLock();
 
@@ -41,10 +49,10 @@ public final class SharedSequences {
     long end;
     long size = BLOCK_FIRST;
     Timestamp reservedAt = Timestamp.ZERO;
-    long checkedNanos = System.nanoTime();
+    long checkedNanos = nanos.getAsLong();
 
-    boolean isTrusted() {
-      return System.nanoTime() - checkedNanos < TRUSTED_NANOS;
+    synchronized boolean isTrusted() {
+      return nanos.getAsLong() - checkedNanos < TRUSTED_NANOS;
     }
 
     synchronized OptionalLong take(long count) {
@@ -53,6 +61,24 @@ public final class SharedSequences {
       }
       used += count;
       return OptionalLong.of(used);
+    }
+
+    /// Takes values that are valid only if a commit validates the read of the counter.
+    synchronized OptionalLong takeIfLast(long count, Entry counter) {
+      if (!has(count) || !isLastReservation(counter)) {
+        return OptionalLong.empty();
+      }
+      used += count;
+      return OptionalLong.of(used);
+    }
+
+    /// Discards the values of an idle block. A statement that follows soon reserves the next.
+    synchronized void discardIfIdle() {
+      if (!isTrusted()) {
+        size = Math.max(1, size / 2);
+        used = end;
+        trust();
+      }
     }
 
     synchronized boolean has(long count) {
@@ -67,7 +93,7 @@ public final class SharedSequences {
     }
 
     synchronized void trust() {
-      checkedNanos = System.nanoTime();
+      checkedNanos = nanos.getAsLong();
     }
 
     synchronized long nextSize(long most) {
@@ -90,7 +116,7 @@ public final class SharedSequences {
   public record Taken(long end, LongConsumer returner) {}
 
   public static SharedSequences of(Database connection) {
-    return BY_CONNECTION.computeIfAbsent(connection, any -> new SharedSequences());
+    return BY_CONNECTION.computeIfAbsent(connection, any -> new SharedSequences(System::nanoTime));
   }
 
   /// Takes values if that needs no request.
@@ -98,6 +124,24 @@ public final class SharedSequences {
     Block block = block(sequence);
     OptionalLong end = block.take(count);
     return end.isPresent() ? Optional.of(taken(block, end.getAsLong())) : Optional.empty();
+  }
+
+  /// Whether the next values need a request to check the block or to replace it.
+  public boolean isIdle(long sequence) {
+    return !block(sequence).isTrusted();
+  }
+
+  /// Takes values of an idle sequence for a transaction that has read its counter, and that shows
+  /// them to nobody before it commits. Without a result, it must advance the counter itself.
+  public Optional<Taken> takeIdle(long sequence, long count, Optional<Entry> counter) {
+    Block block = block(sequence);
+    OptionalLong end =
+        counter.map(one -> block.takeIfLast(count, one)).orElse(OptionalLong.empty());
+    if (end.isEmpty()) {
+      block.discardIfIdle();
+      return Optional.empty();
+    }
+    return Optional.of(taken(block, end.getAsLong()));
   }
 
   /// @param blockMax the most values to reserve in advance

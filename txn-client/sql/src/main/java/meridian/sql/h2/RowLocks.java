@@ -187,6 +187,9 @@ public final class RowLocks implements AutoCloseable {
   ///
   /// @param hasFailed whether the run has ended in an error, so that no commit validates its reads
   public Verdict acquire(boolean hasFailed) throws SQLException {
+    if (policy.isLockFree() && footprint.needsLocks()) {
+      throw new LockPolicy.LocksNeeded(); // rule L21
+    }
     if (!footprint.replicasRead.isEmpty()
         && knownTargets.addAll(
             footprint.replicasRead.stream().filter(footprint.targets::containsKey).toList())) {

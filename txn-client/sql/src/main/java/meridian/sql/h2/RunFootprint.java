@@ -111,6 +111,11 @@ final class RunFootprint {
         || (!checkedKeys.contains(key) && Loops.anyValue(targets, key::startsWith));
   }
 
+  /// Whether the run has changed, selected for update, or tried to change an existing row.
+  boolean needsLocks() {
+    return !changedRows.isEmpty() || !selections.isEmpty() || !viewRows.isEmpty();
+  }
+
   List<Key> inserted() {
     return uniqueKeys.stream().filter(written::contains).toList();
   }

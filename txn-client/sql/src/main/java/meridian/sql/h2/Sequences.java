@@ -19,6 +19,7 @@ import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.IdleSequenceDraws;
 import meridian.sql.coordination.SharedSequences;
 import meridian.sql.syntax.Token;
 import org.h2.result.Row;
@@ -61,6 +62,7 @@ public final class Sequences {
   /// The source of values in place of this connection's own blocks, if any.
   private Optional<SharedSequences> shared = Optional.empty();
 
+  private Optional<IdleSequenceDraws> idleDraws = Optional.empty();
   private Optional<StatementAllocation> drawing = Optional.empty();
 
   /// Values of sequences that are reserved for this connection.
@@ -91,6 +93,14 @@ public final class Sequences {
   /// Takes each statement's values from a source that other connections use too.
   public void share(SharedSequences source) {
     shared = Optional.of(source);
+  }
+
+  public boolean isShared() {
+    return shared.isPresent();
+  }
+
+  public void setIdleDraws(Optional<IdleSequenceDraws> draws) {
+    idleDraws = draws;
   }
 
   /// Discards the shared values of a sequence whose stored counter was set.
@@ -346,13 +356,18 @@ public final class Sequences {
         throws SQLException {
       Optional.ofNullable(start.remove(is)).ifPresent(tooFew -> giveBack(is, tooFew.first()));
       Long end = uncommitted.computeIfPresent(is.number(), (number, used) -> used + count);
+      Optional<SharedSequences.Taken> own =
+          end == null
+              ? idleDraws.flatMap(draws -> draws.take(shared.orElseThrow(), is.number(), count))
+              : Optional.of(
+                  new SharedSequences.Taken(
+                      end, unused -> uncommitted.replace(is.number(), end, end - unused)));
       accept(
           is,
           count,
-          end == null
-              ? shared.orElseThrow().take(kv, is.number(), count, blockMax)
-              : new SharedSequences.Taken(
-                  end, unused -> uncommitted.replace(is.number(), end, end - unused)));
+          own.isPresent()
+              ? own.get()
+              : shared.orElseThrow().take(kv, is.number(), count, blockMax));
     }
 
     /// Supplies unreserved values, for a trial run, to the sequence that an error reports as

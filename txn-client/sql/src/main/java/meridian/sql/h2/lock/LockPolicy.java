@@ -1,5 +1,6 @@
 package meridian.sql.h2.lock;
 
+import java.sql.SQLException;
 import java.time.Duration;
 import meridian.txn.Turns;
 
@@ -11,8 +12,21 @@ import meridian.txn.Turns;
 /// @param isRepeatable whether it is a whole transaction, which the client repeats after a conflict
 /// @param validatesSkippedRows whether SKIP LOCKED must be serializable too, at the cost of
 ///   conflicts
+/// @param isLockFree whether the statement fails with [LocksNeeded] instead of locking a row
 public record LockPolicy(
-    boolean isReadCommitted, Duration timeout, boolean isRepeatable, boolean validatesSkippedRows) {
+    boolean isReadCommitted,
+    Duration timeout,
+    boolean isRepeatable,
+    boolean validatesSkippedRows,
+    boolean isLockFree) {
+  /// A serializable transaction of one statement that neither waits for a lock nor takes one.
+  public static final LockPolicy LOCK_FREE = new LockPolicy(false, Duration.ZERO, true, true, true);
+
+  /// A [#LOCK_FREE] statement has selected an existing row for a change.
+  public static final class LocksNeeded extends SQLException {
+    private static final long serialVersionUID = 1;
+  }
+
   /// Whether the application has asked for locks, so that a wait does not end by itself.
   public boolean isFirm() {
     return isReadCommitted || !timeout.isZero();
