@@ -30,6 +30,7 @@ import meridian.backup.Stores;
 import meridian.backup.TimestampText;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.RestoreCommand;
+import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.TableFinder;
 import meridian.backup.store.BackupLocation;
 import meridian.backup.store.SeaweedFs;
@@ -333,7 +334,10 @@ class BackupServiceTest {
         "drop table orders");
     var finder =
         new TableFinder(
-            BackupLocation.of(Path.of(location)), "orders", new PrintWriter(Writer.nullWriter()));
+            BackupLocation.of(Path.of(location)),
+            SqlDatabase.DEFAULT,
+            "orders",
+            new PrintWriter(Writer.nullWriter()));
     Stores.assertExit(
         ExitCode.GONE, () -> finder.newest(db.now().plusMillis(3_600_000), Catalog.EMPTY));
     try (var _ = service("1d", "7d")) {

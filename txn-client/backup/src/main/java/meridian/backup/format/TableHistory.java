@@ -44,10 +44,6 @@ public final class TableHistory {
   private boolean wasRecreated;
 
   /// @param end where the history ends; not beyond the backup's log
-  public TableHistory(Backup backup, String name, Timestamp end) throws IOException {
-    this(backup, SqlDatabase.DEFAULT, name, end);
-  }
-
   public TableHistory(Backup backup, SqlDatabase database, String name, Timestamp end)
       throws IOException {
     this.database = database;

@@ -35,10 +35,6 @@ public record TableFinder(
   private static final Duration WAIT = Duration.ofSeconds(30);
   private static final int NAMES_MAX = 30;
 
-  public TableFinder(BackupLocation location, String name, PrintWriter err) {
-    this(location, SqlDatabase.DEFAULT, name, err);
-  }
-
   public record Found(Backup backup, Sighting sighting) {}
 
   public Found at(Timestamp time) throws IOException {

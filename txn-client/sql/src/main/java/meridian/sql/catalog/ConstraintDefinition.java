@@ -50,10 +50,6 @@ public sealed interface ConstraintDefinition {
       places = List.copyOf(places);
     }
 
-    public Unique(String name, List<Integer> places, int index, boolean isPrimary) {
-      this(name, places, index, isPrimary, ConstraintTiming.NOT_DEFERRABLE);
-    }
-
     /// Whether it exists only because a foreign key references a unique index, for which H2 needs a
     /// constraint.
     public boolean isImplied() {
@@ -86,31 +82,18 @@ public sealed interface ConstraintDefinition {
       parentPlaces = List.copyOf(parentPlaces);
     }
 
-    public ForeignKey(
-        String name,
-        List<Integer> places,
-        int index,
-        long parent,
-        List<Integer> parentPlaces,
-        String key,
-        Action onDelete,
-        Action onUpdate) {
-      this(
+    /// Returns a copy with another index, parent table and referenced constraint.
+    ForeignKey linking(int otherIndex, long otherParent, String otherKey) {
+      return new ForeignKey(
           name,
           places,
-          index,
-          parent,
+          otherIndex,
+          otherParent,
           parentPlaces,
-          key,
+          otherKey,
           onDelete,
           onUpdate,
-          ConstraintTiming.NOT_DEFERRABLE);
-    }
-
-    /// Returns a copy with different index and parent table numbers.
-    ForeignKey linking(int otherIndex, long otherParent) {
-      return new ForeignKey(
-          name, places, otherIndex, otherParent, parentPlaces, key, onDelete, onUpdate, timing);
+          timing);
     }
   }
 

@@ -436,7 +436,8 @@ final class DefinitionCodec {
     int kind = (int) in.integer();
     return switch (kind) {
       case UNIQUE ->
-          new ConstraintDefinition.Unique(name, places(in), (int) in.integer(), in.bool());
+          new ConstraintDefinition.Unique(
+              name, places(in), (int) in.integer(), in.bool(), ConstraintTiming.NOT_DEFERRABLE);
       case CHECK -> new ConstraintDefinition.Check(name, in.text());
       case FOREIGN_KEY ->
           new ConstraintDefinition.ForeignKey(
@@ -447,7 +448,8 @@ final class DefinitionCodec {
               places(in),
               in.text(),
               ofCode(Action.values(), Action::code, in),
-              ofCode(Action.values(), Action::code, in));
+              ofCode(Action.values(), Action::code, in),
+              ConstraintTiming.NOT_DEFERRABLE);
       default -> throw new IllegalArgumentException("unknown kind of constraint: " + kind);
     };
   }

@@ -83,18 +83,7 @@ public final class DistinctNames {
         .table(key.parent())
         .filter(parent -> parent.constraint(key.key()).isEmpty())
         .flatMap(parent -> parent.keyOn(key.parentPlaces()))
-        .map(
-            unique ->
-                new ConstraintDefinition.ForeignKey(
-                    key.name(),
-                    key.places(),
-                    key.index(),
-                    key.parent(),
-                    key.parentPlaces(),
-                    unique.name(),
-                    key.onDelete(),
-                    key.onUpdate(),
-                    key.timing()))
+        .map(unique -> key.linking(key.index(), key.parent(), unique.name()))
         .orElse(key);
   }
 }

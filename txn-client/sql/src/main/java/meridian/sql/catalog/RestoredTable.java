@@ -243,22 +243,9 @@ public final class RestoredTable {
   private static ConstraintDefinition renamed(
       ConstraintDefinition constraint, UnaryOperator<String> names, long table) {
     String free = names.apply(constraint.name());
-    return switch (constraint) {
-      case ConstraintDefinition.Check check ->
-          new ConstraintDefinition.Check(free, check.expression());
-      case ConstraintDefinition.Unique key -> key.named(free);
-      case ForeignKey key ->
-          new ForeignKey(
-              free,
-              key.places(),
-              key.index(),
-              table,
-              key.parentPlaces(),
-              names.apply(key.key()),
-              key.onDelete(),
-              key.onUpdate(),
-              key.timing());
-    };
+    return constraint instanceof ForeignKey key
+        ? key.linking(key.index(), table, names.apply(key.key())).named(free)
+        : constraint.named(free);
   }
 
   /// The statements that add the foreign keys to other tables.

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import meridian.sql.syntax.ConstraintTiming;
 
 /// The next stage of a schema change on a large table.
 ///
@@ -144,7 +145,8 @@ public sealed interface SchemaChangeStage {
                 key.parentPlaces(),
                 key.key(),
                 ConstraintDefinition.Action.RESTRICT,
-                ConstraintDefinition.Action.RESTRICT);
+                ConstraintDefinition.Action.RESTRICT,
+                ConstraintTiming.NOT_DEFERRABLE);
         Catalog linked = stored.with(next.plus(restricting));
         var parent = (TableDefinition) linked.get(key.parent());
         if (parent.constraint(key.key()).isEmpty()) { // implied by a unique index

@@ -188,7 +188,7 @@ public record TableDefinition(
               key.isPrimary(),
               key.timing());
       case ConstraintDefinition.ForeignKey key ->
-          key.linking(key.index() == from ? to : key.index(), key.parent());
+          key.linking(key.index() == from ? to : key.index(), key.parent(), key.key());
       case ConstraintDefinition.Check check -> check;
     };
   }

@@ -54,7 +54,7 @@ public final class Truncation {
   private static ConstraintDefinition renumbered(
       ConstraintDefinition constraint, LongUnaryOperator number) {
     return constraint instanceof ConstraintDefinition.ForeignKey key
-        ? key.linking(key.index(), number.applyAsLong(key.parent()))
+        ? key.linking(key.index(), number.applyAsLong(key.parent()), key.key())
         : constraint;
   }
 }

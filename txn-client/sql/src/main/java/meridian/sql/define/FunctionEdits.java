@@ -52,36 +52,33 @@ record FunctionEdits(DefinitionChange change, Catalog catalog) {
 
   /// Qualifies the name of a user's type, so that it does not depend on the search path.
   private String type(String written) {
-    return storedType(written)
-        .orElseThrow(
-            () -> {
-              SearchPath path = change.names().path();
-              return catalog.named(path.relation(TypeName.of(written).parts())).isPresent()
-                  ? SqlError.unsupported(
-                      "the row type " + written + " in a function's signature",
-                      "pass its columns, or jsonb")
-                  : new SqlError("42704", "type " + written + " does not exist");
-            });
+    Optional<String> stored = storedType(written);
+    if (stored.isEmpty()
+        && catalog.named(path().relation(TypeName.of(written).parts())).isPresent()) {
+      throw SqlError.unsupported(
+          "the row type " + written + " in a function's signature", "pass its columns, or jsonb");
+    }
+    return stored.orElseThrow(() -> new SqlError("42704", "type " + written + " does not exist"));
   }
 
   private Optional<String> storedType(String written) {
+    String brackets = written.endsWith("[]") ? "[]" : "";
     return FunctionTypes.isBuiltIn(written)
         ? Optional.of(written)
-        : change
-            .names()
-            .path()
-            .in(catalog)
+        : path()
             .userType(TypeName.of(written).parts())
-            .map(
-                type ->
-                    catalog.qualified(type.name()).sql() + (written.endsWith("[]") ? "[]" : ""));
+            .map(type -> catalog.qualified(type.name()).sql() + brackets);
+  }
+
+  private SearchPath path() {
+    return change.names().path().in(catalog);
   }
 
   private Optional<Definition.Routine> find(RoutineAction.Signature signature) {
     Optional<List<String>> types =
         signature.types().map(all -> all.stream().map(one -> storedType(one).orElse("")).toList());
     List<Definition.Routine> found =
-        RoutineCatalog.visible(change.names().path().in(catalog), signature.name()).stream()
+        RoutineCatalog.visible(path(), signature.name()).stream()
             .filter(one -> types.stream().allMatch(one.source().types()::equals))
             .toList();
     if (found.size() > 1) {
@@ -144,31 +141,25 @@ record FunctionEdits(DefinitionChange change, Catalog catalog) {
   /// Drops the functions whose schema or types a statement has removed.
   Catalog withoutOrphans(SchemaAction.OnAuxiliary action) {
     boolean cascades = action instanceof SchemaAction.DropAuxiliary drop && drop.cascades();
+    Optional<String> schema =
+        action instanceof SchemaAction.DropAuxiliary drop
+                && drop.kind() == SchemaAction.ObjectKind.SCHEMA
+            ? change.before().schema(drop.name().getFirst())
+            : Optional.empty();
     Catalog next = catalog;
     for (Definition.Routine function : catalog.all(Definition.Routine.class)) {
-      Optional<String> lost = lostSchema(function, action).or(() -> lostType(function.source()));
+      FunctionSource source = function.source();
+      Stream<String> types = Stream.concat(source.types().stream(), Stream.of(source.result()));
+      Optional<String> lost =
+          schema
+              .filter(change.before().qualified(function.name()).schema()::equals)
+              .map("schema "::concat)
+              .or(() -> types.filter(type -> storedType(type).isEmpty()).findFirst());
       if (lost.isPresent()) {
         requireCascade(cascades, "function " + function.signature(), lost.get());
         next = new FunctionEdits(change, next).drop(function, true);
       }
     }
     return next;
-  }
-
-  private Optional<String> lostType(FunctionSource source) {
-    return Stream.concat(source.types().stream(), Stream.of(source.result()))
-        .filter(type -> storedType(type).isEmpty())
-        .findFirst();
-  }
-
-  private Optional<String> lostSchema(Definition.Routine function, SchemaAction action) {
-    return action instanceof SchemaAction.DropAuxiliary drop
-            && drop.kind() == SchemaAction.ObjectKind.SCHEMA
-        ? change
-            .before()
-            .schema(drop.name().getFirst())
-            .filter(change.before().qualified(function.name()).schema()::equals)
-            .map("schema "::concat)
-        : Optional.empty();
   }
 }

@@ -305,7 +305,8 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
               name,
               places(table, unique.getColumns()),
               ((KvIndex) unique.getIndex()).number(),
-              unique.getConstraintType() == Constraint.Type.PRIMARY_KEY);
+              unique.getConstraintType() == Constraint.Type.PRIMARY_KEY,
+              ConstraintTiming.NOT_DEFERRABLE);
       case ConstraintCheck check ->
           new ConstraintDefinition.Check(
               name,
@@ -324,7 +325,8 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
             places(parent, key.getRefColumns()),
             key.getReferencedConstraint().getName(),
             ConstraintDefinition.Action.valueOf(key.getDeleteAction().name()),
-            ConstraintDefinition.Action.valueOf(key.getUpdateAction().name()));
+            ConstraintDefinition.Action.valueOf(key.getUpdateAction().name()),
+            ConstraintTiming.NOT_DEFERRABLE);
       }
       default -> throw DbException.getUnsupportedException("constraint " + name);
     };

@@ -17,6 +17,7 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.ConstraintTiming;
 import org.h2.constraint.Constraint;
 import org.h2.message.DbException;
+import org.h2.result.Row;
 import org.h2.table.Table;
 
 /// The deferred constraints of a connection's transaction.
@@ -28,7 +29,7 @@ import org.h2.table.Table;
 public final class DeferredConstraints {
   /// @param violations only grows, so that a savepoint need not copy it
   /// @param duplicated the keys of unique indexes that may have [spare
-  ///   entries][Violation.Duplicate]
+  ///   entries][Violation#duplicate]
   /// @param modes whether SET CONSTRAINTS has deferred a constraint, by its stored name or [#ALL]
   private record State(
       List<Violation> violations, Set<Key> duplicated, Map<String, Boolean> modes) {}
@@ -96,7 +97,10 @@ public final class DeferredConstraints {
   }
 
   private void check(Violation violation, Consumer<DbException> ifViolated) {
-    engine.run().orElseThrow().check(() -> violation.recheck(engine).ifPresent(ifViolated));
+    engine
+        .run()
+        .orElseThrow()
+        .check(() -> violation.check().apply(violation.constraint(engine)).ifPresent(ifViolated));
   }
 
   private static void fail(DbException violated) {
@@ -114,8 +118,10 @@ public final class DeferredConstraints {
 
   void refuseChange(Predicate<TableDefinition> isChanged) {
     for (Violation violation : violations()) {
-      for (long number : violation.tables(engine)) {
-        TableDefinition table = engine.catalog().table(number).orElseThrow();
+      for (TableDefinition table :
+          violation.tables().stream()
+              .flatMap(one -> engine.catalog().table(one).stream())
+              .toList()) {
         if (isChanged.test(table)) {
           throw DbException.fromUser(
               "55006",
@@ -154,15 +160,21 @@ public final class DeferredConstraints {
         .orElse(List.of());
   }
 
-  /// Returns the name of the deferred constraint that lets an index take a duplicate, if any.
-  /// BEFORE triggers make a statement write row by row, so there any deferrable one does.
-  Optional<String> allowingDuplicates(KvIndex index) {
-    List<ConstraintDefinition.Unique> keys = deferrableKeys(index);
-    return mayDefer()
-            && (keys.stream().allMatch(this::isDeferred)
-                || ((KvTable) index.getTable()).triggers().precedeAny())
-        ? keys.stream().map(ConstraintDefinition::name).findFirst()
-        : Optional.empty();
+  /// Accepts a row whose key in a unique index is taken, or throws. BEFORE triggers make a
+  /// statement write row by row, so there any deferrable constraint waits for the statement's end.
+  void addDuplicate(KvIndex index, Key key, Row row) {
+    var table = (KvTable) index.getTable();
+    List<ConstraintDefinition.Unique> keys = mayDefer() ? deferrableKeys(index) : List.of();
+    boolean isDeferred = keys.stream().allMatch(this::isDeferred);
+    if (keys.isEmpty() || !(isDeferred || table.triggers().precedeAny())) {
+      throw index.duplicate(row);
+    }
+    Violation duplicate = Violation.duplicate(keys.getFirst().name(), table, key, row);
+    add(duplicate);
+    state.orElseThrow().duplicated.add(key);
+    if (!isDeferred) {
+      engine.triggers().checks.add(() -> check(duplicate, DeferredConstraints::fail));
+    }
   }
 
   private Optional<TableDefinition> definition(Table table) {
@@ -171,13 +183,6 @@ public final class DeferredConstraints {
 
   void add(Violation violation) {
     state.orElseThrow().violations.add(violation);
-    if (violation instanceof Violation.Duplicate duplicate) {
-      state.orElseThrow().duplicated.add(duplicate.key());
-      var index = (KvIndex) duplicate.constraint(engine).getIndex();
-      if (!deferrableKeys(index).stream().allMatch(this::isDeferred)) {
-        engine.triggers().checks.add(() -> check(duplicate, DeferredConstraints::fail));
-      }
-    }
   }
 
   boolean mayHaveSpares(Key entry) {

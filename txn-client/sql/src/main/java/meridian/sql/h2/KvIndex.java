@@ -163,8 +163,7 @@ public final class KvIndex extends Index {
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
     if (isUniqueFor(row) && kv.isTaken(this, key)) {
-      String constraint = kv.deferred().allowingDuplicates(this).orElseThrow(() -> duplicate(row));
-      kv.deferred().add(new Violation.Duplicate(constraint, key, Violation.copy(row)));
+      kv.deferred().addDuplicate(this, key, row);
       key = spare(key, suffix);
     }
     kv.willWrite(key, Optional::empty);
@@ -190,7 +189,7 @@ public final class KvIndex extends Index {
     }
   }
 
-  /// Returns the key of a row's [spare entry][Violation.Duplicate].
+  /// Returns the key of a row's [spare entry][Violation#duplicate].
   private static Key spare(Key taken, byte[] rowSuffix) {
     return Key.wrap(new TupleWriter().raw(taken.unsafeBytes()).raw(rowSuffix).toBytes());
   }
