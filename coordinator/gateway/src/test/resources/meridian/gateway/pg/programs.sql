@@ -372,3 +372,11 @@ do $$ begin if (select last_value from untouched) > 1 or not (select is_called f
 
 -- JSON paths in lax mode
 select jsonb_path_exists(j, '$'), jsonb_path_exists(j, '$.a'), jsonb_path_exists(j, 'lax $.a.b'), jsonb_path_exists(j, '$.a.c'), jsonb_path_exists(j, '$."x y"'), jsonb_path_exists(j, '$."*"'), jsonb_path_exists(j, '$.*.b'), jsonb_path_exists(j, '$.l.k'), jsonb_path_exists(j, '$.l[2].k'), jsonb_path_exists(j, '$.l[*][*].deep'), jsonb_path_exists(j, '$.l[3]'), jsonb_path_exists(j, '$.a[0].b'), jsonb_path_exists(j, '$.a[1]'), jsonb_path_exists(j, '$.e[last]'), jsonb_path_exists(j, '$.l [ last ] . k'), jsonb_path_exists(j, '$.n.b'), jsonb_path_exists(j, '$.n'), jsonb_path_exists(j, '$.l.deep'), jsonb_path_exists(j, null) from (values ('{"a":{"b":1},"x y":2,"l":[1,{"k":3},[{"k":4,"deep":5}]],"e":[],"n":null}'::jsonb), ('[{"a":1}]'), ('7'), (null)) v(j)
+
+-- Scopes, jumps and bounds
+do $$ declare i int := 7; s text := ''; begin for i in reverse 10..1 by 3 loop s := s || i; end loop; raise notice '% % %', s, i, found; for i in 2147483646..2147483647 loop raise notice '%', i; end loop; for i in 3..1 loop end loop; raise notice '%', found; for k in i-5 .. (select max(id) from t)+1 loop i := k; k := 50; raise notice '%', i; end loop; end $$
+do $$ declare i int := 0; begin while i < 5 loop i := i+1; continue when i = 2; begin exit when i = 4; exception when others then null; end; raise notice 'w%', i; end loop; raise notice '% %', i, found; loop loop exit; end loop; i := i + 1; exit when i > 6; end loop; raise notice '%', i; end $$
+do $$ declare x int := 1; begin declare x int := x + 1; begin raise notice '%', x; raise exception 'a%%b % %%%', x, null using hint = 'h'; exception when raise_exception then raise notice '% % %', sqlerrm, sqlstate, x; begin perform 1/0; exception when sqlstate '22012' or no_data_found then raise notice '%', sqlerrm is not null; end; raise notice '%', sqlstate; end; raise notice '%', x; end $$
+do $$ begin case 3 when 1,2 then null; end case; end $$
+do $$ declare x int := 5; begin case x % 3 when 1 then raise notice 'one'; when 2, 0 then case when x % 2 = 1 then raise notice 'odd'; else null; end case; else null; end case; if x % 2 = 0 then null; elsif x % 5 = 0 then raise notice 'five'; else null; end if; end $$
+create function unterminated() returns int language sql as $$ select 'a $$

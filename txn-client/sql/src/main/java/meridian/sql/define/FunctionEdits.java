@@ -20,7 +20,8 @@ import meridian.sql.syntax.TypeName;
 record FunctionEdits(DefinitionChange change, Catalog catalog) {
   Catalog create(RoutineAction.CreateFunction create) {
     FunctionSource written = create.source();
-    Program.check(written);
+    // As a stage of the front end, it turns a stack overflow into an error of the statement.
+    SqlError.unchecked(() -> SqlError.checked("", () -> Program.checked(written)));
     var source =
         new FunctionSource(
             written.parameters().stream()

@@ -28,9 +28,26 @@ public record Program(Step body, List<Fragment> fragments) {
 
   /// @throws SqlError if the body is not valid
   static Program of(FunctionSource function) {
-    if (!function.isSql()) {
-      return ofBlock(function);
+    String where = "";
+    try {
+      if (function.isSql()) {
+        return ofStatements(function);
+      }
+      var text = new ProgramText(function.body());
+      try {
+        return ofBlock(text, function.hasResult());
+      } finally {
+        where = " line " + text.line() + " of";
+      }
+    } catch (SqlError invalid) {
+      // Its offset would be taken for one in the enclosing statement.
+      throw new SqlError(
+          invalid.state().startsWith("4200") ? "42601" : invalid.state(),
+          invalid.getMessage() + ", in" + where + " the body");
     }
+  }
+
+  private static Program ofStatements(FunctionSource function) {
     List<Fragment> statements = Fragment.split(function.body());
     var steps = new ArrayList<Step>();
     statements.forEach(statement -> steps.add(frame -> frame.run(statement)));
@@ -43,31 +60,19 @@ public record Program(Step body, List<Fragment> fragments) {
     return new Program(Step.scope(steps), statements);
   }
 
-  private static Program ofBlock(FunctionSource function) {
-    String where = "";
-    try {
-      var text = new ProgramText(function.body());
-      try {
-        text.in.refuse("# VARIABLE_CONFLICT", "rename the variable");
-        int line = text.line();
-        Step block = new ProgramParser(text, text.in, function.hasResult(), false).block();
-        text.in.take(";");
-        text.in.expectEnd();
-        return new Program(Step.scope(List.of(frame -> frame.line = line, block)), text.fragments);
-      } finally {
-        where = " line " + text.line() + " of";
-      }
-    } catch (SqlError invalid) {
-      // Its offset would be taken for one in the enclosing statement.
-      throw new SqlError(
-          invalid.state().startsWith("4200") ? "42601" : invalid.state(),
-          invalid.getMessage() + ", in" + where + " the body");
-    }
+  private static Program ofBlock(ProgramText text, boolean hasResult) {
+    text.in.refuse("# VARIABLE_CONFLICT", "rename the variable");
+    int line = text.line();
+    Step block = new ProgramParser(text, text.in, hasResult, false).block();
+    text.in.take(";");
+    text.in.expectEnd();
+    return new Program(Step.scope(List.of(frame -> frame.line = line, block)), text.fragments);
   }
 
   /// Refuses a function that could not run. Its names are resolved only when it does.
-  public static void check(FunctionSource function) {
-    for (Fragment fragment : of(function).fragments) {
+  public static Program checked(FunctionSource function) {
+    Program program = of(function);
+    for (Fragment fragment : program.fragments) {
       try {
         if (fragment.isData()) {
           fragment.references();
@@ -81,6 +86,7 @@ public record Program(Step body, List<Fragment> fragments) {
         throw new SqlError(invalid.state(), invalid.getMessage() + ", in the function's body");
       }
     }
+    return program;
   }
 
   /// Whether a call may change rows or the schema.
