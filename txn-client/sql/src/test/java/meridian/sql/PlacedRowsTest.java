@@ -66,16 +66,20 @@ class PlacedRowsTest {
           c,
           "create unique index on %s(email) tablespace pg_default".formatted(table),
           "create index on %s(upper(email)) where id > 2".formatted(table),
-          "create index on %s(home, n)".formatted(table));
+          "create index on %s(home, n)".formatted(table),
+          "alter table %s add column m int default 0".formatted(table),
+          "update %s set m = id".formatted(table),
+          "create index on %s(id, home)".formatted(table),
+          "create index on %s(m, id)".formatted(table));
     }
     List<String> statements =
         List.of(
             "update $ set home = '@', id = id + 20 where n = # and id < 10",
             "update $ set n = # where home = '@' and id > #",
             "delete from $ where id = # and home > '@'",
-            "insert into $ values ('@', #, 'new @#', #) on conflict (home, id) do update set n = $.n + 1",
-            "insert into $ values ('@', # + 40, 'of eu #', #) on conflict (email) do update set n = null",
-            "insert into $ values ('@', #, 'of us #', #)",
+            "insert into $ values ('@', #, 'new @#', #, #) on conflict (home, id) do update set n = $.n + 1",
+            "insert into $ values ('@', # + 40, 'of eu #', #, #) on conflict (email) do update set n = null",
+            "insert into $ values ('@', #, 'of us #', #, #)",
             "select * from $ order by home, id",
             "select * from $ where home >= '@' order by home desc, id desc limit #",
             "select * from $ where home in ('@', 'nowhere', 'e') and id <= # order by home, id",
@@ -85,9 +89,28 @@ class PlacedRowsTest {
             "select min(n), max(n), min(home), max(home), count(*) from $",
             "select upper(email) from $ where id > 2 and upper(email) > 'OF' order by upper(email)",
             "select id from $ where email = 'of @ #'",
+            "select id from $ where home = '@' and m = # order by id",
+            "select m from $ where home = '@' and m < # order by m desc limit 2",
+            "select id from $ where home = '@' and id = # and n is not null",
+            "select count(*), sum(b.id) from system_range(1, 20), $ a left join $ b on b.home = a.home and b.m > # and b.id + 0 = a.n + 1",
+            "select (select sum(id) from $ b where b.home = a.home and b.m in (#, 2)) from $ a order by home, id",
+            "select a.id from $ a where exists (select from $ b where b.home = a.home and b.n = #) order by 1",
+            "select sum(b.id) from $ a join (select * from $ where m > #) b on b.home = a.home",
+            "select m, count(*) from $ where home = '@' and m > # group by m order by m",
+            "select id from $ where home = '@' and n = # and m > 1 order by id",
+            "select id from $ where home in ('@', 'eu') and id in (#, 2) order by home, id",
+            "select id from $ where home = '@' and m in (#, 2) order by id",
+            "select id from $ where m in (select 1 union select #) and home = '@' order by id",
+            "select id from $ where home = '@' and (m, id) in ((1, 1), (#, #)) order by id",
+            "select id from $ where home = '@'::char(12) and m > # order by m desc, id",
+            "select id from $ where home between 'eu' and '@' and m = # order by id",
+            "select id from $ where home in ('@', 'us') and m = # order by id",
+            "select id from $ where home = '@' and home = 'us' and m = # order by id",
+            "select count(*), count(b.id) from $ a left join $ b on b.m = a.n and b.home = a.home",
+            "update $ set n = # where home = '@' and m = #",
             "select count(*) from $ a join $ b on b.n = a.id and b.home = a.home");
     var chance = new Random(1);
-    for (int i = 0; i < 250; i++) {
+    for (int i = 0; i < 400; i++) {
       String statement =
           statements
               .get(chance.nextInt(statements.size()))
@@ -119,11 +142,19 @@ class PlacedRowsTest {
             "select * from t where home = 'us' and id = 1",
             "select * from t where home = meridian_home() and id = 1",
             "select * from orders o join t on t.home = o.home and t.id = buyer join products p on p.id = product where o.home = 'us'",
+            "select * from t where home = 'us' and n = 1",
+            "select * from t where home = 'us' and n in (1, 2)",
+            "select * from t where home = 'us' and n < 3 order by n desc limit 1",
+            "select * from orders o join t on t.home = o.home and t.n = buyer where o.home = 'us'",
+            "update t set email = null where home = 'us' and n = 3",
+            "select * from t where n > 2 and home = meridian_home() order by n limit 1",
             "update t set n = 7 where home = 'us' and id < 3",
             "delete from t where home = 'us' and id = 1")) {
       each(c, "begin", statement, "rollback"); // the planner reads statistics once
       assertEquals(Set.of("us"), store.read(c, statement), statement);
     }
+    String plan = rows(c, "explain select * from t where home = 'us' and n = 1");
+    assertTrue(plan.contains("by_n"), plan);
     assertEquals(Set.of("eu", "us", "pg_default"), store.read(c, "select * from t where n = 1"));
     each(c, "set meridian.home = eu", "insert into orders(id, buyer, product) values (2, 2, 1)");
     assertEquals("eu 2", rows(c, "select home, id from orders"));

@@ -90,7 +90,18 @@ final class AccessPlanner {
             Math.max(1, before.rows() * best.rowsLeft() * best.path().share()),
             before.cost() + cost));
     // H2 computes `total += total * cost`. Dividing by the total turns that into a sum.
-    return item(best.path().index(), cost / before.cost());
+    return item(withinHome(best.path().index(), filter), cost / before.cost());
+  }
+
+  /// Lets a search that names the home visit only that tablespace.
+  private static Index withinHome(Index chosen, TableFilter filter) {
+    return chosen instanceof KvIndex index
+            && index
+                .selector()
+                .filter(home -> Restrictions.of(filter).hasEquality(home))
+                .isPresent()
+        ? index.forPlan(Optional.empty())
+        : chosen;
   }
 
   /// Whether the table will get an [ExpressionLookup] after the tables that precede it.
@@ -203,11 +214,19 @@ final class AccessPlanner {
   }
 
   private static boolean isNarrower(Restrictions known, Index index, Index than) {
-    List<Column> columns = known.searched(index);
+    List<Column> columns = narrowing(known, index);
     return !known.findsOneRow(than)
         && (known.findsOneRow(index)
-            || (columns.size() > known.searched(than).size()
-                && columns.containsAll(known.searched(than))));
+            || (columns.size() > narrowing(known, than).size()
+                && columns.containsAll(narrowing(known, than))));
+  }
+
+  /// Returns the searched columns, and the one that selects a tablespace.
+  private static List<Column> narrowing(Restrictions known, Index index) {
+    Optional<Column> home = index instanceof KvIndex own ? own.selector() : Optional.empty();
+    return home.filter(known::hasEquality).isEmpty()
+        ? known.searched(index)
+        : Stream.concat(known.searched(index).stream(), home.stream()).toList();
   }
 
   /// The first search waits for the store, and all others share one more round.

@@ -96,9 +96,10 @@ final class ExpressionLookup extends TransientIndex {
         .ifPresent(sides -> filter.setIndex(new ExpressionLookup(filter, sides, engine), false));
   }
 
-  /// H2 requires a view's own index when it streams a join.
+  /// H2 requires a view's own index when it streams a join. The rows of a plan's own index also
+  /// depend on the home, which the search bounds do not show.
   private static boolean isReplaceable(TableFilter filter) {
-    return filter.getIndex() instanceof KvIndex
+    return (filter.getIndex() instanceof KvIndex stored && !stored.isOfPlan())
         || (IndexConditions.conditions(filter).isEmpty()
             && filter.getTable().getMaxDataModificationId() != Long.MAX_VALUE // as in a recursion
             && (filter.getTable() instanceof OperatorTable

@@ -30,6 +30,7 @@ import org.h2.expression.function.NamedExpression;
 import org.h2.expression.function.RandFunction;
 import org.h2.index.Index;
 import org.h2.index.IndexCondition;
+import org.h2.index.IndexCursor;
 import org.h2.index.QueryExpressionIndex;
 import org.h2.index.RegularQueryExpressionIndex;
 import org.h2.message.DbException;
@@ -54,6 +55,8 @@ final class IndexConditions {
   private static final H2Field<List<IndexCondition>> CONDITIONS =
       H2Field.of(TableFilter.class, "indexConditions");
 
+  private static final H2Field<IndexCursor> CURSOR = H2Field.of(TableFilter.class, "cursor");
+  private static final H2Field<Boolean> REVERSE = H2Field.of(IndexCursor.class, "reverse");
   static final H2Field<Index> INDEX = H2Field.of(PlanItem.class, "index");
 
   private IndexConditions() {}
@@ -68,10 +71,30 @@ final class IndexConditions {
   static void correct(TableFilter filter) {
     removePlanned(filter, one -> isInexact(one) || seeksVolatile(one, filter));
     if (filter.getIndex() instanceof KvIndex index) {
+      confineToHome(filter, index);
       conditions(filter).replaceAll(one -> withinRange(one, filter.getSession()));
       if (index.getColumns().length > 1) {
         conditions(filter).replaceAll(one -> withoutDuplicates(one, filter.getSession()));
       }
+    }
+  }
+
+  /// Hands the condition on the home to the index, since H2's cursor loses it beside a list.
+  private static void confineToHome(TableFilter filter, KvIndex index) {
+    for (Column selector : index.selector().stream().toList()) {
+      List<IndexCondition> own =
+          conditions(filter).stream()
+              .filter(one -> !one.isAlwaysFalse() && !one.isCompoundColumns())
+              .filter(one -> one.getColumn().equals(selector))
+              .toList();
+      if (!List.of(index.getColumns()).contains(selector)) {
+        conditions(filter).removeAll(own);
+      }
+      boolean isReverse = REVERSE.get(CURSOR.get(filter));
+      own.stream()
+          .filter(Restrictions::isEquality)
+          .findFirst()
+          .ifPresent(home -> filter.setIndex(index.forPlan(Optional.of(home)), isReverse));
     }
   }
 

@@ -127,7 +127,8 @@ record IndexOrder(int keys, boolean isReverse, boolean hasNullsHighest) {
     }
     Optional<KvIndex> read =
         switch (filter.getIndex()) {
-          case KvIndex index when filter.getTable().getIndexes().contains(index) ->
+          case KvIndex index
+              when index.isOfPlan() || filter.getTable().getIndexes().contains(index) ->
               Optional.of(index);
           case ComputedIndexSearch search -> Optional.of(search.index());
           case null, default -> Optional.empty();

@@ -22,6 +22,7 @@ import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
 import org.h2.index.Index;
+import org.h2.index.IndexCondition;
 import org.h2.index.IndexType;
 import org.h2.index.SingleRowCursor;
 import org.h2.message.DbException;
@@ -32,6 +33,7 @@ import org.h2.table.Column;
 import org.h2.table.IndexColumn;
 import org.h2.table.TableFilter;
 import org.h2.value.ValueNull;
+import org.h2.value.ValueVarchar;
 import org.jspecify.annotations.Nullable;
 
 /// An H2 index over a key range of the store. Its entries are either the rows themselves, for full
@@ -54,6 +56,11 @@ public final class KvIndex extends Index {
 
   /// The size of the first page of the next search.
   private int rowsExpected = Limits.PAGE_ROWS_MAX;
+
+  /// Whether this is a copy [for one plan][#forPlan], and the equality on the home that it has.
+  private boolean isOfPlan;
+
+  private Optional<IndexCondition> home = Optional.empty();
 
   /// Present for a partial or expression index, whose columns are merely those that it reads.
   private Optional<IndexTerms> terms = Optional.empty();
@@ -328,7 +335,7 @@ public final class KvIndex extends Index {
     }
     RowHomes homes = kv.format().homes().get();
     int expected = rowsExpected;
-    List<KeyRange> ranges = homes.parts(this, range);
+    List<KeyRange> ranges = homes.parts(this, range, soughtHome());
     if (ranges.size() > 1) { // The searched values may belong to any of them.
       ranges.forEach(part -> kv.run().useValuesOf(SqlKeyLayout.tablespaceOf(part.start())));
     }
@@ -341,6 +348,13 @@ public final class KvIndex extends Index {
             });
     expectRows(Limits.PAGE_ROWS_MAX);
     return homes.merged(this, parts, reverse);
+  }
+
+  /// Other types of text ignore blanks or letter case.
+  private Optional<String> soughtHome() {
+    return home.map(equality -> equality.getCurrentValue(kv.session()))
+        .filter(ValueVarchar.class::isInstance)
+        .map(name -> name.getString());
   }
 
   /// Returns whether a search is for one value that is more precise than its column, such as 1.2
@@ -557,9 +571,32 @@ public final class KvIndex extends Index {
     return terms.isEmpty() && !indexType.isScan() && super.isFirstColumn(column);
   }
 
+  /// Returns the column whose value only selects the tablespace to search, if any.
+  Optional<Column> selector() {
+    return kv.format().homes().flatMap(homes -> homes.selector(this));
+  }
+
+  /// Returns a copy for one plan. It claims to have the [#selector], so that H2 keeps the
+  /// conditions on it. A new constraint would mistake such an index for its own.
+  KvIndex forPlan(Optional<IndexCondition> equalityOnHome) {
+    var copy =
+        new KvIndex(
+            kv, number, getId(), getName(), indexColumns, uniqueColumnColumn, indexType, isFilled);
+    copy.isOfPlan = true;
+    copy.home = equalityOnHome;
+    return copy;
+  }
+
+  boolean isOfPlan() {
+    return isOfPlan;
+  }
+
   @Override
   public int getColumnIndex(Column column) {
-    return indexType.isScan() ? -1 : super.getColumnIndex(column);
+    int position = indexType.isScan() ? -1 : super.getColumnIndex(column);
+    return position < 0 && isOfPlan && selector().equals(Optional.of(column))
+        ? columns.length - 1
+        : position;
   }
 
   @Override

@@ -16,6 +16,7 @@ import meridian.sql.h2.internals.SupplierCursor;
 import org.h2.index.Cursor;
 import org.h2.message.DbException;
 import org.h2.result.Row;
+import org.h2.table.Column;
 
 /// Divides the keys of a table that is [placed by a column][Placement.ByColumn] among its
 /// tablespaces. Searches are planned with the keys that the table would have in `pg_default`.
@@ -64,8 +65,15 @@ record RowHomes(KvTable table, Placement.ByColumn placement) {
     return index.getIndexType().isUnique() && !beginsWithHome(index);
   }
 
+  /// Returns the home's column if an index's own bounds do not confine a search to one tablespace.
+  Optional<Column> selector(KvIndex index) {
+    return index.terms().isPresent() || isGlobal(index)
+        ? Optional.empty()
+        : table.primary().map(key -> key.getColumns()[0]).filter(home -> !beginsWithHome(index));
+  }
+
   /// Returns the part of a search in each tablespace that may have a match.
-  List<KeyRange> parts(KvIndex index, KeyRange range) {
+  List<KeyRange> parts(KvIndex index, KeyRange range, Optional<String> home) {
     if (isGlobal(index) || range.isEmpty()) {
       return List.of(range);
     }
@@ -75,7 +83,7 @@ record RowHomes(KvTable table, Placement.ByColumn placement) {
         .forEach(
             (name, tablespace) -> {
               KeyRange part = beginsWithHome(index) ? ofHome(name, index, range) : range;
-              if (!part.isEmpty()) {
+              if (!part.isEmpty() && home.orElse(name).equals(name)) {
                 parts.add(SqlKeyLayout.in(tablespace, part));
               }
             });
