@@ -253,6 +253,23 @@ class ResidencyTest {
       sql(c, "insert into shared values ('a')", "update p set n = 5 where home = 'asia'");
       assertEquals("40001", refusal(c, "commit").getSQLState());
       sql(c, "insert into shared values ('a')", "update p set n = 5 where home = 'asia'");
+      // Maintenance in steps keeps positions, which are keys of rows.
+      String many =
+          "insert into p select 'eu', '#-' || x, '#', x from system_range(1, 1100)"
+              .replace("#", MARKER);
+      sql(
+          c,
+          many,
+          "analyze p",
+          "create index on p(email, n)",
+          "alter table p alter column n type numeric(9, 1)",
+          "set meridian.large_changes = pieces",
+          "update p set n = n + 1",
+          "check table p",
+          "truncate p",
+          many);
+      assertEquals(
+          List.of("1100"), sql(c, "select count(*) from p where email = '" + MARKER + "'"));
       assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
     }
   }
