@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.Snapshot;
@@ -168,10 +167,7 @@ final class OnlineSchemaChange {
   }
 
   private boolean fill(TableDefinition table, IndexDefinition index) throws SQLException {
-    String columns =
-        index.places().stream()
-            .map(place -> table.columnAt(place).name())
-            .collect(Collectors.joining(", "));
+    String columns = String.join(", ", table.columnNames(index.places()));
     String activity = "indexing %s(%s)".formatted(table.name(), columns);
     return new IndexBackfill(kv, engine, table.number(), index.number(), activity).fill();
   }

@@ -22,6 +22,7 @@ import meridian.gateway.pg.wire.CopyFormat;
 import meridian.gateway.pg.wire.CopyReader;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
+import meridian.gateway.pg.wire.TextStyle;
 import meridian.model.ErrorReason;
 import meridian.sql.SqlErrorTranslator;
 import meridian.sql.SqlSession;
@@ -172,14 +173,7 @@ record CopyProtocol(
                     .map(column -> Optional.of(column.name().getBytes(UTF_8)))
                     .toList()));
       }
-      long count =
-          sendRows(
-              result,
-              format,
-              new RowEncoder(
-                  columns,
-                  Collections.nCopies(columns.size(), format.valueFormat()),
-                  settings.textStyle(zone)));
+      long count = sendRows(result, format, settings.textStyle(zone));
       sql.confirmSnapshot(); // pg_dump sends no COMMIT, so any COPY may be its last read
       channel.send(BackendMessage.Signal.COPY_DONE);
       return Result.of("COPY " + count);
@@ -188,13 +182,14 @@ record CopyProtocol(
 
   /// Sends the rows of a COPY TO, and returns their count. Clients expect one row per message, with
   /// the binary header in the first.
-  private long sendRows(Result result, CopyFormat format, RowEncoder encoder) throws SQLException {
+  private long sendRows(Result result, CopyFormat format, TextStyle style) throws SQLException {
+    List<Format> formats = Collections.nCopies(result.columns().size(), format.valueFormat());
     var message = new ByteArrayOutputStream();
     message.writeBytes(format.header());
     long count = 0;
     for (var row = result.next(); row.isPresent(); row = result.next(), count++) {
       canceller.check();
-      message.writeBytes(format.row(encoder.encode(row.get())));
+      message.writeBytes(format.row(Format.encode(row.get(), result.columns(), formats, style)));
       send(message.toByteArray());
       message.reset();
     }

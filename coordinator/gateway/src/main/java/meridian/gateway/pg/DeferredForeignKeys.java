@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
@@ -109,9 +108,7 @@ final class DeferredForeignKeys {
   }
 
   private static String columns(String qualifier, TableDefinition table, List<Integer> places) {
-    return places.stream()
-        .map(place -> qualifier + Token.quoted(table.columnAt(place).name()))
-        .collect(Collectors.joining(", ", "(", ")"));
+    return "(" + table.columnList(places, name -> qualifier + Token.quoted(name)) + ")";
   }
 
   void commit() {

@@ -19,6 +19,7 @@ import meridian.gateway.pg.wire.Column;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.FrontendMessage.Target;
+import meridian.gateway.pg.wire.TextStyle;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.StatementText;
 import org.h2.value.Value;
@@ -344,9 +345,8 @@ final class QueryProtocol {
     if (!result.hasRows()) {
       return 0;
     }
-    var encoder =
-        new RowEncoder(
-            columns, Format.expand(formats, columns.size()), settings.textStyle(session.zone()));
+    List<Format> each = Format.expand(formats, columns.size());
+    TextStyle style = settings.textStyle(session.zone());
     long count = 0;
     for (; count < rowsMax; count++) {
       Optional<List<Value>> row = result.next();
@@ -356,7 +356,7 @@ final class QueryProtocol {
       if (!transaction.hasAutocommitted()) {
         canceller.check();
       }
-      channel.send(new BackendMessage.DataRow(encoder.encode(row.get())));
+      channel.send(new BackendMessage.DataRow(Format.encode(row.get(), columns, each, style)));
     }
     return count;
   }

@@ -176,6 +176,10 @@ public record Catalog(
     return new Catalog(version, numberLast, changed, extent);
   }
 
+  public Catalog mapColumns(UnaryOperator<ColumnDefinition> change) {
+    return mapTables(table -> table.mapColumns(change));
+  }
+
   /// Returns a copy with other tables, views and sequences, and the same version.
   public Catalog withRelations(List<Definition.Named> named, long highestNumber) {
     var changed = new TreeMap<>(definitions);
@@ -504,13 +508,10 @@ public record Catalog(
     kept.forEach(
         table ->
             part.add(
-                table.constrained(
-                    table.constraints().stream()
-                        .filter(
-                            one ->
-                                !(one instanceof ConstraintDefinition.ForeignKey key)
-                                    || hasChanged.test(key.parent()))
-                        .toList())));
+                table.keepConstraints(
+                    one ->
+                        !(one instanceof ConstraintDefinition.ForeignKey key)
+                            || hasChanged.test(key.parent()))));
     return withRelations(part, numberLast);
   }
 }

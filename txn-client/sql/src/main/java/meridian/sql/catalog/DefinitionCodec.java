@@ -357,10 +357,7 @@ final class DefinitionCodec {
   private static TableDefinition withTimings(TableDefinition table, TupleReader in) {
     return in.isAtEnd()
         ? table
-        : table.constrained(
-            table.constraints().stream()
-                .map(one -> one.timed(ConstraintTiming.valueOf(in.text())))
-                .toList());
+        : table.mapConstraints(one -> one.timed(ConstraintTiming.valueOf(in.text())));
   }
 
   private static IndexExpressions.Term term(TupleReader in) {

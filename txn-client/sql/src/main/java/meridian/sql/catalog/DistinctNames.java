@@ -55,10 +55,7 @@ public final class DistinctNames {
                   table.indexes().stream()
                       .map(one -> one.named(claim(one.name(), indexes)))
                       .toList())
-              .constrained(
-                  table.constraints().stream()
-                      .map(one -> one.named(claim(one.name(), constraints)))
-                      .toList()));
+              .mapConstraints(one -> one.named(claim(one.name(), constraints))));
     }
     return relinked(new Catalog(stored.version(), stored.numberLast(), definitions));
   }
@@ -67,14 +64,11 @@ public final class DistinctNames {
   public static Catalog relinked(Catalog catalog) {
     return catalog.mapTables(
         table ->
-            table.constrained(
-                table.constraints().stream()
-                    .map(
-                        one ->
-                            one instanceof ConstraintDefinition.ForeignKey key
-                                ? relinked(key, catalog)
-                                : one)
-                    .toList()));
+            table.mapConstraints(
+                one ->
+                    one instanceof ConstraintDefinition.ForeignKey key
+                        ? relinked(key, catalog)
+                        : one));
   }
 
   private static ConstraintDefinition relinked(

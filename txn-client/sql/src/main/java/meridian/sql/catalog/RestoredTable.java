@@ -33,10 +33,8 @@ public final class RestoredTable {
     this.original = SchemaChangeGuards.without(stored, stored.unfinished());
     this.name = name;
     TableDefinition alone =
-        original.constrained(
-            original.constraints().stream()
-                .filter(one -> !(one instanceof ForeignKey key && key.parent() != stored.number()))
-                .toList());
+        original.keepConstraints(
+            one -> !(one instanceof ForeignKey key && key.parent() != stored.number()));
     this.table =
         alone.with(
             alone.indexes().stream()
@@ -271,6 +269,6 @@ public final class RestoredTable {
   }
 
   private static String columns(TableDefinition table, List<Integer> places) {
-    return Ddl.names(places.stream().map(place -> table.columnAt(place).name()).toList());
+    return Ddl.names(table.columnNames(places));
   }
 }

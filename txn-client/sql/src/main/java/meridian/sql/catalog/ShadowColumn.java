@@ -120,19 +120,16 @@ final class ShadowColumn {
                     index.declared()));
       }
     }
-    return table.constrained(
-        table.constraints().stream()
-            .map(
-                constraint ->
-                    constraint instanceof ConstraintDefinition.Unique unique
-                        ? new ConstraintDefinition.Unique(
-                            unique.name(),
-                            moved.apply(unique.places()),
-                            unique.index(),
-                            unique.isPrimary(),
-                            unique.timing())
-                        : constraint)
-            .toList());
+    return table.mapConstraints(
+        constraint ->
+            constraint instanceof ConstraintDefinition.Unique unique
+                ? new ConstraintDefinition.Unique(
+                    unique.name(),
+                    moved.apply(unique.places()),
+                    unique.index(),
+                    unique.isPrimary(),
+                    unique.timing())
+                : constraint);
   }
 
   /// Moves a column to a new stored position. Every row has been rewritten since that position was

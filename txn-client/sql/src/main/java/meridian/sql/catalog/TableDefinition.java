@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -52,6 +53,20 @@ public record TableDefinition(
         .findFirst()
         .orElseThrow(
             () -> new IllegalArgumentException("table " + name + " has no column " + place));
+  }
+
+  public List<String> columnNames(List<Integer> places) {
+    return places.stream().map(place -> columnAt(place).name()).toList();
+  }
+
+  /// Returns the names of some columns as a list in SQL, without its parentheses.
+  public String columnList(List<Integer> places, UnaryOperator<String> quoting) {
+    return String.join(", ", columnNames(places).stream().map(quoting).toList());
+  }
+
+  /// Returns the columns without those of a schema change in progress.
+  public List<ColumnDefinition> visibleColumns() {
+    return columns.stream().filter(column -> !SchemaChangeGuards.isGuard(column.name())).toList();
   }
 
   /// Returns a copy with the given indexes.
@@ -150,6 +165,18 @@ public record TableDefinition(
     return constrained(Stream.concat(constraints.stream(), Stream.of(constraint)).toList());
   }
 
+  public TableDefinition mapConstraints(UnaryOperator<ConstraintDefinition> change) {
+    return constrained(constraints.stream().map(change).toList());
+  }
+
+  public TableDefinition keepConstraints(Predicate<ConstraintDefinition> isKept) {
+    return constrained(constraints.stream().filter(isKept).toList());
+  }
+
+  public TableDefinition mapTerms(UnaryOperator<IndexExpressions.Term> change) {
+    return mapIndexes(index -> index.mapTerms(change));
+  }
+
   public TableDefinition mapIndexes(UnaryOperator<IndexDefinition> change) {
     return with(indexes.stream().map(change).toList());
   }
@@ -174,8 +201,7 @@ public record TableDefinition(
             .map(index -> index.number() == old.number() ? next : index)
             .sorted(Comparator.comparingInt(IndexDefinition::number))
             .toList())
-        .constrained(
-            constraints.stream().map(one -> reindexed(one, old.number(), next.number())).toList());
+        .mapConstraints(one -> reindexed(one, old.number(), next.number()));
   }
 
   private static ConstraintDefinition reindexed(ConstraintDefinition constraint, int from, int to) {

@@ -214,16 +214,12 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     Catalog next =
         catalog
             .with(checked(type.number(), type.name(), labels))
-            .mapTables(
-                table ->
-                    table.mapColumns(
-                        column ->
-                            type.isTypeOf(column.declared())
-                                    && column
-                                        .filling()
-                                        .equals(new Filling.Default(Token.literal(from)))
-                                ? column.with(new Filling.Default(Token.literal(to)))
-                                : column));
+            .mapColumns(
+                column ->
+                    type.isTypeOf(column.declared())
+                            && column.filling().equals(new Filling.Default(Token.literal(from)))
+                        ? column.with(new Filling.Default(Token.literal(to)))
+                        : column);
     // In stored SQL, a label cannot be told from an equal text.
     Predicate<String> mayHaveLabel =
         sql ->
@@ -244,13 +240,11 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   private Catalog renameType(UserType type, List<String> written) {
     String name = freeTypeName(change.names().sibling(type.name(), written));
     Catalog plain =
-        catalog.mapTables(
-            table ->
-                table.mapColumns(
-                    column ->
-                        type.isTypeOf(column.declared())
-                            ? RelationEdits.withoutDomainCast(column)
-                            : column));
+        catalog.mapColumns(
+            column ->
+                type.isTypeOf(column.declared())
+                    ? RelationEdits.withoutDomainCast(column)
+                    : column);
     refuseUse(
         plain,
         "an expression that orders or casts to type " + type.name(),
@@ -265,17 +259,12 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
                 table ->
                     table
                         .mapColumns(column -> column.with(renamed.apply(column.declared())))
-                        .with(
-                            table.indexes().stream()
-                                .map(
-                                    index ->
-                                        index.mapTerms(
-                                            term ->
-                                                IndexTexts.withTypeRenamed(
-                                                    term,
-                                                    catalog.qualified(type.name()),
-                                                    catalog.qualified(name))))
-                                .toList()));
+                        .mapTerms(
+                            term ->
+                                IndexTexts.withTypeRenamed(
+                                    term,
+                                    catalog.qualified(type.name()),
+                                    catalog.qualified(name))));
     for (ViewDefinition view : catalog.all(ViewDefinition.class)) {
       next = next.with(view.with(view.declared().stream().map(renamed).toList()));
     }

@@ -6,12 +6,14 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.RoutineAction;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.Statement;
 
 /// The work of one schema change before and after H2 runs its statement.
 ///
@@ -26,6 +28,19 @@ public record DefinitionChange(
 
   String subject() {
     return bound.subject();
+  }
+
+  public Statement.Utility statement() {
+    return bound.statement();
+  }
+
+  public List<SchemaAction> actions() {
+    return statement().actions();
+  }
+
+  /// Returns a column of the subject before the change.
+  Optional<ColumnDefinition> oldColumn(String name) {
+    return before().table(subject()).flatMap(table -> table.columnNamed(name));
   }
 
   boolean isConditional() {
@@ -68,7 +83,7 @@ public record DefinitionChange(
 
   /// Returns the statements that H2 must run first.
   public List<String> prerequisites(Consumer<String> warnings) {
-    for (SchemaAction action : bound.statement().actions()) {
+    for (SchemaAction action : actions()) {
       if (action instanceof SchemaAction.Expect expected) {
         new KindCheck(names.path()).check(expected);
       }
@@ -76,7 +91,7 @@ public record DefinitionChange(
     if (profile == Profile.GATEWAY) {
       new TargetCheck(this, warnings).run();
     }
-    if (bound.statement().actions().stream()
+    if (actions().stream()
         .anyMatch(
             action ->
                 action instanceof SchemaAction.Rename rename
@@ -92,7 +107,7 @@ public record DefinitionChange(
     new MaterializedViewEdits(this).checkTargets();
     return Stream.concat(
             new TypeChanges(this).prerequisites(),
-            bound.statement().actions().stream().flatMap(new Prerequisites(this)::of))
+            actions().stream().flatMap(new Prerequisites(this)::of))
         .distinct()
         .toList();
   }
@@ -107,7 +122,7 @@ public record DefinitionChange(
     Catalog catalog = relations.declare(sequences.dropOrphans(extracted));
     new TypeChanges(this).check(catalog);
     RelationEdits.checkAddressKeys(catalog);
-    for (SchemaAction action : bound.statement().actions()) {
+    for (SchemaAction action : actions()) {
       if (action instanceof SchemaAction.OnAuxiliary edit) {
         catalog = new AuxiliaryEdits(this, catalog).apply(edit);
         catalog = new FunctionEdits(this, catalog).withoutOrphans(edit);

@@ -17,7 +17,7 @@ import meridian.sql.syntax.Token;
 /// as tables.
 record MaterializedViewEdits(DefinitionChange change) {
   void checkTargets() {
-    Statement.Utility statement = change.bound().statement();
+    Statement.Utility statement = change.statement();
     boolean altersStructure =
         !statement.createsSubject()
             && !statement.parts().stream().allMatch(Statement.Index.class::isInstance);
@@ -58,7 +58,7 @@ record MaterializedViewEdits(DefinitionChange change) {
 
   Stream<String> materialize(boolean hasData) {
     String name = change.subject();
-    if (change.bound().statement().createsSubject()) {
+    if (change.statement().createsSubject()) {
       // H2 reports a name that is taken.
       return change.before().named(name).isPresent()
           ? Stream.empty()
@@ -86,7 +86,7 @@ record MaterializedViewEdits(DefinitionChange change) {
   }
 
   Catalog completed(Catalog catalog) {
-    for (SchemaAction action : change.bound().statement().actions()) {
+    for (SchemaAction action : change.actions()) {
       if (action instanceof SchemaAction.Materialize(boolean hasData)) {
         TableDefinition table =
             CatalogNames.table(catalog, change.subject())
@@ -94,9 +94,7 @@ record MaterializedViewEdits(DefinitionChange change) {
                     hasData
                         ? TableDefinition.Contents.MATERIALIZED
                         : TableDefinition.Contents.UNPOPULATED);
-        return change.bound().statement().createsSubject()
-            ? created(catalog, table)
-            : catalog.with(table);
+        return change.statement().createsSubject() ? created(catalog, table) : catalog.with(table);
       }
     }
     return catalog;

@@ -99,12 +99,6 @@ final class Prerequisites {
     return "ALTER TABLE " + quoted(table.name()) + " " + action;
   }
 
-  private static String columns(TableDefinition table, List<Integer> places) {
-    return places.stream()
-        .map(place -> quoted(table.columnAt(place).name()))
-        .collect(Collectors.joining(", ", "(", ")"));
-  }
-
   private Stream<String> dropRelations(SchemaAction.DropRelations drop) {
     // A view is usually newer than those that it reads, and must be dropped before them.
     return drop.names().stream()
@@ -270,8 +264,9 @@ final class Prerequisites {
                         + quoted(
                             DistinctNames.forConstraint(
                                 ConstraintDefinition.Unique.IMPLIED_PREFIX + index.name(), catalog))
-                        + " UNIQUE "
-                        + columns(parent, index.places())));
+                        + " UNIQUE ("
+                        + parent.columnList(index.places(), Token::quoted)
+                        + ")"));
   }
 
   private static boolean canBeKey(IndexDefinition index) {
@@ -307,7 +302,9 @@ final class Prerequisites {
                 + quoted(names.newConstraint(table.name(), key.constraint()))
                 + " "
                 + kind
-                + columns(table, index.places())));
+                + "("
+                + table.columnList(index.places(), Token::quoted)
+                + ")"));
   }
 
   /// Renames an index or the index of a key. The indexes of a table follow it to another schema.
@@ -345,8 +342,7 @@ final class Prerequisites {
         alter(
             table,
             "RENAME CONSTRAINT "
-                + quoted(
-                    names.constraint(table.name(), change.bound().statement().subject().getLast()))
+                + quoted(names.constraint(table.name(), change.statement().subject().getLast()))
                 + " TO "
                 + quoted(names.newConstraint(table.name(), rename.to().getLast()))));
   }

@@ -55,8 +55,7 @@ record RelationEdits(DefinitionChange change) {
     }
     for (BoundDefinition.Declared one : change.bound().columns()) {
       String name = one.written().column();
-      boolean existed =
-          change.before().table(change.subject()).flatMap(old -> old.columnNamed(name)).isPresent();
+      boolean existed = change.oldColumn(name).isPresent();
       if (existed != one.written().isNew()) { // otherwise IF EXISTS or IF NOT EXISTS has skipped it
         ColumnDefinition found = CatalogNames.column(table, name);
         ColumnDefinition column = existed ? withoutDomainCast(found) : found;
@@ -74,7 +73,7 @@ record RelationEdits(DefinitionChange change) {
     for (ColumnDefinition column : table.columns()) {
       domain(column.declared()).ifPresent(domain -> checkFilling(column, domain));
     }
-    for (Statement.Part part : change.bound().statement().parts()) {
+    for (Statement.Part part : change.statement().parts()) {
       if (part instanceof Statement.Index written) {
         table =
             table.mapIndexes(
@@ -215,8 +214,7 @@ record RelationEdits(DefinitionChange change) {
   private void checkEnumChange(
       TableDefinition table, ColumnDefinition column, BoundDefinition.Declared next) {
     if (next.type().enumName().isPresent()
-        && change.bound().statement().parts().stream()
-            .noneMatch(Statement.Evaluated.class::isInstance)) {
+        && change.statement().parts().stream().noneMatch(Statement.Evaluated.class::isInstance)) {
       throw new SqlError(
           "42804",
           "column \"%1$s\" cannot be cast automatically to type %2$s: add USING %1$s::text::%2$s"
@@ -271,15 +269,9 @@ record RelationEdits(DefinitionChange change) {
             .map(
                 table ->
                     catalog.with(
-                        table.with(
-                            table.indexes().stream()
-                                .map(
-                                    index ->
-                                        index.mapTerms(
-                                            term ->
-                                                IndexTexts.withColumnRenamed(
-                                                    term, rename.from(), rename.to())))
-                                .toList())))
+                        table.mapTerms(
+                            term ->
+                                IndexTexts.withColumnRenamed(term, rename.from(), rename.to()))))
             .orElse(catalog));
   }
 
@@ -297,17 +289,14 @@ record RelationEdits(DefinitionChange change) {
               TableDefinition table = catalog.table(old.number()).orElseThrow();
               return DistinctNames.relinked(
                   catalog.with(
-                      table.constrained(
-                          table.constraints().stream()
-                              .map(
-                                  one -> {
-                                    String shown = ConstraintNames.shown(old, one.name());
-                                    return shown.equals(ConstraintNames.shown(table, one.name()))
-                                            || shown.equals(one.name())
-                                        ? one
-                                        : one.named(DistinctNames.forConstraint(shown, catalog));
-                                  })
-                              .toList())));
+                      table.mapConstraints(
+                          one -> {
+                            String shown = ConstraintNames.shown(old, one.name());
+                            return shown.equals(ConstraintNames.shown(table, one.name()))
+                                    || shown.equals(one.name())
+                                ? one
+                                : one.named(DistinctNames.forConstraint(shown, catalog));
+                          })));
             })
         .orElse(catalog);
   }
@@ -321,12 +310,9 @@ record RelationEdits(DefinitionChange change) {
             .collect(Collectors.toSet());
     return catalog.mapTables(
         table ->
-            table.constrained(
-                table.constraints().stream()
-                    .filter(
-                        one ->
-                            !(one instanceof ConstraintDefinition.Unique key && key.isImplied())
-                                || used.contains(one.name()))
-                    .toList()));
+            table.keepConstraints(
+                one ->
+                    !(one instanceof ConstraintDefinition.Unique key && key.isImplied())
+                        || used.contains(one.name())));
   }
 }

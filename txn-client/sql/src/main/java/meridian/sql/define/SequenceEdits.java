@@ -134,16 +134,12 @@ record SequenceEdits(DefinitionChange change) {
     return catalog
         .without(List.of(old.number()))
         .with(old.identified(number, old.name()))
-        .mapTables(
-            table ->
-                table.mapColumns(
-                    column ->
-                        column.filling() instanceof Filling.Identity identity
-                                && identity.sequence() == old.number()
-                            ? column.with(new Filling.Identity(number, identity.isAlways()))
-                            : owning(
-                                column,
-                                owned(column).map(one -> one == old.number() ? number : one))));
+        .mapColumns(
+            column ->
+                column.filling() instanceof Filling.Identity identity
+                        && identity.sequence() == old.number()
+                    ? column.with(new Filling.Identity(number, identity.isAlways()))
+                    : owning(column, owned(column).map(one -> one == old.number() ? number : one)));
   }
 
   private static Stream<Long> owned(ColumnDefinition column) {
@@ -169,16 +165,12 @@ record SequenceEdits(DefinitionChange change) {
     Catalog free =
         catalog
             .with(sequence.ofColumn(false))
-            .mapTables(
-                table ->
-                    table.mapColumns(
-                        column ->
-                            column.filling() instanceof Filling.Identity identity
-                                    && identity.sequence() == sequence.number()
-                                ? detached(column, identity, sequence)
-                                : owning(
-                                    column,
-                                    owned(column).filter(one -> one != sequence.number()))));
+            .mapColumns(
+                column ->
+                    column.filling() instanceof Filling.Identity identity
+                            && identity.sequence() == sequence.number()
+                        ? detached(column, identity, sequence)
+                        : owning(column, owned(column).filter(one -> one != sequence.number())));
     if (owner.isEmpty()) {
       return free;
     }
@@ -223,13 +215,11 @@ record SequenceEdits(DefinitionChange change) {
     Catalog next =
         catalog
             .with(sequence.identified(sequence.number(), name))
-            .mapTables(
-                table ->
-                    table.mapColumns(
-                        column ->
-                            column.filling().equals(nextValue(sequence.name()))
-                                ? column.with(nextValue(name))
-                                : column));
+            .mapColumns(
+                column ->
+                    column.filling().equals(nextValue(sequence.name()))
+                        ? column.with(nextValue(name))
+                        : column);
     Pattern call =
         Pattern.compile(
             "(?i)(VAL\\('(main\\.\")?|VALUE FOR \"main\"\\.\")"
@@ -252,14 +242,11 @@ record SequenceEdits(DefinitionChange change) {
     orphans.removeAll(allOwned(catalog));
     return catalog
         .without(orphans)
-        .mapTables(
-            table ->
-                table.mapColumns(
-                    column ->
-                        column.declared().ownedSequences().isEmpty()
-                            ? column
-                            : owning(
-                                column, owned(column).filter(catalog.definitions()::containsKey))));
+        .mapColumns(
+            column ->
+                column.declared().ownedSequences().isEmpty()
+                    ? column
+                    : owning(column, owned(column).filter(catalog.definitions()::containsKey)));
   }
 
   private static Set<Long> allOwned(Catalog catalog) {

@@ -21,7 +21,7 @@ import meridian.sql.syntax.Token;
 /// dropped.
 record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
   void run() {
-    var statement = change.bound().statement();
+    var statement = change.statement();
     statement.actions().forEach(this::check);
     checkTable(change.subject(), this::tolerateCase);
     if (!statement.createsSubject()) {
@@ -49,11 +49,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
         checkColumn(drop.name(), TargetCheck::checkCase);
       }
       warnOfRelation(change.subject());
-      change
-          .before()
-          .table(change.subject())
-          .flatMap(table -> table.columnNamed(drop.name()))
-          .ifPresent(column -> warnOfCase(drop.name(), column.name()));
+      change.oldColumn(drop.name()).ifPresent(column -> warnOfCase(drop.name(), column.name()));
 
     } else if (action instanceof SchemaAction.DropAuxiliary drop) {
       if (drop.kind() == SchemaAction.ObjectKind.SCHEMA) {
@@ -68,9 +64,7 @@ record TargetCheck(DefinitionChange change, Consumer<String> warnings) {
 
   private void checkColumn(String name, BiConsumer<String, String> compare) {
     change
-        .before()
-        .table(change.subject())
-        .flatMap(table -> table.columnNamed(name))
+        .oldColumn(name)
         .filter(TargetCheck::isFromGateway)
         .ifPresent(column -> compare.accept(name, column.name()));
   }

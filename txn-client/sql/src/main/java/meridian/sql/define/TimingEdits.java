@@ -20,10 +20,8 @@ record TimingEdits(DefinitionChange change) {
           case SchemaAction.AlterTiming alter -> Optional.of(foreignKey(table, alter.constraint()));
         };
     return catalog.with(
-        table.constrained(
-            table.constraints().stream()
-                .map(one -> target.equals(Optional.of(one)) ? one.timed(action.timing()) : one)
-                .toList()));
+        table.mapConstraints(
+            one -> target.equals(Optional.of(one)) ? one.timed(action.timing()) : one));
   }
 
   /// Finds the constraint that H2 has made of a clause. IF NOT EXISTS may have skipped it.

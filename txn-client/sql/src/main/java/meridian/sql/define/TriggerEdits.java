@@ -135,7 +135,7 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     }
     List<String> columns = columns(trigger.source());
     boolean cascades = false;
-    for (SchemaAction action : change.bound().statement().actions()) {
+    for (SchemaAction action : change.actions()) {
       cascades |= action instanceof SchemaAction.DropColumn drop && drop.cascades();
       if (action instanceof SchemaAction.RenameColumn rename
           && columns.stream().anyMatch(rename.from()::equalsIgnoreCase)) {

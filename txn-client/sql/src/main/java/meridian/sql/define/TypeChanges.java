@@ -95,13 +95,7 @@ record TypeChanges(DefinitionChange change) {
   private Stream<ColumnDefinition> retyped() {
     return change.bound().columns().stream()
         .filter(one -> !one.written().isNew())
-        .flatMap(
-            one ->
-                change
-                    .before()
-                    .table(change.subject())
-                    .flatMap(table -> table.columnNamed(one.written().column()))
-                    .stream());
+        .flatMap(one -> change.oldColumn(one.written().column()).stream());
   }
 
   /// Whether stored SQL names a column: alone, or after its table's name or alias.

@@ -121,8 +121,7 @@ public final class AlterTableSplitter {
   }
 
   private static boolean isVolatileDefault(List<Node> clause) {
-    return clause.getFirst().is("DEFAULT")
-        && SqlTree.any(clause, (level, i) -> level.get(i).isAny(VOLATILE));
+    return clause.getFirst().is("DEFAULT") && SqlTree.anyNode(clause, node -> node.isAny(VOLATILE));
   }
 
   /// @param kept the columns to assign to themselves, which keeps ON UPDATE from applying

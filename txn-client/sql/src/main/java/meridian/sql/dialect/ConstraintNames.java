@@ -139,7 +139,7 @@ public final class ConstraintNames {
   }
 
   private static String columns(TableDefinition table, List<Integer> places) {
-    return String.join("_", places.stream().map(place -> table.columnAt(place).name()).toList());
+    return String.join("_", table.columnNames(places));
   }
 
   /// Returns the name of the column that a CHECK reads, or an empty string unless it reads exactly

@@ -19,15 +19,11 @@ final class CteRenamer {
           "where group having window qualify order offset fetch for union except intersect");
   private static final Set<String> HAVE_FROM = Set.of("select", "update", "delete", "merge");
 
-  List<Node> renamed(List<Node> statement) throws SQLException {
-    return SqlTree.any(statement, (level, i) -> level.get(i).is("WITH"))
-        ? renamed(statement, Map.of(), false)
-        : statement;
-  }
+  private CteRenamer() {}
 
   /// @param outer the new names of the WITH queries in scope, by their lower-case original names
   /// @param isJoin whether the nodes are in the position of a table, as in a parenthesized join
-  private List<Node> renamed(List<Node> level, Map<String, Node> outer, boolean isJoin)
+  static List<Node> renamed(List<Node> level, Map<String, Node> outer, boolean isJoin)
       throws SQLException {
     var out = new ArrayList<Node>();
     Map<String, Node> scope = outer;
@@ -86,7 +82,7 @@ final class CteRenamer {
   /// Writes a WITH clause, and adds its queries to the scope.
   ///
   /// @return the position of its last node
-  private int define(List<Node> level, int with, Map<String, Node> scope, List<Node> out)
+  private static int define(List<Node> level, int with, Map<String, Node> scope, List<Node> out)
       throws SQLException {
     boolean isRecursive = level.get(with + 1).is("RECURSIVE");
     int name = isRecursive ? with + 2 : with + 1;

@@ -3,6 +3,7 @@ package meridian.sql.dialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -101,15 +102,15 @@ public final class Dialect {
   /// can be cancelled, and a pushed-down outer condition cannot change its rows.
   public static String ofStored(String sql) {
     try {
-      String renamed =
-          WITH_QUERY.matcher(sql).find() ? SqlTree.text(new CteRenamer().renamed(nodes(sql))) : sql;
-      String cancellable =
-          sql.contains(" PRECEDING") || sql.contains(" FOLLOWING")
-              ? SqlTree.text(SqlTree.rewrite(nodes(renamed), WindowFrameRewriter::cancellable))
-              : renamed;
-      return MAY_NEED_FENCE.matcher(sql).find()
-          ? SqlTree.text(PredicatePushdownFence.ofQuery(nodes(cancellable)))
-          : cancellable;
+      boolean hasWith = WITH_QUERY.matcher(sql).find();
+      boolean hasFrame = sql.contains(" PRECEDING") || sql.contains(" FOLLOWING");
+      boolean mayNeedFence = MAY_NEED_FENCE.matcher(sql).find();
+      if (!hasWith && !hasFrame && !mayNeedFence) {
+        return sql;
+      }
+      List<Node> query = hasWith ? CteRenamer.renamed(nodes(sql), Map.of(), false) : nodes(sql);
+      query = hasFrame ? SqlTree.rewrite(query, WindowFrameRewriter::cancellable) : query;
+      return SqlTree.text(mayNeedFence ? PredicatePushdownFence.ofQuery(query) : query);
     } catch (SQLException unreadable) {
       return sql; // H2 marks this view as invalid, and the other definitions still load
     }

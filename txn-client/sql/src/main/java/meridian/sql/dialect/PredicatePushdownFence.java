@@ -114,6 +114,6 @@ final class PredicatePushdownFence {
 
   private static boolean numbersRows(List<Node> select) {
     return SqlTree.find(select, 0, "QUALIFY") < select.size()
-        || SqlTree.any(select, (level, i) -> level.get(i).is("ROWNUM"));
+        || SqlTree.anyNode(select, node -> node.is("ROWNUM"));
   }
 }

@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import meridian.sql.syntax.SqlError;
 import meridian.txn.Entry;
 import org.h2.message.DbException;
 
@@ -20,19 +21,15 @@ public final class DdlScanLimiter {
   private boolean isHidden;
   private final Set<Long> tablesScanned = new TreeSet<>();
 
-  /// An operation on H2.
-  public interface Work<T> {
-    T run() throws SQLException;
-  }
-
   /// Runs work that fails with SQLSTATE 54000 once its scans exceed a budget.
-  public <T> T limited(long rowBudget, long byteBudget, Work<T> work) throws SQLException {
+  public <T> T limited(long rowBudget, long byteBudget, SqlError.Checked<T> work)
+      throws SQLException {
     rowsMax = rowBudget;
     bytesMax = byteBudget;
     rows = 0;
     bytes = 0;
     try {
-      return work.run();
+      return work.get();
     } finally {
       rowsMax = Long.MAX_VALUE;
       bytesMax = Long.MAX_VALUE;
@@ -45,11 +42,11 @@ public final class DdlScanLimiter {
   }
 
   /// Runs work to which all tables appear empty. The indexes that it creates are not filled.
-  public <T> T hidden(Work<T> work) throws SQLException {
+  public <T> T hidden(SqlError.Checked<T> work) throws SQLException {
     isHidden = true;
     tablesScanned.clear();
     try {
-      return work.run();
+      return work.get();
     } finally {
       isHidden = false;
     }

@@ -16,8 +16,8 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.h2.correct.PostgresImplicitConversions;
 import meridian.sql.h2.correct.TextCoercion;
+import meridian.sql.h2.function.Functions;
 import meridian.sql.h2.internals.PlanTree;
-import meridian.sql.syntax.SqlError;
 import org.h2.api.ErrorCode;
 import org.h2.command.ddl.CreateTableData;
 import org.h2.engine.SessionLocal;
@@ -148,11 +148,7 @@ final class KvSchema extends Schema {
   }
 
   private Placement placementOfNewTable() {
-    try {
-      return engine.placement().ofNewTable(engine.catalog());
-    } catch (SqlError invalid) {
-      throw DbException.fromUser(invalid.state(), invalid.getMessage());
-    }
+    return Functions.forH2(() -> engine.placement().ofNewTable(engine.catalog()));
   }
 
   private static TableStorageLayout asDefined(TableDefinition table, List<Column> columns) {

@@ -2,6 +2,7 @@ package meridian.sql.syntax;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// An expression as written.
 public sealed interface Expr {
@@ -115,6 +116,11 @@ public sealed interface Expr {
     public Call(int at, String name, List<Expr> arguments) {
       this(at, name, arguments, Optional.empty(), Clauses.NONE);
     }
+
+    /// Returns a plain call of the same function.
+    public Call mapArguments(UnaryOperator<Expr> change) {
+      return new Call(at, name, arguments.stream().map(change).toList());
+    }
   }
 
   /// A value that is written as a keyword, such as CURRENT_DATE.
@@ -149,4 +155,14 @@ public sealed interface Expr {
       List<Query.Order> order,
       String frame,
       List<Expr> offsets) {}
+
+  /// Returns the operand within any casts.
+  default Expr uncast() {
+    return this instanceof Cast cast ? cast.operand().uncast() : this;
+  }
+
+  /// Whether it is NULL, of any type.
+  default boolean isNull() {
+    return uncast() instanceof Literal literal && literal.token().is("NULL");
+  }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import meridian.sql.syntax.Token.Category;
 
 /// Groups the tokens of a statement into [Node]s, for rewrites that need no grammar. A *level* is a
@@ -136,6 +137,10 @@ public final class SqlTree {
       }
     }
     return false;
+  }
+
+  public static boolean anyNode(List<Node> level, Predicate<Node> condition) {
+    return any(level, (nodes, i) -> condition.test(nodes.get(i)));
   }
 
   public static Node at(List<Node> level, int index) {

@@ -1,5 +1,7 @@
 package meridian.gateway.pg.catalog;
 
+import static meridian.gateway.pg.catalog.CatalogContext.current;
+
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
@@ -24,7 +26,8 @@ public final class CatalogFunctions {
   }
 
   public static @Nullable String pgGetConstraintdef(long oid, boolean... pretty) {
-    return contents()
+    return current()
+        .contents()
         .object("pg_constraint", oid)
         .flatMap(row -> row.definition(isSet(pretty) ? 1 : 0).or(() -> row.definition(0)))
         .orElse(null);
@@ -32,7 +35,9 @@ public final class CatalogFunctions {
 
   public static @Nullable String pgGetViewdef(@Nullable String view, String... options)
       throws SQLException {
-    return view == null ? null : definition("pg_rewrite", names().oid(Category.RELATION, view), 0);
+    return view == null
+        ? null
+        : definition("pg_rewrite", current().names().oid(Category.RELATION, view), 0);
   }
 
   public static @Nullable String pgGetIndexdef(long oid) {
@@ -41,7 +46,8 @@ public final class CatalogFunctions {
 
   public static @Nullable String pgGetIndexdef(long oid, int column, boolean pretty) {
     return column == 0 && pretty
-        ? contents()
+        ? current()
+            .contents()
             .table("pg_index")
             .with("indexrelid", oid)
             .findFirst()
@@ -55,7 +61,7 @@ public final class CatalogFunctions {
     return query == null
         ? null
         : "CREATE RULE \"_RETURN\" AS ON SELECT TO "
-            + names().shown(Category.RELATION, oid)
+            + current().names().shown(Category.RELATION, oid)
             + " DO INSTEAD "
             + query;
   }
@@ -85,21 +91,23 @@ public final class CatalogFunctions {
     if (table == null || column == null) {
       return null;
     }
-    long oid = names().oid(Category.RELATION, table);
+    long oid = current().names().oid(Category.RELATION, table);
     long number = attribute(oid, column).number("attnum");
-    return contents()
+    return current()
+        .contents()
         .table("pg_depend")
         .with("refobjid", oid)
         .filter(row -> row.number("refobjsubid") == number)
-        .flatMap(row -> contents().object("pg_class", row.number("objid")).stream())
+        .flatMap(row -> current().contents().object("pg_class", row.number("objid")).stream())
         .filter(row -> row.text("relkind").equals("S"))
         .findFirst()
-        .map(row -> names().qualified(Category.RELATION, row))
+        .map(row -> current().names().qualified(Category.RELATION, row))
         .orElse(null);
   }
 
   static Row attribute(long relation, String name) throws SQLException {
-    return contents()
+    return current()
+        .contents()
         .table("pg_attribute")
         .with("attrelid", relation)
         .filter(row -> row.text("attname").equals(name))
@@ -108,17 +116,17 @@ public final class CatalogFunctions {
             () ->
                 new SQLException(
                     "column \"%s\" of relation \"%s\" does not exist"
-                        .formatted(name, names().shown(Category.RELATION, relation)),
+                        .formatted(name, current().names().shown(Category.RELATION, relation)),
                     "42703"));
   }
 
   public static @Nullable Long pgSequenceLastValue(long oid) throws SQLException {
-    CatalogContext context = CatalogContext.current();
+    CatalogContext context = current();
     if (context.definition(oid).orElse(null) instanceof Definition.Sequence sequence) {
       return context.session().lastReserved(sequence).orElse(null);
     }
     throw new SQLException(
-        '"' + names().shown(Category.RELATION, oid) + "\" is not a sequence", "42809");
+        '"' + current().names().shown(Category.RELATION, oid) + "\" is not a sequence", "42809");
   }
 
   public static @Nullable String objDescription(long oid, String... table) {
@@ -156,7 +164,7 @@ public final class CatalogFunctions {
   }
 
   public static @Nullable String pgClientEncoding() {
-    return CatalogContext.current().values().settings().get("client_encoding");
+    return current().values().settings().get("client_encoding");
   }
 
   public static @Nullable Boolean pgIndexColumnHasProperty(
@@ -172,7 +180,7 @@ public final class CatalogFunctions {
   }
 
   public static String pgExportSnapshot() throws SQLException {
-    return SnapshotIds.format(CatalogContext.current().session().exportSnapshot());
+    return SnapshotIds.format(current().session().exportSnapshot());
   }
 
   /// Always false, since every gateway accepts writes.
@@ -210,7 +218,8 @@ public final class CatalogFunctions {
   }
 
   private static @Nullable String description(long oid, int column, Predicate<Row> test) {
-    return contents()
+    return current()
+        .contents()
         .table("pg_description")
         .with("objoid", oid)
         .filter(row -> row.number("objsubid") == column)
@@ -221,18 +230,14 @@ public final class CatalogFunctions {
   }
 
   private static @Nullable String definition(String table, long oid, int part) {
-    return contents().object(table, oid).flatMap(row -> row.definition(part)).orElse(null);
+    return current()
+        .contents()
+        .object(table, oid)
+        .flatMap(row -> row.definition(part))
+        .orElse(null);
   }
 
   private static boolean isSet(boolean... option) {
     return option.length > 0 && option[0];
-  }
-
-  private static CatalogContents contents() {
-    return CatalogContext.current().contents();
-  }
-
-  private static ObjectNames names() {
-    return CatalogContext.current().names();
   }
 }

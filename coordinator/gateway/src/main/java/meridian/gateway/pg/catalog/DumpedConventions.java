@@ -33,16 +33,9 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
       case "~~", "~~*" ->
           hasWildcard(arguments.get(1)) ? withFirst(call, inCodeUnits(first)) : call;
       case "power", "exp", "sqrt", "ln", "log", "log10" ->
-          new Expr.Call(
-              call.at(),
-              call.name(),
-              arguments.stream()
-                  .map(
-                      one ->
-                          types.type(one).stored().isFloat()
-                              ? one
-                              : filled("(#)::double precision", one))
-                  .toList());
+          call.mapArguments(
+              one ->
+                  types.type(one).stored().isFloat() ? one : filled("(#)::double precision", one));
       case "meridian_json_get", "meridian_json_text" ->
           types.type(arguments.getLast()).kind().isInteger()
                   && !constant(arguments.getLast()).orElse("0").matches("[1-9]\\d*")
@@ -57,7 +50,7 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
 
   /// A restored dump already has the replacement, and must not get another with each dump.
   private Expr inCodeUnits(Expr text) {
-    return uncast(text) instanceof Expr.Call call
+    return text.uncast() instanceof Expr.Call call
             && call.arguments().stream()
                 .flatMap(one -> constant(one).stream())
                 .toList()
@@ -67,11 +60,11 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
   }
 
   private static boolean isArrayOrNull(Expr json) {
-    if (uncast(json) instanceof Expr.Call call && call.name().equals("coalesce")) {
-      return call.arguments().stream().allMatch(one -> isNull(one) || isArrayOrNull(one));
+    if (json.uncast() instanceof Expr.Call call && call.name().equals("coalesce")) {
+      return call.arguments().stream().allMatch(one -> one.isNull() || isArrayOrNull(one));
     }
-    return uncast(json) instanceof Expr.Case choice
-        && choice.otherwise().filter(one -> !isNull(one)).isEmpty()
+    return json.uncast() instanceof Expr.Case choice
+        && choice.otherwise().filter(one -> !one.isNull()).isEmpty()
         && choice.tests().size() == 1
         && choice.tests().getFirst() instanceof Expr.Infix(_, String sign, Expr test, Expr type)
         && sign.equals("=")
@@ -118,7 +111,7 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
       case "coalesce", "greatest", "least" -> mixesPadding(arguments);
       case "nullif" ->
           isJson(arguments.getFirst())
-              && !isNull(arguments.getLast())
+              && !arguments.getLast().isNull()
               && !(arguments.getLast() instanceof Expr.Case);
       default -> false;
     };
@@ -145,7 +138,7 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
 
   private boolean mixesPadding(List<Expr> values) {
     return values.stream().anyMatch(one -> types.type(one).stored() == Kind.BPCHAR)
-        && values.stream().filter(one -> !isNull(one)).map(this::fixedLength).distinct().count()
+        && values.stream().filter(one -> !one.isNull()).map(this::fixedLength).distinct().count()
             > 1;
   }
 
@@ -172,22 +165,14 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
   }
 
   private static boolean isCall(Expr value, String names) {
-    return uncast(value) instanceof Expr.Call call
+    return value.uncast() instanceof Expr.Call call
         && (call.name().matches(names) || CallPrinter.isLibraryCall(call, names));
   }
 
-  private static boolean isNull(Expr value) {
-    return uncast(value) instanceof Expr.Literal literal && literal.token().is("NULL");
-  }
-
   private static Optional<String> constant(Expr value) {
-    return uncast(value) instanceof Expr.Literal literal
+    return value.uncast() instanceof Expr.Literal literal
         ? Optional.of(literal.token().value())
         : Optional.empty();
-  }
-
-  private static Expr uncast(Expr value) {
-    return value instanceof Expr.Cast cast ? uncast(cast.operand()) : value;
   }
 
   private Expr filled(String form, Expr value) {

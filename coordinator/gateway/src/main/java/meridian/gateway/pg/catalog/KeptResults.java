@@ -173,13 +173,8 @@ final class KeptResults {
                   && stored(truth) == Kind.BOOL
               ? replaced(call, text(truth))
               : call;
-      case "concat", "concat_ws" ->
-          new Expr.Call(
-              call.at(),
-              call.name(),
-              arguments.stream().map(one -> replaced(unpadded(one), text(one))).toList());
-      case "octet_length", "~~", "~~*" ->
-          new Expr.Call(call.at(), call.name(), arguments.stream().map(this::unpadded).toList());
+      case "concat", "concat_ws" -> call.mapArguments(one -> replaced(unpadded(one), text(one)));
+      case "octet_length", "~~", "~~*" -> call.mapArguments(this::unpadded);
       default -> call;
     };
   }

@@ -1,5 +1,7 @@
 package meridian.gateway.pg.catalog;
 
+import static meridian.gateway.pg.catalog.CatalogContext.current;
+
 import java.sql.SQLException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -17,11 +19,11 @@ public final class NameFunctions {
   }
 
   public static @Nullable Long regclassin(@Nullable String name) throws SQLException {
-    return name == null ? null : names().oid(Category.RELATION, name);
+    return name == null ? null : current().names().oid(Category.RELATION, name);
   }
 
   public static String regclassout(long oid) {
-    return names().shown(Category.RELATION, oid);
+    return current().names().shown(Category.RELATION, oid);
   }
 
   public static @Nullable Long toRegtype(@Nullable String name) throws SQLException {
@@ -29,7 +31,7 @@ public final class NameFunctions {
   }
 
   public static @Nullable Long regtypein(@Nullable String name) throws SQLException {
-    return name == null ? null : names().oid(Category.TYPE, name);
+    return name == null ? null : current().names().oid(Category.TYPE, name);
   }
 
   public static String regtypeout(long oid) {
@@ -41,11 +43,11 @@ public final class NameFunctions {
   }
 
   public static @Nullable Long regprocin(@Nullable String name) throws SQLException {
-    return name == null ? null : names().oid(Category.FUNCTION, name);
+    return name == null ? null : current().names().oid(Category.FUNCTION, name);
   }
 
   public static String regprocout(long oid) {
-    return names().shown(Category.FUNCTION, oid);
+    return current().names().shown(Category.FUNCTION, oid);
   }
 
   public static @Nullable Long toRegnamespace(@Nullable String name) throws SQLException {
@@ -53,11 +55,11 @@ public final class NameFunctions {
   }
 
   public static @Nullable Long regnamespacein(@Nullable String name) throws SQLException {
-    return name == null ? null : names().oid(Category.SCHEMA, name);
+    return name == null ? null : current().names().oid(Category.SCHEMA, name);
   }
 
   public static String regnamespaceout(long oid) {
-    return names().shown(Category.SCHEMA, oid);
+    return current().names().shown(Category.SCHEMA, oid);
   }
 
   public static @Nullable Long toRegrole(@Nullable String name) throws SQLException {
@@ -65,11 +67,11 @@ public final class NameFunctions {
   }
 
   public static @Nullable Long regrolein(@Nullable String name) throws SQLException {
-    return name == null ? null : names().oid(Category.ROLE, name);
+    return name == null ? null : current().names().oid(Category.ROLE, name);
   }
 
   public static String regroleout(long oid) {
-    return names().shown(Category.ROLE, oid);
+    return current().names().shown(Category.ROLE, oid);
   }
 
   public static @Nullable Boolean pgTableIsVisible(long oid) {
@@ -105,12 +107,13 @@ public final class NameFunctions {
         .map(type -> Types.format(type, modifier == null ? -1 : modifier))
         .or(
             () ->
-                names()
+                current()
+                    .names()
                     .find(Category.TYPE, oid)
                     .map(
                         type ->
                             type.number("typelem") == 0
-                                ? names().shown(Category.TYPE, oid)
+                                ? current().names().shown(Category.TYPE, oid)
                                 : formatType(type.number("typelem"), modifier) + "[]"))
         .orElse(oid == 0 ? "-" : "???");
   }
@@ -122,21 +125,22 @@ public final class NameFunctions {
   }
 
   public static String pgGetUserbyid(long oid) {
-    return names()
+    return current()
+        .names()
         .find(Category.ROLE, oid)
         .map(role -> role.text("rolname"))
         .orElse("unknown (OID=" + oid + ")");
   }
 
   private static @Nullable Long find(Category category, @Nullable String name) throws SQLException {
-    return name == null ? null : names().parse(category, name).map(Row::oid).orElse(null);
+    return name == null ? null : current().names().parse(category, name).map(Row::oid).orElse(null);
   }
 
   private static @Nullable Boolean isVisible(Category category, long oid) {
-    return names().find(category, oid).map(row -> names().isVisible(category, row)).orElse(null);
-  }
-
-  private static ObjectNames names() {
-    return CatalogContext.current().names();
+    return current()
+        .names()
+        .find(category, oid)
+        .map(row -> current().names().isVisible(category, row))
+        .orElse(null);
   }
 }

@@ -84,7 +84,7 @@ public record PgCatalog(SqlSession session, Supplier<SessionFacts> values, Class
       return false;
     }
     int from = SqlTree.find(statement, 0, "from");
-    if (SqlTree.any(statement, (level, i) -> level.get(i).isAny(SEQUENCE_COLUMNS))) {
+    if (SqlTree.anyNode(statement, node -> node.isAny(SEQUENCE_COLUMNS))) {
       session.refreshKnown();
     }
     List<String> name =

@@ -1,5 +1,7 @@
 package meridian.gateway.pg.catalog;
 
+import static meridian.gateway.pg.catalog.CatalogContext.current;
+
 import java.sql.SQLException;
 import java.util.Locale;
 import java.util.Objects;
@@ -50,7 +52,7 @@ public final class PrivilegeFunctions {
         arguments,
         "USAGE|CREATE",
         (user, schema, privilege) -> {
-          context()
+          current()
               .names()
               .oid(
                   Category.SCHEMA,
@@ -85,9 +87,9 @@ public final class PrivilegeFunctions {
           if (name.equals(user)) {
             return true;
           }
-          context().names().oid(Category.ROLE, Token.quoted(name)); // fails if it is not listed
+          current().names().oid(Category.ROLE, Token.quoted(name)); // fails if it is not listed
           return (name.equals(SessionRows.OWNER) || name.equals("pg_database_owner"))
-              && context().rightsOf(user).mayDefine();
+              && current().rightsOf(user).mayDefine();
         });
   }
 
@@ -115,19 +117,19 @@ public final class PrivilegeFunctions {
 
   private static boolean onDatabase(String user, String privilege) throws SQLException {
     return privilege.equals("CREATE")
-        ? context().rightsOf(user).mayDefine()
-        : user.equals(context().values().user()) || context().rightsOf(user).mayReadDefinitions();
+        ? current().rightsOf(user).mayDefine()
+        : user.equals(current().values().user()) || current().rightsOf(user).mayReadDefinitions();
   }
 
   private static boolean onRelation(String user, String relation, String privilege)
       throws SQLException {
-    long oid = context().names().oid(Category.RELATION, relation);
-    Optional<Definition> object = context().definition(oid);
+    long oid = current().names().oid(Category.RELATION, relation);
+    Optional<Definition> object = current().definition(oid);
     if (object.isEmpty()) {
       return privilege.equals("SELECT")
-          && context().names().find(Category.RELATION, oid).isPresent();
+          && current().names().find(Category.RELATION, oid).isPresent();
     }
-    UserRights rights = context().rightsOf(user);
+    UserRights rights = current().rightsOf(user);
     return switch (privilege) {
       case "SELECT" -> rights.mayRead(object.get());
       case "TRUNCATE", "REFERENCES", "TRIGGER" -> rights.mayDefine();
@@ -144,7 +146,7 @@ public final class PrivilegeFunctions {
     if (Stream.of(arguments).anyMatch(Objects::isNull)) {
       return null;
     }
-    String user = count == 3 ? roleName(arguments[0]) : context().values().user();
+    String user = count == 3 ? roleName(arguments[0]) : current().values().user();
     boolean isAllowed = false;
     for (String privilege :
         arguments[count - 1].strip().toUpperCase(Locale.ROOT).split(" *, *", -1)) {
@@ -161,9 +163,5 @@ public final class PrivilegeFunctions {
 
   private static String roleName(String role) {
     return ObjectNames.isOid(role) ? NameFunctions.pgGetUserbyid(Long.parseLong(role)) : role;
-  }
-
-  private static CatalogContext context() {
-    return CatalogContext.current();
   }
 }

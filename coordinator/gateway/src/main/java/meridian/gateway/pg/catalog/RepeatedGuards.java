@@ -43,7 +43,7 @@ record RepeatedGuards(ExpressionPrinter printer) {
               && areSame(inner.arguments().getLast(), second);
       // the type of a CASE, and the result of IN for rows with NULLs
       case "coalesce" ->
-          (isNull(second)
+          (second.isNull()
                   && first instanceof Expr.Call inner
                   && inner.name().equals(function)
                   && areSame(inner.arguments().getLast(), second))
@@ -125,16 +125,12 @@ record RepeatedGuards(ExpressionPrinter printer) {
   private Expr bare(Expr value) {
     if (value instanceof Expr.Call(_, String name, List<Expr> arguments, _, _, _)
         && (name.equals("meridian_json_key")
-            || (name.equals("coalesce") && arguments.size() == 2 && isNull(arguments.getLast())))) {
+            || (name.equals("coalesce")
+                && arguments.size() == 2
+                && arguments.getLast().isNull()))) {
       return bare(arguments.getFirst());
     }
     return value;
-  }
-
-  private static boolean isNull(Expr value) {
-    return value instanceof Expr.Cast cast
-        ? isNull(cast.operand())
-        : value instanceof Expr.Literal literal && literal.token().is("NULL");
   }
 
   private static boolean isNumber(Expr value, String text) {

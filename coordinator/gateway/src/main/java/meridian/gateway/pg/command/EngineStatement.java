@@ -54,7 +54,7 @@ public record EngineStatement(
   }
 
   private static boolean names(List<Node> nodes, String name) {
-    return SqlTree.any(nodes, (level, i) -> level.get(i).isName(name));
+    return SqlTree.anyNode(nodes, node -> node.isName(name));
   }
 
   private static long bytes(List<Node> nodes) {

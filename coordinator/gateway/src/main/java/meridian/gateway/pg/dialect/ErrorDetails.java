@@ -7,7 +7,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Identifiers;
@@ -48,14 +47,12 @@ final class ErrorDetails {
       return Optional.empty();
     }
     TableDefinition parent = catalog.table(key.parent()).orElseThrow();
-    Stream<ColumnDefinition> columns =
-        lacksParent
-            ? key.places().stream().map(child::columnAt)
-            : key.parentPlaces().stream().map(parent::columnAt);
+    List<String> columns =
+        lacksParent ? child.columnNames(key.places()) : parent.columnNames(key.parentPlaces());
     return Optional.of(
         "Key (%s)=%s is %s table \"%s\"."
             .formatted(
-                columns.map(ColumnDefinition::name).collect(Collectors.joining(", ")),
+                String.join(", ", columns),
                 values(literals.group(1)),
                 lacksParent ? "not present in" : "still referenced from",
                 catalog.qualified((lacksParent ? parent : child).name()).name()));

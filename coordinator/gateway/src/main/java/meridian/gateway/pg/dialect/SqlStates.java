@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.QualifiedName;
@@ -119,10 +118,7 @@ public final class SqlStates {
     for (ConstraintDefinition constraint : table.constraints()) {
       if (constraint instanceof ConstraintDefinition.Unique key
           && description.equals(key.isPrimary() ? "primary key" : "unique constraint")
-          && key.places().stream()
-              .map(place -> table.columnAt(place).name())
-              .collect(Collectors.joining(", ", "(", ")"))
-              .equals(columns)) {
+          && columns.equals("(" + String.join(", ", table.columnNames(key.places())) + ")")) {
         return ConstraintNames.shown(table, key.name());
       }
     }

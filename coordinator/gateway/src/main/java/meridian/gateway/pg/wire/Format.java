@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.sql.SQLException;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,17 @@ public enum Format {
         this == TEXT
             ? TextOutput.format(value, type, style).getBytes(UTF_8)
             : BinaryOutput.encode(value, type, style.zone()));
+  }
+
+  /// Encodes a row, each value in the format and with the type of its column.
+  public static List<Optional<byte[]>> encode(
+      List<Value> row, List<Column> columns, List<Format> formats, TextStyle style)
+      throws SQLException {
+    var fields = new ArrayList<Optional<byte[]>>(row.size());
+    for (int i = 0; i < row.size(); i++) {
+      fields.add(formats.get(i).encode(row.get(i), columns.get(i).type(), style));
+    }
+    return fields;
   }
 
   /// Expands a Bind message's format codes to one per value. No code means text, and a single code

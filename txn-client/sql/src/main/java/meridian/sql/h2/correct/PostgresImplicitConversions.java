@@ -5,15 +5,14 @@ import java.util.List;
 import java.util.regex.Pattern;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FloatConversions;
+import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.h2.internals.PlanTree;
 import org.h2.command.query.Query;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
-import org.h2.expression.ValueExpression;
 import org.h2.expression.aggregate.Aggregate;
 import org.h2.expression.aggregate.AggregateType;
 import org.h2.expression.function.CoalesceFunction;
-import org.h2.expression.function.JavaFunction;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.Table;
@@ -59,10 +58,7 @@ public final class PostgresImplicitConversions {
         || DataType.isCharacterStringType(value.getValueType())) {
       return value;
     }
-    return new JavaFunction(
-            session.getDatabase().getMainSchema().findFunction("MERIDIAN_TEXT"),
-            new Expression[] {ValueExpression.get(value)})
-        .getValue(session);
+    return TextFunctions.cast(value, session);
   }
 
   /// Rejects changing a column's type to text without USING, if H2 formats the old type differently

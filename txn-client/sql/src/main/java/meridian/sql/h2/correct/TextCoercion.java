@@ -1,7 +1,6 @@
 package meridian.sql.h2.correct;
 
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -9,6 +8,7 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.DecimalMath;
+import meridian.sql.h2.function.Functions;
 import meridian.sql.h2.function.JsonFunctions;
 import meridian.sql.h2.function.TextFunctions;
 import meridian.sql.h2.internals.MappedExpression;
@@ -193,13 +193,12 @@ public final class TextCoercion {
   }
 
   private static Value date(String text) {
-    try {
-      Literals.checkYear(text);
-      return ValueVarchar.get(
-          PostgresTimeZones.withOffset(SLASHES.matcher(text).replaceFirst("$1-$2-")));
-    } catch (SQLException invalid) {
-      throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
-    }
+    return Functions.forH2(
+        () -> {
+          Literals.checkYear(text);
+          return ValueVarchar.get(
+              PostgresTimeZones.withOffset(SLASHES.matcher(text).replaceFirst("$1-$2-")));
+        });
   }
 
   /// Parses a string for a TIMESTAMP column, and rejects it if its offset would change the result.
@@ -225,13 +224,9 @@ public final class TextCoercion {
   static Value array(Value value, TypeInfo element, CastDataProvider session) {
     Stream<Value> elements;
     if (DataType.isCharacterStringType(value.getValueType())) {
-      try {
-        elements =
-            Literals.array(value.getString()).stream()
-                .map(one -> one.map(ValueVarchar::get).orElse(ValueNull.INSTANCE));
-      } catch (SQLException invalid) {
-        throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
-      }
+      elements =
+          Functions.forH2(() -> Literals.array(value.getString())).stream()
+              .map(one -> one.map(ValueVarchar::get).orElse(ValueNull.INSTANCE));
     } else if (value instanceof ValueArray array
         && (DataType.isCharacterStringType(array.getComponentType().getValueType())
             || DataType.isCharacterStringType(element.getValueType()))) {
@@ -258,10 +253,6 @@ public final class TextCoercion {
   }
 
   private static Value bytes(String text) {
-    try {
-      return ValueVarbinary.getNoCopy(Literals.bytea(text));
-    } catch (SQLException invalid) {
-      throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
-    }
+    return Functions.forH2(() -> ValueVarbinary.getNoCopy(Literals.bytea(text)));
   }
 }

@@ -7,9 +7,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.types.IntervalValue;
 import org.h2.engine.SessionLocal;
-import org.h2.expression.Expression;
-import org.h2.expression.ValueExpression;
-import org.h2.expression.function.JavaFunction;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueArray;
@@ -59,11 +56,7 @@ public record Arguments(SessionLocal session, List<Value> values) {
   String output(Value value) {
     return value instanceof ValueBoolean
         ? (value.isTrue() ? "t" : "f")
-        : new JavaFunction(
-                session.getDatabase().getMainSchema().findFunction("MERIDIAN_TEXT"),
-                new Expression[] {ValueExpression.get(value)})
-            .getValue(session)
-            .getString();
+        : TextFunctions.cast(value, session).getString();
   }
 
   /// Converts the result of a function. A stream becomes an array, and an empty Optional NULL.

@@ -170,19 +170,15 @@ public final class DateFunctions {
   // --- time zones ---
 
   public static @Nullable String withOffset(@Nullable String timestamp) {
-    try {
-      return timestamp == null ? null : PostgresTimeZones.withOffset(timestamp);
-    } catch (SQLException refused) {
-      throw DbException.fromUser(refused.getSQLState(), refused.getMessage());
-    }
+    return timestamp == null
+        ? null
+        : Functions.forH2(() -> PostgresTimeZones.withOffset(timestamp));
   }
 
   public static @Nullable String withoutOffset(@Nullable String timestamp) {
-    try {
-      return timestamp == null ? null : PostgresTimeZones.withoutOffset(timestamp);
-    } catch (SQLException refused) {
-      throw DbException.fromUser(refused.getSQLState(), refused.getMessage());
-    }
+    return timestamp == null
+        ? null
+        : Functions.forH2(() -> PostgresTimeZones.withoutOffset(timestamp));
   }
 
   /// A TIMESTAMPTZ plus an interval. Months and days keep the local time in the session's zone.

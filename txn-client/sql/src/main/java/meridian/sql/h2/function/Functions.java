@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import meridian.sql.syntax.Literals;
+import meridian.sql.syntax.SqlError;
 import org.h2.api.ErrorCode;
 import org.h2.engine.SessionLocal;
 import org.h2.jdbc.JdbcConnection;
@@ -222,19 +223,28 @@ public final class Functions {
   }
 
   public static byte @Nullable [] bytea(Value value) {
-    try {
-      return DataType.isCharacterStringType(value.getValueType())
-          ? Literals.bytea(value.getString())
-          : value.getBytes();
-    } catch (SQLException invalid) {
-      throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
-    }
+    return forH2(
+        () ->
+            DataType.isCharacterStringType(value.getValueType())
+                ? Literals.bytea(value.getString())
+                : value.getBytes());
   }
 
   /// Throws if the statement was cancelled, which is signalled by interrupting its thread.
   public static void checkCancelled() {
     if (Thread.currentThread().isInterrupted()) {
       throw DbException.get(ErrorCode.STATEMENT_WAS_CANCELED);
+    }
+  }
+
+  /// Runs a part of the front end within a function of H2, which passes on only its own errors.
+  public static <T> T forH2(SqlError.Checked<T> computation) {
+    try {
+      return computation.get();
+    } catch (SQLException invalid) {
+      throw DbException.fromUser(invalid.getSQLState(), invalid.getMessage());
+    } catch (SqlError invalid) {
+      throw DbException.fromUser(invalid.state(), invalid.getMessage());
     }
   }
 

@@ -7,8 +7,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Function;
 import meridian.sql.syntax.SqlError;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
@@ -44,9 +42,7 @@ public final class Library {
 
   /// The SQL function MERIDIAN_CALL.
   public static Value call(Connection connection, Value name, Value... values) {
-    var in =
-        new Arguments(
-            (SessionLocal) ((JdbcConnection) connection).getSession(), Arrays.asList(values));
+    var in = new Arguments(DateFunctions.session(connection), Arrays.asList(values));
     Function<Arguments, Object> function = FUNCTIONS.get(name.getString());
     if (function == null) {
       throw DbException.fromUser("0A000", "the function " + name + " needs a later release");

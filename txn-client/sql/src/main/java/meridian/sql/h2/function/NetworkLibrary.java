@@ -5,11 +5,9 @@ import static meridian.sql.h2.function.Library.strict;
 import java.util.Arrays;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
-import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Kind;
 import meridian.sql.types.NetworkAddress;
 import org.h2.engine.SessionLocal;
-import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueArray;
 import org.h2.value.ValueVarchar;
@@ -53,12 +51,10 @@ public final class NetworkLibrary {
               .toArray(Value[]::new),
           session);
     }
-    try {
-      return Arguments.isNull(value)
-          ? value
-          : ValueVarchar.get(NetworkAddress.canonical(value.getString(), kind));
-    } catch (SqlError invalid) {
-      throw DbException.fromUser(invalid.state(), invalid.getMessage());
-    }
+    return Functions.forH2(
+        () ->
+            Arguments.isNull(value)
+                ? value
+                : ValueVarchar.get(NetworkAddress.canonical(value.getString(), kind)));
   }
 }

@@ -5,6 +5,10 @@ import static meridian.sql.h2.function.Functions.isNull;
 import java.math.BigDecimal;
 import java.util.Locale;
 import org.h2.api.ErrorCode;
+import org.h2.engine.SessionLocal;
+import org.h2.expression.Expression;
+import org.h2.expression.ValueExpression;
+import org.h2.expression.function.JavaFunction;
 import org.h2.message.DbException;
 import org.h2.value.DataType;
 import org.h2.value.Value;
@@ -194,5 +198,12 @@ public final class TextFunctions {
       }
     }
     return -1;
+  }
+
+  /// Calls the session's cast to text, which a gateway replaces.
+  public static Value cast(Value value, SessionLocal session) {
+    var function = session.getDatabase().getMainSchema().findFunction("MERIDIAN_TEXT");
+    return new JavaFunction(function, new Expression[] {ValueExpression.get(value)})
+        .getValue(session);
   }
 }

@@ -230,9 +230,7 @@ public record SchemaPrinter(Catalog catalog) {
   /// @param isWhole whether to include the constraints and defaults that need other tables
   public String createTable(TableDefinition table, boolean isWhole) {
     var parts = new ArrayList<String>();
-    table.columns().stream()
-        .filter(column -> !SchemaChangeGuards.isGuard(column.name()))
-        .forEach(column -> parts.add(column(column, isWhole)));
+    table.visibleColumns().forEach(column -> parts.add(column(column, isWhole)));
     for (ConstraintDefinition constraint : validated(table)) {
       if (isWhole || !readsTables(constraint)) {
         parts.add(constraint(table, constraint));
@@ -288,9 +286,7 @@ public record SchemaPrinter(Catalog catalog) {
   /// [#createTable] can omit.
   public List<String> completeTable(TableDefinition table) {
     return Stream.concat(
-            table.columns().stream()
-                .filter(column -> !SchemaChangeGuards.isGuard(column.name()))
-                .flatMap(SchemaPrinter::lateDefaults),
+            table.visibleColumns().stream().flatMap(SchemaPrinter::lateDefaults),
             validated(table).stream()
                 .filter(SchemaPrinter::readsTables)
                 .map(key -> "ADD " + constraint(table, key)))
@@ -493,7 +489,7 @@ public record SchemaPrinter(Catalog catalog) {
   }
 
   private static String columns(TableDefinition table, List<Integer> places) {
-    return names(places.stream().map(place -> table.columnAt(place).name()).toList());
+    return names(table.columnNames(places));
   }
 
   private static String names(List<String> names) {
