@@ -26,10 +26,17 @@ class PgDialectTest {
     assertTrue(String.valueOf(error.getMessage()).contains(named), error.getMessage());
   }
 
+  /// Returns the nodes without their positions and spelling.
+  private static List<?> meaning(List<Node> level) {
+    return level.stream()
+        .map(node -> List.of(node.kind(), node.text(), meaning(node.children())))
+        .toList();
+  }
+
   @Test
   void semicolonsInQuotesAndCommentsDoNotEndAStatement() throws SQLException {
     assertEquals(
-        List.of("select ';', \"A;\", ''';', ';$$'", "select '\\'"),
+        List.of("SELECT ';', \"A;\", E'\\';', $t$;$$$t$", "select '\\'"),
         WrittenStatement.parse(
                 "SELECT ';', \"A;\", E'\\';', $t$;$$$t$ /* ; /* ; */ ; */ -- ;\n;; select '\\';")
             .stream()
@@ -40,7 +47,8 @@ class PgDialectTest {
   @Test
   void aCommentMayFollowAnOperatorDirectly() throws SQLException {
     assertEquals(
-        "select 5 # 3", SqlTree.text(WrittenStatement.parse("select 5#--c\n3").getFirst()));
+        meaning(WrittenStatement.parse("select 5 # 3").getFirst()),
+        meaning(WrittenStatement.parse("select 5#--c\n3").getFirst()));
   }
 
   @Test
@@ -73,8 +81,10 @@ class PgDialectTest {
     try {
       for (List<Node> statement : WrittenStatement.parse(text)) {
         assertEquals(
-            List.of(statement),
-            assertDoesNotThrow(() -> WrittenStatement.parse(SqlTree.text(statement))));
+            List.of(meaning(statement)),
+            assertDoesNotThrow(() -> WrittenStatement.parse(SqlTree.text(statement))).stream()
+                .map(PgDialectTest::meaning)
+                .toList());
         UnsupportedFeatures.checkCommand(statement);
       }
     } catch (SQLException refused) {
