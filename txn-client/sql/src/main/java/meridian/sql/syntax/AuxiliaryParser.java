@@ -96,19 +96,14 @@ record AuxiliaryParser(Tokens in, ExpressionParser expressions, UtilityBuilder o
       Optional<String> constraint = in.after("CONSTRAINT", in::name);
       switch (in.expectAny("CHECK", "DEFAULT", "NOT NULL", "NULL", "COLLATE")) {
         case "CHECK" ->
-            checks.add(new SchemaAction.DomainCheck(constraint, in.enclosed(this::term)));
-        case "DEFAULT" -> initial = Optional.of(term());
+            checks.add(new SchemaAction.DomainCheck(constraint, in.enclosed(expressions::term)));
+        case "DEFAULT" -> initial = Optional.of(expressions.term());
         case "NOT NULL" -> isNullable = false;
         case "COLLATE" -> expressions.collation();
         default -> {}
       }
     }
     return new SchemaAction.CreateDomain(name, base, source, isNullable, initial, checks);
-  }
-
-  private Statement.Term term() {
-    int start = in.index();
-    return new Statement.Term(expressions.expression(), in.textSince(start), "");
   }
 
   private SchemaAction alterEnum(List<String> type) {

@@ -44,6 +44,11 @@ final class ExpressionParser {
     return above(Level.NONE);
   }
 
+  Statement.Term term() {
+    int start = in.index();
+    return new Statement.Term(expression(), in.textSince(start), "");
+  }
+
   /// Reads an expression without comparisons, so that a keyword such as IN can follow it.
   Expr value() {
     return above(Level.MATCH);

@@ -86,11 +86,11 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
   }
 
   Optional<Statement.Term> predicate() {
-    return in.after("WHERE", this::term);
+    return in.after("WHERE", expressions::term);
   }
 
   private Statement.Term key() {
-    Statement.Term key = term();
+    Statement.Term key = expressions.term();
     if (in.isName() && !in.peek().isAny(Set.of("ASC", "DESC", "NULLS"))) {
       int at = in.offset();
       String name = in.qualifiedName().getLast();
@@ -103,10 +103,5 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
     in.takeAny("ASC", "DESC");
     in.takeAny("NULLS FIRST", "NULLS LAST");
     return key;
-  }
-
-  private Statement.Term term() {
-    int start = in.index();
-    return new Statement.Term(expressions.expression(), in.textSince(start), "");
   }
 }

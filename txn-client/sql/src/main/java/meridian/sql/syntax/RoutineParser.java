@@ -150,12 +150,6 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     return type;
   }
 
-  private String expression() {
-    int start = in.index();
-    expressions.expression();
-    return in.textSince(start).strip();
-  }
-
   private String language() {
     int at = in.offset();
     String name = in.next().value().toLowerCase(Locale.ROOT);
@@ -224,7 +218,8 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     if (in.takeAny("FOR EACH ROW", "FOR ROW").isEmpty()) {
       throw SqlError.unsupported("a trigger FOR EACH STATEMENT", "write FOR EACH ROW");
     }
-    Optional<String> condition = in.after("WHEN", () -> in.enclosed(this::expression));
+    Optional<String> condition =
+        in.after("WHEN", () -> in.enclosed(expressions::term).source().strip());
     in.refuse("BEGIN", "a trigger executes a function");
     in.expectAny("EXECUTE FUNCTION", "EXECUTE PROCEDURE");
     List<String> function = in.qualifiedName();
