@@ -121,7 +121,13 @@ final class EngineOperators implements OperatorHost {
 
   @Override
   public <T> T singleRow(Supplier<T> query) {
-    return engine.order().compute(query);
+    return engine
+        .order()
+        .compute(
+            () -> {
+              engine.order().locate();
+              return query.get();
+            });
   }
 
   @Override

@@ -112,6 +112,8 @@ class RowOrderTest {
         Connection gateway = started.connect("&preferQueryMode=simple")) {
       // The order of a join's rows is the planner's choice, so take the plans that H2 has too.
       Local.each(postgres, "set enable_hashjoin = off", "set enable_mergejoin = off");
+      // Statistics would change those plans during a long run.
+      Local.each(postgres, "alter system set autovacuum = off", "select pg_reload_conf()");
       for (Connection one : List.of(postgres, gateway)) {
         Local.each(one, entries("schema").stream().map(Entry::text).toArray(String[]::new));
       }
