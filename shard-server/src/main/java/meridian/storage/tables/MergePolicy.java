@@ -3,9 +3,11 @@ package meridian.storage.tables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.model.Loops;
 import meridian.storage.RowSpan;
@@ -29,6 +31,18 @@ record MergePolicy(TableOptions options) {
         .findFirst()
         .or(() -> runs.stream().filter(this::isFragmented).findFirst().map(List::of))
         .map(chosen -> MergeJob.of(MergeJob.Purpose.COMBINE, chosen, RowSpan.ALL));
+  }
+
+  /// Returns a combination of runs on the same side of the horizon. An old row in a young run would
+  /// stay, and keep its deletion too, for as long as that run keeps absorbing new rows.
+  Optional<MergeJob> combinationByAge(List<Run> runs, long horizonSlot) {
+    Map<Boolean, List<Run>> byAge =
+        runs.stream().collect(Collectors.partitioningBy(run -> isBehind(run, horizonSlot)));
+    return combination(byAge.get(false)).or(() -> combination(byAge.get(true)));
+  }
+
+  private static boolean isBehind(Run run, long horizonSlot) {
+    return run.max(Table::slotMax) <= horizonSlot;
   }
 
   private int sizeClass(Run run) {
@@ -55,7 +69,7 @@ record MergePolicy(TableOptions options) {
   Optional<MergeJob> collection(List<Run> runs, long horizonSlot) {
     List<Run> old =
         runs.stream()
-            .filter(run -> run.max(Table::slotMax) <= horizonSlot)
+            .filter(run -> isBehind(run, horizonSlot))
             .sorted(Comparator.comparingLong(Run::bytes))
             .toList();
     for (int count = old.size(); count > 0; count--) {

@@ -21,8 +21,9 @@ final class MergeQueue {
   /// One of this many steps goes to the job that has waited longest.
   private static final int STEPS_PER_FAIR_STEP = 3;
 
-  /// With more runs, a waiting collection reserves none, since flushes would soon have to wait.
-  private static final int RESERVING_RUNS_MAX = 20;
+  /// With more runs, combinations make no allowance for collection, since flushes would soon have
+  /// to wait.
+  private static final int FEW_RUNS_MAX = 20;
 
   private final MergePolicy policy;
 
@@ -93,11 +94,14 @@ final class MergeQueue {
         mayCollect ? policy.collection(rows.runs(), horizonSlot) : Optional.empty();
     // A collection waits for its busy runs, since it would otherwise keep the deletions that hide
     // their rows. Meanwhile no combination takes the others, or some would always be busy.
-    Optional<MergeJob> reserving = due.filter(_ -> rows.runs().size() <= RESERVING_RUNS_MAX);
+    boolean hasFewRuns = rows.runs().size() <= FEW_RUNS_MAX;
+    Optional<MergeJob> reserving = due.filter(_ -> hasFewRuns);
     List<Run> free =
         idle.stream().filter(run -> reserving.filter(job -> job.includes(run)).isEmpty()).toList();
     due.filter(job -> rows.runs().stream().filter(job::includes).allMatch(idle::contains))
-        .or(() -> policy.combination(free))
+        .or(
+            () ->
+                hasFewRuns ? policy.combinationByAge(free, horizonSlot) : policy.combination(free))
         .ifPresent(jobs::add);
     return steps % STEPS_PER_FAIR_STEP == STEPS_PER_FAIR_STEP - 1
         ? jobs.stream().findFirst()

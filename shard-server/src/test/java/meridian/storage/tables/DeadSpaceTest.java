@@ -143,6 +143,34 @@ class DeadSpaceTest {
     }
   }
 
+  @Test
+  void anOldRowDoesNotOutlastItsDeletionInAYoungRun() {
+    Writes writes = new Writes();
+    try (TableStore store = open()) {
+      writes.put("gone", 10);
+      store.flush(writes.take(writes.slot));
+      long beforeDeletion = writes.slot;
+      // The deletion's run is of a larger size class, so it joins none of the small runs.
+      writes.delete("gone");
+      writes.put("large", 1 << 20);
+      writes.delete("large");
+      long afterDeletion = writes.slot;
+      store.flush(writes.take(beforeDeletion));
+      for (int i = 0; i < 3; i++) {
+        writes.put("young" + i, 10);
+        store.flush(writes.take(beforeDeletion));
+      }
+
+      store.flush(writes.take(afterDeletion));
+
+      assertEquals(
+          List.of(Key.utf8("young0"), Key.utf8("young1"), Key.utf8("young2")),
+          StoredRows.of(store, SHARD, KeyRange.ALL, false, Integer.MAX_VALUE).stream()
+              .map(SnapshotRow::key)
+              .toList());
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   @Tag("slow")

@@ -171,6 +171,8 @@ final class FederatedFaults {
   private void transferState() {
     world.tally().count("fault: incomplete state");
     victim.machine().crash();
+    // Recording the loss is a write, which a full disk would refuse.
+    victim.disk().setFull(false);
     victim.disk().state().loseState(chance.pick(victim.identity().shards()));
     victim.machine().boot();
   }
