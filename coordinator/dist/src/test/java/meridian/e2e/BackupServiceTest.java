@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
@@ -32,6 +33,7 @@ import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.RestoreCommand;
 import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.TableFinder;
+import meridian.backup.job.TableRestore;
 import meridian.backup.store.BackupLocation;
 import meridian.backup.store.SeaweedFs;
 import meridian.cli.admin.AdminCommand;
@@ -159,6 +161,44 @@ class BackupServiceTest {
       }
       assertEquals("1", sql("select * from orders"));
     }
+  }
+
+  @Test
+  void aRepeatedRestoreAddsWhatAnInterruptedOneHasLeft() throws Exception {
+    sql(
+        "create table city(name text primary key)",
+        "create table orders(id int primary key, city text references city)");
+    start(new BackupCommand(), List.of("--to", location)).awaitExit(0);
+    sql("drop table orders", "drop table city");
+    var shop = SqlDatabase.DEFAULT;
+    var quiet = new PrintWriter(Writer.nullWriter());
+    var found =
+        new TableFinder(BackupLocation.of(Path.of(location)), shop, "orders", quiet)
+            .newest(db.put(COUNTER, Value.EMPTY), Catalog.EMPTY);
+    // The missing parent causes a warning after the table has appeared.
+    var dying =
+        new PrintWriter(Writer.nullWriter()) {
+          @Override
+          public void write(String text) {
+            if (text.contains("cannot complete")) {
+              throw new CancellationException();
+            }
+          }
+        };
+    var interrupted = new TableRestore(db, shop.id(), "orders", dying);
+    assertThrows(
+        CancellationException.class,
+        () -> interrupted.run(found.backup(), found.sighting(), Optional.empty()));
+    restore(0, "--table=city");
+    String saved = TimestampText.text(found.sighting().at());
+    assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders", "--at", saved));
+
+    assertHas("is complete", restore(0, "--table=ORDERS"));
+
+    assertThrows(
+        SQLIntegrityConstraintViolationException.class,
+        () -> sql("insert into orders values (1, 'Oslo')"));
+    assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders"));
   }
 
   @Test

@@ -23,6 +23,7 @@ import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.MetadataRestore;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
+import meridian.backup.job.TableCompletion;
 import meridian.backup.job.TableFinder;
 import meridian.backup.job.TableRestore;
 import meridian.backup.job.TablespaceRestore;
@@ -283,6 +284,11 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException {
     try (Database database = connection.open(err)) {
       SqlDatabase sql = SqlDatabase.of(database, databaseName);
+      String asked = newName.orElse(table.orElseThrow());
+      if (new TableCompletion(database, sql.id(), asked, at, err).run()) {
+        out.printf("the interrupted restore of table %s is complete%n", asked);
+        return;
+      }
       var finder = new TableFinder(from, sql, table.orElseThrow(), err);
       TableFinder.Found found =
           at.isPresent()
@@ -292,7 +298,7 @@ public final class RestoreCommand implements Callable<Integer> {
                   database.read(ReadOptions.STRICT, sql.id()::catalog));
       String name = newName.orElse(found.sighting().table().name());
       long rows =
-          new TableRestore(database, sql.id(), name, err).run(found.backup(), found.sighting());
+          new TableRestore(database, sql.id(), name, err).run(found.backup(), found.sighting(), at);
       if (rows == 0) {
         err.println(
             "warning: the table was empty at that time: for an earlier state, use --at and --as");

@@ -3,7 +3,6 @@ package meridian.backup.job;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +23,9 @@ import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.Transaction;
 import meridian.exit.ExitCode;
-import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
@@ -63,8 +62,9 @@ public final class TableRestore {
     this.claim = SqlKeyLayout.note(id, "restore " + name.toLowerCase(Locale.ROOT));
   }
 
+  /// @param at the time that the command asks for
   /// @return the number of rows
-  public long run(Backup backup, Sighting source) throws IOException {
+  public long run(Backup backup, Sighting source, Optional<Timestamp> at) throws IOException {
     var table = new RestoredTable(source.catalog(), source.table(), name);
     var ranges = new ArrayList<>(source.table().keys().all());
     table
@@ -113,34 +113,28 @@ public final class TableRestore {
           routines.triggersOf(source.table().name()).stream()
               .flatMap(one -> routines.create(one).stream())
               .toList();
-      // Print these first: once the table is published, the command cannot be repeated.
-      for (String statement : foreignKeys) {
-        err.println(
-            (isCopy
-                    ? "note: to give the copy its foreign key, run "
-                    : "note: if this command is interrupted after the table appears, run ")
-                + statement);
+      var later = new ArrayList<String>();
+      if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
+        later.add("ALTER TABLE %s SET (replicated = true)".formatted(Token.quoted(name)));
       }
-      for (String statement : triggers) {
-        err.println(
-            (isCopy
-                    ? "note: the copy has no triggers; the original had "
-                    : "note: if this command is interrupted after the table appears, run ")
-                + statement);
+      if (isCopy) {
+        foreignKeys.forEach(
+            sql -> err.println("note: to give the copy its foreign key, run " + sql));
+        triggers.forEach(
+            sql -> err.println("note: the copy has no triggers; the original had " + sql));
+        err.flush();
+      } else {
+        later.addAll(triggers);
+        later.addAll(foreignKeys);
       }
-      err.flush();
+      var completion = new TableCompletion(database, id, name, at, err);
       database.transact(
           tx -> {
             publish(tx, table, target, counters);
+            completion.store(tx, number, later);
             epoch.confirm(); // A later recovery invalidates the reads of this transaction.
           });
-      if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
-        add("its replicas", "ALTER TABLE %s SET (replicated = true)".formatted(Token.quoted(name)));
-      }
-      if (!isCopy) {
-        triggers.forEach(sql -> add("a trigger", sql));
-        foreignKeys.forEach(sql -> add("a foreign key", sql));
-      }
+      completion.run();
       return copied.getFirst();
     }
   }
@@ -287,17 +281,6 @@ public final class TableRestore {
     Optional<String> refusal = TableFormats.refusal(stored, next);
     if (refusal.isPresent() && !isUpgraded) {
       throw new BackupException(ExitCode.CANNOT_CREATE, refusal.get());
-    }
-  }
-
-  private void add(String object, String sql) {
-    try (Connection connection = MeridianDriver.connect(database, id);
-        var statement = connection.createStatement()) {
-      statement.execute(sql);
-    } catch (SQLException failure) {
-      err.printf(
-          "warning: cannot add %s: %s%n  correct that, and run %s%n",
-          object, failure.getMessage(), sql);
     }
   }
 }

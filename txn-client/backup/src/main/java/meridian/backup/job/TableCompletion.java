@@ -1,0 +1,101 @@
+package meridian.backup.job;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
+import java.io.PrintWriter;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.ReadOptions;
+import meridian.client.Transaction;
+import meridian.jdbc.MeridianDriver;
+import meridian.model.Key;
+import meridian.model.Timestamp;
+import meridian.model.Value;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
+
+/// The statements that give a restored table its replicas, triggers and foreign keys. They are
+/// stored in the transaction that publishes the table, so a repeated command runs those that an
+/// interrupted one has left.
+public final class TableCompletion {
+  private final Database database;
+  private final DatabaseId id;
+  private final String name;
+  private final Optional<Timestamp> at;
+  private final PrintWriter err;
+  private final Key note;
+
+  /// @param name the table's name in the cluster
+  /// @param at the time that the command asks for. Another time is another restore
+  public TableCompletion(
+      Database database, DatabaseId id, String name, Optional<Timestamp> at, PrintWriter err) {
+    this.database = database;
+    this.id = id;
+    this.name = name;
+    this.at = at;
+    this.err = err;
+    this.note = SqlKeyLayout.note(id, "restored " + name.toLowerCase(Locale.ROOT));
+  }
+
+  /// Runs the stored statements of this restore, and returns whether there were any.
+  public boolean run() {
+    Optional<TableDefinition> table = database.read(ReadOptions.STRICT, id::catalog).table(name);
+    if (table.isEmpty()) {
+      return false;
+    }
+    long number = table.get().number();
+    List<String> statements =
+        database
+            .get(note)
+            .map(
+                value ->
+                    value.toUtf8().lines().map(line -> URLDecoder.decode(line, UTF_8)).toList())
+            .filter(lines -> lines.getFirst().equals(header(number)))
+            .map(lines -> lines.subList(1, lines.size()))
+            .orElse(List.of());
+    for (int i = 0; i < statements.size(); i++) {
+      execute(statements.get(i));
+      List<String> rest = statements.subList(i + 1, statements.size());
+      database.transact(
+          tx -> {
+            store(tx, number, rest);
+          });
+    }
+    return !statements.isEmpty();
+  }
+
+  void store(Transaction tx, long table, List<String> statements) {
+    if (statements.isEmpty()) {
+      tx.delete(note);
+    } else {
+      Stream<String> lines = Stream.concat(Stream.of(header(table)), statements.stream());
+      tx.put(
+          note,
+          Value.utf8(lines.map(line -> URLEncoder.encode(line, UTF_8)).collect(joining("\n"))));
+    }
+  }
+
+  private String header(long table) {
+    return table + " " + at.orElse(Timestamp.MAX).packed();
+  }
+
+  private void execute(String sql) {
+    try (Connection connection = MeridianDriver.connect(database, id);
+        var statement = connection.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException failure) {
+      err.printf(
+          "warning: cannot complete table %s: %s%n  correct that, and run %s%n",
+          name, failure.getMessage(), sql);
+    }
+  }
+}
