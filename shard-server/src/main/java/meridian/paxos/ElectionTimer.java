@@ -30,7 +30,7 @@ final class ElectionTimer {
   /// this replica may be the only one that can lead.
   private long yieldingMicros;
 
-  /// How often this replica has won a majority but could not lead, since it last heard a leader.
+  /// How often this replica has won a majority but could not lead, since it last knew a leader.
   private int wastedMajorities;
 
   ElectionTimer(Membership membership, Timing timing, RandomGenerator random, Acceptor acceptor) {
@@ -71,6 +71,10 @@ final class ElectionTimer {
     wastedMajorities = Math.min(wastedMajorities + 1, DOUBLINGS_MAX + 1);
   }
 
+  void endBackOff() {
+    wastedMajorities = 0;
+  }
+
   /// Returns a random election timeout. In a group that has never had a leader, the first replica
   /// gets the shortest, so that a new cluster's leaders are distributed like its replicas.
   private long randomTimeoutMicros() {
@@ -83,7 +87,7 @@ final class ElectionTimer {
 
   void heard(Now now) {
     lastMessageMicros = now.monotonicMicros();
-    wastedMajorities = 0;
+    endBackOff();
     waitAgain(now);
   }
 

@@ -599,6 +599,7 @@ public final class Replica {
       return;
     }
     election.end();
+    suspicion.endBackOff();
     selfAcceptedSent = 0;
     leader = Optional.of(reign.get().leader());
     acceptor.choose(Math.min(running.chosenThrough(), reign.get().leader().barrierSlot() - 1));
@@ -663,6 +664,16 @@ public final class Replica {
       acceptor.unstage();
       applyChosen(now, out);
     }
+  }
+
+  /// Whether a rebuild might prefer a log that lacks entries of this one, although a ballot has
+  /// chosen them. That takes two survivors outside that ballot's majority (rule N13).
+  public boolean mayLoseRebuild(Ballot choosing) {
+    return choosing.isAbove(acceptor.logBallot())
+        && membership
+            .in(acceptor.logBallot())
+            .map(members -> members.size() - Configuration.majority(members) >= 2)
+            .orElse(true);
   }
 
   /// Applies the chosen entries, until the state machine declines one.

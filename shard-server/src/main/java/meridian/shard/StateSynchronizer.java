@@ -115,7 +115,9 @@ final class StateSynchronizer {
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
     if (!receiver.isReceiving()) {
       m.gaps().forEach(gap -> replica().applyThrough(gap.slot(), gap.origin(), now, out));
-      m.tables().chain().ifPresent(_ -> applyIncluded(m.tables(), now, out));
+      if (m.tables().chain().isPresent() && !replica().mayLoseRebuild(m.tables().barrier())) {
+        applyIncluded(m.tables(), now, out);
+      }
     }
     // A transfer that refusals have started must be able to turn to a new leader.
     boolean isRefused =

@@ -15,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import meridian.entry.Ballot;
 import meridian.entry.Command;
 import meridian.entry.LogEntry;
@@ -57,6 +58,36 @@ class ElectionTest {
     long timeouts = longestPause / Timing.WIDE_AREA.suspectMicros();
     assertTrue(timeouts >= 8 && timeouts < 10, timeouts + " timeouts");
     assertFalse(group.get(B).leads);
+  }
+
+  /// B6: a leader begins new ballots without stepping down, for example to change the members.
+  @Test
+  void aReplicaThatHasLedSinceDoesNotBackOffForEarlierFailures() {
+    HandGroup group = tenChosenOnAAndB();
+    HandGroup.Member b = group.get(B);
+    b.cannotAdopt = true;
+    tickB(group, 200, between(B, C));
+    b.cannotAdopt = false;
+    tickB(group, 150, between(B, C));
+    assertTrue(b.leads);
+
+    b.receive(new PaxosMessage.ChangeMembers(Entries.SHARD, 0, List.of(B, C)), B);
+    Ballot before = b.replica().ballot();
+    tickB(group, 5, between(B, C).and(of(PaxosMessage.Prepare.class).negate()));
+    assertTrue(b.replica().ballot().isAbove(before) && !b.leads);
+    tickB(group, 30, between(B, C));
+
+    assertTrue(b.leads);
+  }
+
+  /// Lets tenths of `suspect` pass for B, and loses all other messages than the selected ones.
+  private static void tickB(HandGroup group, int ticks, Predicate<HandGroup.Letter> delivered) {
+    for (int i = 0; i < ticks; i++) {
+      group.pass(Timing.WIDE_AREA.suspectMicros() / 10);
+      group.get(B).tick();
+      group.deliver(delivered);
+      group.lose(_ -> true);
+    }
   }
 
   @Test

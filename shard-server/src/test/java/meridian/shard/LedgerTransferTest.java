@@ -10,7 +10,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import meridian.entry.Ballot;
+import meridian.entry.Configuration;
 import meridian.ledger.LedgerMessage;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.NodeId;
+import meridian.model.ShardMap;
+import meridian.model.Timestamp;
+import meridian.node.Input;
+import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
 import meridian.storage.ShardMetadata;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +98,54 @@ class LedgerTransferTest {
     assertEquals(
         List.of(true, false),
         List.of(state.includes(fixture.slot(A), origin), state.includes(lost, origin)));
+  }
+
+  /// C holds an entry that only a third ballot has chosen, and D the log of the second. A rebuild
+  /// prefers D's log, so C must not have applied the entry (rule N13).
+  @Test
+  void anOfferLeavesTwoSurvivorsOfFiveWithOneHistory() {
+    NodeId d = new NodeId(4);
+    NodeId e = new NodeId(5);
+    var shard = new ShardMap.Shard(SHARD, KeyRange.ALL, 0, List.of(A, B, C, d, e));
+    var five =
+        new TransferFixture(
+            TransferFixture.FORGETFUL,
+            new ShardLayout(new ShardMap(1, List.of(shard)), List.of(A)));
+    List.of(d, e).forEach(node -> five.machines.put(node, five.new Machine(node, five.now())));
+    five.machines.values().forEach(machine -> machine.host.features = _ -> true);
+    five.run(3_000_000, A, B, C, d, e);
+    five.write(A, "late", 1, A, C);
+    five.lost = letter -> letter.message() instanceof PaxosMessage.Accept;
+    elect(five, d, B, e);
+    five.lost = letter -> letter.message() instanceof StateMessage.SnapshotChunk;
+    five.restart(A);
+    elect(five, A, B, e);
+    five.run(3_000_000, A, B, e);
+    five.restart(A); // This ends its archive of the log.
+    elect(five, A, B, e);
+    five.run(3_000_000, A, B, C, e);
+    assertFalse(five.fetches().isEmpty());
+
+    var rebuilt = new Configuration(Configuration.REBUILD_STEP, List.of(d, C), List.of());
+    var members = new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, rebuilt, PaxosMessage.Wish.KNOW);
+    List.of(C, d).forEach(node -> five.step(node, new Input.Deliver(d, Timestamp.ZERO, members)));
+    five.run(5_000_000, C, d);
+
+    assertTrue(five.leads(C) || five.leads(d));
+    Key late = Key.utf8("late");
+    assertEquals(
+        five.machines.get(d).replica().shardState().latest(late),
+        five.machines.get(C).replica().shardState().latest(late));
+  }
+
+  private static void elect(TransferFixture group, NodeId candidate, NodeId one, NodeId other) {
+    for (int tick = 0; tick < 100 && !group.leads(candidate); tick++) {
+      group.letters.clear();
+      group.micros += 50_000;
+      group.step(candidate, new Input.Tick());
+      group.deliver(TransferFixture.among(candidate, one, other));
+    }
+    assertTrue(group.leads(candidate));
   }
 
   private long height() {

@@ -308,6 +308,12 @@ public final class StateRepairer {
     return m.sentAtSlot() != SnapshotSender.UNAVAILABLE_SLOT && m.gap().isEmpty();
   }
 
+  /// Returns the slot through which a chunk lacks nothing. A sender may fix the end of its outcomes
+  /// in any state that the request allows (rule M13).
+  private static long slotIncluded(SnapshotChunk m) {
+    return m.after() instanceof Cursor.Keys ? m.sentAtSlot() : m.slot();
+  }
+
   /// Returns the flush that stores an awaited chunk; empty if it is a refusal, too old or too new.
   ///
   /// @param slotMax the highest slot that the repaired state may reflect
@@ -317,7 +323,7 @@ public final class StateRepairer {
     }
     // An older state lacks rows that this replica has flushed, and would never replay. The peer has
     // a copy, so the request has not failed, and is repeated at once.
-    if (m.sentAtSlot() < slotShown(flushed)) {
+    if (slotIncluded(m) < slotShown(flushed)) {
       request = Optional.empty();
       return Optional.empty();
     }

@@ -172,6 +172,40 @@ public class RepairTest {
         repairer.onChunk(chunk, flushed, 30).orElseThrow().tables());
   }
 
+  /// A sender may determine the end of its outcomes before the flush whose slot the chunk names.
+  /// Release 0.4.0 does so at the first request for a slot.
+  @Test
+  void aChunkRemovesNoOutcomeThatWasFlushedAfterItsRequest() {
+    fixture.run(1_000_000, A, B, C);
+    TxnId first = fixture.write(A, new Write.Delete(Key.utf8("first")), A, B, C);
+    fixture.run(200_000, A, B, C);
+    var rest = new StateExtent.Outcomes(Optional.of(first), Optional.empty());
+    StateMessage.SnapshotChunk end = fixture.askForRepair(C, B, rest);
+    assertEquals(List.of(), end.outcomes());
+    TxnId second = fixture.write(A, new Write.Delete(Key.utf8("second")), A, B, C);
+    fixture.run(200_000, A, B, C);
+    fixture.repair(A, C, Key.utf8("first")); // C flushes for its peer.
+    var c = fixture.machines.get(C).state;
+    assertTrue(c.outcome(SHARD, second).isPresent());
+    var late =
+        new StateMessage.SnapshotChunk(
+            SHARD,
+            end.ballot(),
+            end.slot(),
+            end.after(),
+            fixture.slot(C),
+            end.rows(),
+            end.outcomes(),
+            end.next(),
+            end.horizon());
+
+    fixture.step(C, new Input.Deliver(B, Timestamp.ZERO, late));
+    fixture.run(2_000_000, A, B, C);
+
+    assertTrue(c.outcome(SHARD, second).isPresent());
+    assertTrue(fixture.machines.get(C).replica().damage().repairsStored() > 0);
+  }
+
   @Test
   void aServerOfThePreviousReleaseGetsSingleRecords() {
     fixture.leaveBehind();
