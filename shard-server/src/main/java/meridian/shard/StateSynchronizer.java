@@ -125,9 +125,12 @@ final class StateSynchronizer {
     long chosen = isRefused ? replica().applied() : replica().acceptor().chosenThrough();
     long stored = flusher.flushedMetadata().slot();
     boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
-    boolean mayHaveBlocks =
-        m.tables().chain().isPresent() && stored < replica().applied() && !receiver.isReceiving();
-    boolean isStuck = isRefused && flusher.mayBeStalledBeforeBarrier();
+    // Blocks are worth waiting for a repair, but not for a silent peer: the shard may need this
+    // replica for a majority.
+    boolean keepsBlocks = m.tables().chain().isPresent() && !receiver.isReceiving();
+    boolean forgoesBlocks = keepsBlocks && !mayFillGap && repairer.isBlockedByUnrepairable();
+    boolean mayHaveBlocks = keepsBlocks && stored < (forgoesBlocks ? replica().applied() : chosen);
+    boolean isStuck = (isRefused || forgoesBlocks) && flusher.mayBeStalledBeforeBarrier();
     if ((flusher.bufferedBytes() == 0 && !mayFillGap && !mayHaveBlocks) || isStuck) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {

@@ -107,7 +107,10 @@ class SessionDoubtTest extends SessionFixture {
   @Test
   void doesNotTakeARefusalForAnAbortWhereAnotherMayHaveCommitted() {
     for (ClientMessage.Code code :
-        List.of(ClientMessage.Code.INVALID_ARGUMENT, ClientMessage.Code.DEADLINE_EXCEEDED)) {
+        List.of(
+            ClientMessage.Code.INVALID_ARGUMENT,
+            ClientMessage.Code.DEADLINE_EXCEEDED,
+            ClientMessage.Code.CLOCK_SKEW)) {
       SessionDoubtTest test = new SessionDoubtTest();
       test.refuseACommitWhoseFirstAnswerWasLost(code);
       assertInstanceOf(TxnEnd.Committed.class, test.result().end(), code.name());
