@@ -157,7 +157,7 @@ record StatementExecution(
               keys.add((JdbcConnection) session.h2(), outcome.keys().get());
             }
           }
-          session.routines().endBatch();
+          session.routines().fireQueued();
           return new Counts(counts, keys.all());
         });
   }

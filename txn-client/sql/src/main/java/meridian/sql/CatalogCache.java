@@ -49,6 +49,9 @@ final class CatalogCache {
 
   private boolean isDisplaced;
 
+  /// The qualifier that was last accepted for this database, under this catalog.
+  private Optional<String> ownName = Optional.empty();
+
   CatalogCache(Database kv, Engine engine) {
     this.kv = kv;
     this.engine = engine;
@@ -182,6 +185,7 @@ final class CatalogCache {
   void install(ReadTransaction tx, Catalog read) throws SQLException {
     requireDatabase(read);
     checkName(tx);
+    ownName = Optional.empty();
     Catalog before = catalog();
     try {
       if (!read.equals(before)) {
@@ -199,6 +203,16 @@ final class CatalogCache {
       throw unfit; // the client retries if inconsistent reads caused this error
     }
     unconfirmedBy = Optional.of(tx.id());
+  }
+
+  /// Whether `x` in `x.public.t` means this database.
+  boolean isOwnName(String name) {
+    if (!ownName.equals(Optional.of(name))
+        && kv.<Boolean>reading(
+            ReadOptions.STRICT, tx -> Databases.isNamed(tx, catalog().database(), name))) {
+      ownName = Optional.of(name);
+    }
+    return ownName.equals(Optional.of(name));
   }
 
   void setOpenedAs(String name) throws SQLException {

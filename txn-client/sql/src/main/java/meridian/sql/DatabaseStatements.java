@@ -66,7 +66,7 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
         }
       }
       case Control.AlterDatabase(String name, Optional<String> to) -> {
-        DatabaseId database = found.orElseThrow(() -> unknown(name));
+        DatabaseId database = found.orElseThrow(() -> Databases.unknown(name, ""));
         if (to.isPresent()) {
           requireFree(tx, to.get());
           Databases.rename(tx, database, to.get());
@@ -76,7 +76,7 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
         if (found.isEmpty() && ifExists) {
           return Optional.empty();
         }
-        DatabaseId database = found.orElseThrow(() -> unknown(name));
+        DatabaseId database = found.orElseThrow(() -> Databases.unknown(name, ""));
         if (database.isDefault() || database.equals(session.databaseId())) {
           throw new SQLException(
               database.isDefault()
@@ -101,9 +101,5 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
     if (Databases.find(tx, name).isPresent() || name.equals("template0")) {
       throw new SQLException("database \"" + name + "\" already exists", "42P04");
     }
-  }
-
-  static SQLException unknown(String name) {
-    return new SQLException(Databases.unknown(name), "3D000");
   }
 }

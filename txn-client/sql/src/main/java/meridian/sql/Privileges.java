@@ -116,7 +116,7 @@ final class Privileges {
       case Grant.Target.Schema() -> List.of(SqlKeyLayout.root(catalog.database()));
       case Grant.Target.WholeDatabase(String name) -> {
         Optional<DatabaseId> found = kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name));
-        yield List.of(SqlKeyLayout.root(found.orElseThrow(() -> DatabaseStatements.unknown(name))));
+        yield List.of(SqlKeyLayout.root(found.orElseThrow(() -> Databases.unknown(name, ""))));
       }
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();

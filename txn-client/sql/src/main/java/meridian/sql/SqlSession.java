@@ -92,8 +92,8 @@ public final class SqlSession implements AutoCloseable {
     this.engine = new Engine();
     engine.placement().setRegions(kv::region, kv::firstRegion);
     engine.setAdvisoryLocks(new AdvisoryLocks(kv));
-    engine.setOwnDatabase(new DatabaseQualifiers(kv, engine, id));
     this.known = new CatalogCache(kv, engine);
+    engine.setOwnDatabase(known::isOwnName);
     this.transaction = new UserTransaction(kv, engine, known, locking);
     this.dispatcher = new StatementDispatcher(kv, engine, known, transaction, locking);
     this.controls = new ControlStatements(this, transaction, known, dispatcher, engine::warn);

@@ -2,7 +2,6 @@ package meridian.gateway.pg;
 
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -20,7 +19,6 @@ import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.H2Types;
 import meridian.sql.h2.Routines;
-import meridian.sql.routine.Host;
 import meridian.sql.routine.Report;
 import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Control;
@@ -32,54 +30,24 @@ import org.h2.value.ValueNull;
 
 /// Runs DO, and the functions that may change the schema, as commands of a connection. It also
 /// gives the engine's functions and triggers what only a gateway has.
-final class PgPrograms implements Host, Routines.Gateway {
-  private static final int CACHED_MAX = 64;
+record PgPrograms(
+    PgSession session,
+    SqlSession sql,
+    SessionSettings settings,
+    MessageChannel channel,
+    StatementCanceller canceller)
+    implements Routines.Gateway {
   private static final List<String> LEVELS = List.of("debug", "log", "notice", "warning");
 
-  private final PgSession session;
-  private final SqlSession sql;
-  private final SessionSettings settings;
-  private final MessageChannel channel;
-  private final StatementCanceller canceller;
-  private final PgCatalog catalog;
-
-  /// The commands of the running program, by their text.
-  private final Map<String, Command> commands = new HashMap<>();
-
-  private long savepoints;
-
-  PgPrograms(
-      PgSession session,
-      SqlSession sql,
-      SessionSettings settings,
-      MessageChannel channel,
-      StatementCanceller canceller) {
-    this.session = session;
-    this.sql = sql;
-    this.settings = settings;
-    this.channel = channel;
-    this.canceller = canceller;
-    this.catalog = new PgCatalog(sql, settings::facts, TextCast.class);
-  }
-
   Result block(EngineStatement statement) throws SQLException {
-    var block = (Control.Do) statement.text().parsed().statement();
     sql.refresh(); // a declaration may name any table
-    try {
-      sql.routines().stack().block(this, block.body());
-      return Result.of("DO");
-    } finally {
-      commands.clear();
-    }
+    sql.routines().stack().block(this, ((Control.Do) statement.text().parsed().statement()).body());
+    return Result.of("DO");
   }
 
   Result call(SessionCall call) throws SQLException {
-    try {
-      Value value = call.run(sql.routines().stack(), this);
-      return session.run(command(call.result()), List.of(value), false);
-    } finally {
-      commands.clear();
-    }
+    Value value = call.run(sql.routines().stack(), this);
+    return session.run(command(call.result()), List.of(value), false);
   }
 
   /// Without the client's text, an error gets no position, which would be wrong there.
@@ -87,15 +55,8 @@ final class PgPrograms implements Host, Routines.Gateway {
     return List.copyOf(WrittenStatement.parse(text).getFirst());
   }
 
-  private Command command(String text) throws SQLException {
-    Command command = commands.get(text);
-    if (command == null) {
-      command = PgCommandParser.parse(nodes(text));
-      if (commands.size() == CACHED_MAX) {
-        commands.clear();
-      }
-      commands.put(text, command);
-    }
+  private static Command command(String text) throws SQLException {
+    Command command = PgCommandParser.parse(nodes(text));
     return switch (command) {
       case Command.Sql _, Command.SetConfig _, Command.Assign _, Command.Show _, Command.Lock _ ->
           command;
@@ -131,6 +92,7 @@ final class PgPrograms implements Host, Routines.Gateway {
   @Override
   public Optional<Rows> queryCatalogs(String text, List<Value> parameters) throws SQLException {
     List<Node> nodes = nodes(text);
+    var catalog = new PgCatalog(sql, settings::facts, TextCast.class);
     if (!PgCatalog.mayBeQueried(nodes) || !catalog.isQueried(nodes)) {
       return Optional.empty();
     }
@@ -147,8 +109,7 @@ final class PgPrograms implements Host, Routines.Gateway {
 
   @Override
   public Savepoint savepoint() throws SQLException {
-    savepoints++; // after an error that no handler takes, earlier names remain
-    return session.transaction().protect("meridian: program " + savepoints);
+    return session.transaction().protect();
   }
 
   @Override

@@ -225,16 +225,14 @@ final class Planner implements AutoCloseable {
     // A replay must see the settings as they are now.
     Optional<SessionFacts> facts =
         statement.readsSettings() ? Optional.of(session.facts()) : Optional.empty();
-    Optional<TruncateOrder.Steps> truncation =
+    TruncateOrder.Steps truncation =
         statement.startsWith("TRUNCATE")
-            ? Optional.of(
-                TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog())))
-            : Optional.empty();
+            ? TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog()))
+            : new TruncateOrder.Steps("", Set.of());
     Optional<Script> script =
-        truncation.isPresent()
-            ? Optional.of(
-                Script.of(String.join("; ", truncation.get().statements()), Profile.GATEWAY))
-            : script(statement);
+        truncation.tables().isEmpty()
+            ? script(statement)
+            : Optional.of(Script.of(truncation.sql(), Profile.GATEWAY));
     ParameterBinding.Execution execution =
         decoded -> {
           facts.ifPresent(sql.engine()::setSessionFacts);
@@ -245,11 +243,7 @@ final class Planner implements AutoCloseable {
     SqlSession.Work<Result> work =
         () -> script.isEmpty() ? Result.of(statement.tag()) : binding.run(sql, execution);
     // Tables that are emptied in one transaction may reference each other in a cycle.
-    Set<Long> emptied =
-        truncation
-            .filter(_ -> !sql.locking().allowsPieces())
-            .map(TruncateOrder.Steps::tables)
-            .orElse(Set.of());
+    Set<Long> emptied = sql.locking().allowsPieces() ? Set.of() : truncation.tables();
     return new ExecutableStatement(
         emptied.isEmpty() ? work : () -> sql.withoutForeignKeys(emptied, work),
         !statement.isData()
@@ -338,13 +332,11 @@ final class Planner implements AutoCloseable {
         statement.addBatch();
       }
       canceller.watch(statement);
-      sql.routines().setBatchOneStatement(true);
       sql.engine().setCopy(Optional.of(copy));
       return Result.of(Integer.toString(IntStream.of(statement.executeBatch()).sum()));
     } catch (BatchUpdateException failure) {
       throw failure.getNextException();
     } finally {
-      sql.routines().setBatchOneStatement(false);
       sql.engine().setCopy(Optional.empty());
     }
   }

@@ -349,8 +349,9 @@ final class TransactionBlock {
   }
 
   /// Sets the savepoint of an exception block, which an implicit transaction may have too.
-  Host.Savepoint protect(String name) throws SQLException {
+  Host.Savepoint protect() throws SQLException {
     int depth = savepoints.size();
+    String name = "meridian: program " + depth;
     mark(name);
     return keepsChanges -> {
       if (!keepsChanges) {

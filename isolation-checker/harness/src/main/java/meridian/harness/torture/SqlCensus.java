@@ -1,6 +1,7 @@
 package meridian.harness.torture;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.harness.workload.Findings;
@@ -9,8 +10,8 @@ import meridian.harness.workload.Findings;
 /// so a firing that is lost, repeated or left over from an aborted run shows as a wrong count.
 final class SqlCensus {
   /// These are changed by transactions, by upserts and deletions, and in pieces.
-  private static final List<Counted> COUNTED =
-      List.of(new Counted("element", "k"), new Counted("parent", "tag"), new Counted("tally", "n"));
+  private static final List<Map.Entry<String, String>> COUNTED =
+      List.of(Map.entry("element", "k"), Map.entry("parent", "tag"), Map.entry("tally", "n"));
 
   private static final String FUNCTION =
       """
@@ -26,18 +27,8 @@ final class SqlCensus {
         return null;
       end'""";
 
-  private record Counted(String table, String column) {
-    String trigger() {
-      return ("create or replace trigger census after insert or update or delete on %1$s_@"
-              + " for each row execute function count_rows_@('%1$s ', '%2$s')")
-          .formatted(table, column)
-          .replace('@', '$');
-    }
-
-    String rows() {
-      return "select '" + table + " ' || " + column + ", -1 from " + table + "_$";
-    }
-  }
+  private static final String TRIGGER =
+      "create or replace trigger census after insert or update or delete on TABLE_$ for each row execute function count_rows_$('TABLE ', 'COLUMN')";
 
   private SqlCensus() {}
 
@@ -45,17 +36,21 @@ final class SqlCensus {
   static Stream<String> schema() {
     return Stream.concat(
         Stream.of("create table if not exists census_$(k text primary key, n int)", FUNCTION),
-        COUNTED.stream().map(Counted::trigger));
+        ofEachCounted(TRIGGER));
+  }
+
+  private static Stream<String> ofEachCounted(String sql) {
+    return COUNTED.stream()
+        .map(one -> sql.replace("TABLE", one.getKey()).replace("COLUMN", one.getValue()));
   }
 
   static void check(SqlStore store, Findings findings) {
-    String surplus =
-        "select k, sum(n) from (select k, n from census_$ union all "
-            + COUNTED.stream().map(Counted::rows).collect(Collectors.joining(" union all "))
-            + ") counts group by k having sum(n) <> 0";
     SqlTables.reportRows(
         store,
-        surplus,
+        "select k, sum(n) from (select k, n from census_$"
+            + ofEachCounted(" union all select 'TABLE ' || COLUMN, -1 from TABLE_$")
+                .collect(Collectors.joining())
+            + ") counts group by k having sum(n) <> 0",
         findings,
         "the census",
         row -> "a trigger's count of %s is off by %s".formatted(row.getFirst(), row.getLast()));

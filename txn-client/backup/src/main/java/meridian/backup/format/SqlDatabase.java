@@ -19,7 +19,8 @@ public record SqlDatabase(String name, DatabaseId id) {
     try {
       return new SqlDatabase(name, Databases.open(cluster, name, false));
     } catch (SQLException unknown) {
-      throw new BackupException(ExitCode.USAGE, Databases.unknown(name) + ": check --database");
+      throw new BackupException(
+          ExitCode.USAGE, Databases.unknown(name, ": check --database").getMessage());
     }
   }
 }

@@ -108,11 +108,7 @@ public final class TableRestore {
           reconcile(live, saved, taken, isCopy);
         }
       }
-      var routines = new RoutineCatalog(source.catalog());
-      List<String> triggers =
-          routines.triggersOf(source.table().name()).stream()
-              .flatMap(one -> routines.create(one).stream())
-              .toList();
+      List<String> triggers = new RoutineCatalog(source.catalog()).createTriggers(source.table());
       var later = new ArrayList<String>();
       if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
         later.add("ALTER TABLE %s SET (replicated = true)".formatted(Token.quoted(name)));

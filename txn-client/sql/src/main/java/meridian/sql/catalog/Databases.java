@@ -54,16 +54,22 @@ public final class Databases {
               .or(() -> Optional.of(DatabaseId.DEFAULT).filter(any -> acceptsAny && isAlone(tx)))
               .orElseThrow(
                   () ->
-                      new SQLException(
-                          unknown(name)
-                              + ": create it, or connect to the default database, "
-                              + DEFAULT_NAME,
-                          "3D000"));
+                      unknown(
+                          name,
+                          ": create it, or connect to the default database, " + DEFAULT_NAME));
         });
   }
 
-  public static String unknown(String name) {
-    return "database \"" + name + "\" does not exist";
+  public static SQLException unknown(String name, String remedy) {
+    return new SQLException("database \"" + name + "\" does not exist" + remedy, "3D000");
+  }
+
+  /// Whether a name may qualify a database's schemas. As in earlier releases, every name may until
+  /// a database is created. JDBC's metadata calls every database `unnamed`.
+  public static boolean isNamed(ReadTransaction tx, DatabaseId database, String name) {
+    return find(tx, name)
+        .map(database::equals)
+        .orElseGet(() -> name.equalsIgnoreCase("unnamed") || isAlone(tx));
   }
 
   /// Whether no database has ever been created.

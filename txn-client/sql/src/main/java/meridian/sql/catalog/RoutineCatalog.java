@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -131,26 +132,32 @@ public record RoutineCatalog(Catalog catalog) {
     return catalog.qualified(function.name()).name();
   }
 
-  /// Returns the statements that recreate a function.
-  public List<String> create(Definition.Routine function) {
-    String name = catalog.qualified(function.name()).sql();
-    String create = function.source().sql(name);
-    String comment =
-        "COMMENT ON FUNCTION %s(%s) IS %s"
-            .formatted(
-                name,
-                String.join(", ", function.source().types()),
-                Token.literal(function.comment()));
-    return function.comment().isEmpty() ? List.of(create) : List.of(create, comment);
+  /// Returns the statements that recreate all functions.
+  public List<String> createFunctions() {
+    var statements = new ArrayList<String>();
+    for (Definition.Routine one : functions()) {
+      String name = catalog.qualified(one.name()).sql();
+      statements.add(one.source().sql(name));
+      if (!one.comment().isEmpty()) {
+        String signature = name + "(" + String.join(", ", one.source().types()) + ")";
+        statements.add("COMMENT ON FUNCTION " + signature + " IS " + Token.literal(one.comment()));
+      }
+    }
+    return statements;
   }
 
-  /// Returns the statements that recreate a trigger.
-  public List<String> create(Definition.Trigger trigger) {
-    String table = catalog.qualified(trigger.table()).sql();
-    var function = (Definition.Routine) catalog.get(trigger.function());
-    String create = trigger.source().sql(table, catalog.qualified(function.name()).sql());
-    String disable =
-        "ALTER TABLE " + table + " DISABLE TRIGGER " + Identifiers.quotedIfNeeded(trigger.name());
-    return trigger.isEnabled() ? List.of(create) : List.of(create, disable);
+  /// Returns the statements that recreate a table's triggers.
+  public List<String> createTriggers(TableDefinition table) {
+    var statements = new ArrayList<String>();
+    String name = catalog.qualified(table.name()).sql();
+    for (Definition.Trigger one : triggersOf(table.name())) {
+      var function = (Definition.Routine) catalog.get(one.function());
+      statements.add(one.source().sql(name, catalog.qualified(function.name()).sql()));
+      if (!one.isEnabled()) {
+        statements.add(
+            "ALTER TABLE " + name + " DISABLE TRIGGER " + Identifiers.quotedIfNeeded(one.name()));
+      }
+    }
+    return statements;
   }
 }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
@@ -120,7 +121,7 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
       Optional<TableDefinition> old = change.before().table(trigger.table());
       Optional<TableDefinition> table =
           catalog.table(trigger.table()).or(() -> old.flatMap(one -> catalog.table(one.number())));
-      if (table.isEmpty() || losesColumn(trigger, table.get())) {
+      if (table.isEmpty() || losesColumn(trigger, old.orElse(table.get()), table.get())) {
         next = next.without(List.of(trigger.number()));
       } else if (!table.get().name().equals(trigger.table())) {
         next = next.with(trigger.with(table.get().name(), trigger.isEnabled()));
@@ -129,33 +130,22 @@ record TriggerEdits(DefinitionChange change, Catalog catalog) {
     return next;
   }
 
-  private boolean losesColumn(Definition.Trigger trigger, TableDefinition table) {
+  private boolean losesColumn(
+      Definition.Trigger trigger, TableDefinition old, TableDefinition table) {
     if (!trigger.table().equalsIgnoreCase(change.subject())) {
       return false;
     }
-    List<String> columns = columns(trigger.source());
-    boolean cascades = false;
-    for (SchemaAction action : change.actions()) {
-      cascades |= action instanceof SchemaAction.DropColumn drop && drop.cascades();
-      if (action instanceof SchemaAction.RenameColumn rename
-          && columns.stream().anyMatch(rename.from()::equalsIgnoreCase)) {
-        throw SqlError.unsupported("renaming a column in a WHEN", "drop " + described(trigger));
+    for (String column : columns(trigger.source())) {
+      Optional<String> type = table.columnNamed(column).map(ColumnDefinition::type);
+      for (SchemaAction action : change.actions()) {
+        if (type.isEmpty() && action instanceof SchemaAction.DropColumn drop) {
+          FunctionEdits.requireCascade(drop.cascades(), described(trigger), "column " + column);
+          return true;
+        }
       }
-    }
-    for (String column : columns) {
-      if (table.columnNamed(column).isEmpty()) {
-        FunctionEdits.requireCascade(cascades, described(trigger), "column " + column);
-        return true;
-      }
-      String type = table.columnNamed(column).orElseThrow().type();
-      if (change
-          .before()
-          .table(trigger.table())
-          .flatMap(old -> old.columnNamed(column))
-          .filter(old -> !old.type().equals(type))
-          .isPresent()) {
+      if (!type.equals(old.columnNamed(column).map(ColumnDefinition::type))) {
         throw SqlError.unsupported(
-            "changing the type of a column in a WHEN", "drop " + described(trigger));
+            "renaming a column in a WHEN, or changing its type", "drop " + described(trigger));
       }
     }
     return false;

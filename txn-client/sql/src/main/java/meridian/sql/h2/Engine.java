@@ -605,7 +605,9 @@ public final class Engine implements AutoCloseable {
     }
     order.end();
     copy().ifPresent(CopyProgress::endRow);
-    routines.endExecution();
+    if (copy().isEmpty()) {
+      routines.fireQueued();
+    }
   }
 
   /// How many rows this execution has inserted. H2 does not count those of CREATE TABLE AS.

@@ -26,9 +26,7 @@ import org.h2.value.ValueInteger;
 
 /// Runs the functions and triggers that an engine's statements call.
 public final class Routines {
-  /// The most notices that one statement sends.
-  private static final int NOTICES_MAX = 10_000;
-
+  /// The room for the notices of one statement, in characters. Each takes 400 more than its text.
   private static final int NOTICE_CHARS_MAX = 4_000_000;
 
   private final Engine engine;
@@ -42,19 +40,14 @@ public final class Routines {
   private final List<Report> notices = new ArrayList<>();
 
   private long noticeChars;
-  private boolean isBatchOneStatement;
 
   /// What a gateway adds to the engine.
-  public interface Gateway {
+  public interface Gateway extends Host {
     /// Runs a statement if it is a query of the system catalogs.
     Optional<Host.Rows> queryCatalogs(String sql, List<Value> parameters) throws SQLException;
 
     /// Returns the session's current settings, which the statement's text did not ask for.
     SessionFacts facts();
-
-    Report describe(SQLException error);
-
-    void notice(Report notice);
   }
 
   Routines(Engine engine) {
@@ -79,19 +72,9 @@ public final class Routines {
     return statements.isRunning();
   }
 
-  /// Makes the AFTER triggers of a batch wait for [#endBatch].
-  public void setBatchOneStatement(boolean on) {
-    isBatchOneStatement = on;
-  }
-
-  public void endBatch() throws SQLException {
+  /// Fires the AFTER triggers, which wait for the end of each batch of a COPY.
+  public void fireQueued() throws SQLException {
     engine.triggers().fireAll();
-  }
-
-  void endExecution() throws SQLException {
-    if (!isBatchOneStatement || isNested()) {
-      engine.triggers().fireAll();
-    }
   }
 
   /// How many rows of the last execution a trigger has skipped. H2 counts them as changed.
@@ -182,10 +165,10 @@ public final class Routines {
   // --- notices ---
 
   void notice(Report notice) {
-    if (notices.size() < NOTICES_MAX && noticeChars < NOTICE_CHARS_MAX) {
+    if (noticeChars < NOTICE_CHARS_MAX) {
       notices.add(notice);
-      noticeChars += notice.message().length() + notice.fields().toString().length();
-      if (notices.size() == NOTICES_MAX || noticeChars >= NOTICE_CHARS_MAX) {
+      noticeChars += 400 + notice.message().length() + notice.fields().toString().length();
+      if (noticeChars >= NOTICE_CHARS_MAX) {
         notices.add(
             new Report(
                 "WARNING", "01000", "the statement's further notices are omitted", Map.of()));

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -23,6 +22,7 @@ final class Frame {
   private static final Pattern LIMITED_TEXT =
       Pattern.compile("(?:var)?char(?:acter)?(?: varying)? ?\\((\\d{1,9})\\)");
   private static final Fragment OUTPUT = new Fragment("SELECT concat($1)");
+  private static final Set<String> PLAIN = Set.of("text", "integer", "bigint");
 
   final CallStack stack;
   final Host host;
@@ -122,24 +122,13 @@ final class Frame {
     if (value.isNull()) {
       return Optional.empty();
     }
-    if (value instanceof Datum.Scalar scalar) {
-      boolean isPlain = Set.of("text", "integer", "bigint").contains(scalar.type());
-      return Optional.of((isPlain ? scalar : apply(OUTPUT, scalar)).value().getString());
-    }
-    var fields = new StringJoiner(",", "(", ")");
-    for (Datum.Scalar field : value.fields()) {
-      fields.add(text(field).map(Frame::asField).orElse(""));
-    }
-    return Optional.of(fields.toString());
+    return Optional.of(
+        value instanceof Datum.Scalar(String type, var plain) && PLAIN.contains(type)
+            ? plain.getString()
+            : apply(OUTPUT, value).value().getString());
   }
 
-  private static String asField(String text) {
-    return text.matches("[^\\s\"\\\\(),]+")
-        ? text
-        : '"' + text.replace("\\", "\\\\").replace("\"", "\"\"") + '"';
-  }
-
-  private Datum.Scalar apply(Fragment expression, Datum.Scalar argument) throws SQLException {
+  private Datum.Scalar apply(Fragment expression, Datum argument) throws SQLException {
     var values = new Variables("");
     values.declare("$1", argument);
     return row(run(expression, values), 0).fields().getFirst();

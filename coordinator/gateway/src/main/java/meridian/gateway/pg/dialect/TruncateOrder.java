@@ -30,7 +30,7 @@ public final class TruncateOrder {
   }
 
   /// The statements of a TRUNCATE, and the numbers of the tables that they empty.
-  public record Steps(List<String> statements, Set<Long> tables) {}
+  public record Steps(String sql, Set<Long> tables) {}
 
   /// Translates a TRUNCATE, with referencing tables first. Includes the tables that CASCADE
   /// implies.
@@ -66,7 +66,7 @@ public final class TruncateOrder {
     }
     order.ordered.removeIf(table -> !cascades && !listed.contains(table.number()));
     return new Steps(
-        order.statements(restarts),
+        String.join("; ", order.statements(restarts)),
         order.ordered.stream().map(TableDefinition::number).collect(Collectors.toSet()));
   }
 

@@ -86,7 +86,7 @@ public record SchemaPrinter(Catalog catalog) {
                 : createTable(table, true));
         all.addAll(createIndexes(table));
         all.addAll(comments(table));
-        all.addAll(createTriggers(table));
+        all.addAll(new RoutineCatalog(catalog).createTriggers(table));
         all.addAll(unfinished(table));
         yield all;
       }
@@ -112,24 +112,15 @@ public record SchemaPrinter(Catalog catalog) {
 
   /// Returns the statements that recreate all schemas, extensions, types and functions.
   public List<String> createAuxiliaries() {
-    var routines = new RoutineCatalog(catalog);
-    return Stream.concat(
-            Stream.of(
-                    Definition.Tablespace.class,
-                    Definition.Schema.class,
-                    Definition.Extension.class,
-                    Definition.UserType.class)
-                .flatMap(kind -> catalog.all(kind).stream())
-                .map(one -> create(one)),
-            routines.functions().stream().flatMap(one -> routines.create(one).stream()))
-        .toList();
-  }
-
-  List<String> createTriggers(TableDefinition table) {
-    var routines = new RoutineCatalog(catalog);
-    return routines.triggersOf(table.name()).stream()
-        .flatMap(one -> routines.create(one).stream())
-        .toList();
+    Stream<String> others =
+        Stream.of(
+                Definition.Tablespace.class,
+                Definition.Schema.class,
+                Definition.Extension.class,
+                Definition.UserType.class)
+            .flatMap(kind -> catalog.all(kind).stream())
+            .map(one -> create(one));
+    return Stream.concat(others, new RoutineCatalog(catalog).createFunctions().stream()).toList();
   }
 
   static String create(Definition.Auxiliary definition) {
@@ -145,8 +136,6 @@ public record SchemaPrinter(Catalog catalog) {
                   tablespace.options().entrySet().stream()
                       .map(option -> option.getKey() + " = " + literal(option.getValue()))
                       .collect(Collectors.joining(", ")));
-      case Definition.Routine routine -> throw needsCatalog(routine);
-      case Definition.Trigger trigger -> throw needsCatalog(trigger);
       case Definition.Domain domain ->
           "CREATE DOMAIN "
               + name(domain.name())
@@ -167,11 +156,8 @@ public record SchemaPrinter(Catalog catalog) {
                   type.labels().stream()
                       .map(SchemaPrinter::literal)
                       .collect(Collectors.joining(", ")));
+      default -> throw new IllegalArgumentException("only its catalog prints " + definition.name());
     };
-  }
-
-  private static IllegalArgumentException needsCatalog(Definition.Auxiliary definition) {
-    return new IllegalArgumentException("only its catalog can print " + definition.name());
   }
 
   /// Returns the statements that make the columns of a table own their sequences.

@@ -55,6 +55,7 @@ public final class SqlDumpWriter {
   private final Snapshot then;
   private final PrintWriter out;
   private final SchemaPrinter text;
+  private final RoutineCatalog routines;
 
   /// @param engine an engine loaded with the snapshot's catalog
   public SqlDumpWriter(Engine engine, Snapshot then, PrintWriter out) {
@@ -63,6 +64,7 @@ public final class SqlDumpWriter {
     this.then = then;
     this.out = out;
     this.text = new SchemaPrinter(catalog);
+    this.routines = new RoutineCatalog(catalog);
   }
 
   /// Writes all sequences, tables and views.
@@ -86,7 +88,7 @@ public final class SqlDumpWriter {
     var written = new TreeSet<Long>();
     catalog.all(ViewDefinition.class).forEach(view -> view(view, written));
     tables.forEach(table -> text.completeTable(table).forEach(this::statement));
-    tables.forEach(table -> text.createTriggers(table).forEach(this::statement));
+    tables.forEach(table -> routines.createTriggers(table).forEach(this::statement));
     for (Definition.Unknown unknown : catalog.all(Definition.Unknown.class)) {
       text.create(unknown).forEach(out::println);
     }
@@ -112,14 +114,13 @@ public final class SqlDumpWriter {
         .forEach(schema -> statement(SchemaPrinter.create(schema)));
     types.forEach(type -> statement(SchemaPrinter.create(type)));
     text.createTablespaces(table).forEach(this::statement);
-    var routines = new RoutineCatalog(catalog);
     if (!routines.triggersOf(table.name()).isEmpty()
         || table.expressions().anyMatch(sql -> sql.contains(RoutineCatalog.CALL))) {
-      routines.functions().forEach(one -> routines.create(one).forEach(this::statement));
+      routines.createFunctions().forEach(this::statement);
     }
     createTable(table);
     rows(table);
-    text.createTriggers(table).forEach(this::statement);
+    routines.createTriggers(table).forEach(this::statement);
     text.createIndexes(table).forEach(this::statement);
     text.completeTable(table).forEach(this::statement);
     confirm(table);
