@@ -538,8 +538,8 @@ public final class SqlSession implements AutoCloseable {
 
   // --- support for tools ---
 
-  /// Runs a statement whose changes to some tables neither check nor cascade along foreign keys.
-  /// The caller must verify those keys before the transaction commits.
+  /// Runs a statement whose changes to some tables do not cascade, and leave the checks of foreign
+  /// keys to the commit.
   public <T> T withoutForeignKeys(Set<Long> tables, Work<T> statement) throws SQLException {
     engine.setUncheckedTables(tables);
     try {

@@ -92,7 +92,7 @@ final class PgSession implements AutoCloseable {
     this.planner =
         new Planner(
             jdbc, settings, canceller, warning -> channel.warn(warning, "01000"), whenAccepted);
-    this.foreignKeys = new DeferredForeignKeys(sql, planner);
+    this.foreignKeys = new DeferredForeignKeys(sql);
     this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys);
     this.describer = new StatementDescriber(sql, planner, names);
     this.cursors = new Cursors(names, transaction, planner);

@@ -109,14 +109,13 @@ final class TransactionBlock {
       return result;
     }
     ReplayJournal open = open();
-    if (job.effect() == ExecutableStatement.Effect.OTHER || sql.locking().allowsPieces()) {
-      foreignKeys.verify(); // the statement may commit, or replace a table
-    } else if (!foreignKeys.disabled().isEmpty()
+    if (!foreignKeys.disabled().isEmpty()
         && job.effect() == ExecutableStatement.Effect.CHANGES_ROWS
+        && !sql.locking().allowsPieces()
         && isExplicit()
         && isSerializable) {
-      open.discard(); // a replay would not verify them
-      return foreignKeys.runUnchecked(job.work());
+      open.discard(); // a replay would check them at once
+      return sql.withoutForeignKeys(foreignKeys.disabled(), job.work());
     }
     if (job.effect() == ExecutableStatement.Effect.OTHER
         || sql.locking().allowsPieces() // a replay would repeat what has committed
@@ -277,7 +276,6 @@ final class TransactionBlock {
       throw new SQLException(
           "COPY cannot commit in pieces after a savepoint: release it first", "25001");
     }
-    foreignKeys.verify();
     Optional<ReplayJournal> ending = journal;
     journal = Optional.empty();
     try {
@@ -319,7 +317,6 @@ final class TransactionBlock {
               .formatted(SAVEPOINTS_MAX, NAME_CHARS_MAX),
           "54000");
     }
-    foreignKeys.verify(); // ROLLBACK TO must not bring back unverified rows
     journaled(() -> sql.savepoint(name));
     savepoints.add(
         new Savepoint(

@@ -34,14 +34,23 @@ class DeferredForeignKeysTest {
     for (String next :
         List.of(
             "commit",
-            "savepoint s",
+            "savepoint s; delete from c; rollback to s; commit",
             "alter table c enable trigger all",
-            "set local meridian.large_changes = pieces; update p set id = id")) {
+            "set local meridian.large_changes = pieces; update p set id = id; commit")) {
       assertEquals("C BEGIN, C INSERT 0 1, Z T", client.ask("begin; insert into c values (2)"));
       assertTrue(client.ask(next).contains("E 23503"), next);
       client.ask("commit");
       assertEquals("C SELECT 0, Z I", client.ask("table c"));
     }
+  }
+
+  @Test
+  void nothingCascades() throws Exception {
+    client.ask("create table d(p int references p on delete cascade on update set null)");
+    client.ask("insert into d values (1)");
+    assertEquals("C BEGIN, C DELETE 1, E 23503, Z I", client.ask("begin; delete from p; commit"));
+    client.ask("begin; update p set id = 2; delete from p; insert into p values (1); commit");
+    assertEquals("C DELETE 1, Z I", client.ask("delete from d where p = 1"));
   }
 
   @Test

@@ -210,7 +210,7 @@ public final class KvTable extends TableBase {
     return engine.deferred();
   }
 
-  /// Whether changes of this table check the foreign keys that it has, or that reference it.
+  /// Whether changes of this table check and cascade along foreign keys at once.
   boolean checksForeignKeys() {
     return engine.checksForeignKeys(layout.number());
   }
@@ -416,17 +416,16 @@ public final class KvTable extends TableBase {
     }
     ownTriggers.afterRow(oldRow, newRow);
     for (Constraint constraint : getConstraints()) {
-      if (!constraint.isBefore()
-          && (constraint.getConstraintType() != Constraint.Type.REFERENTIAL
-              || checksForeignKeys())) {
+      if (!constraint.isBefore()) {
         Runnable check =
             () -> {
-              if (constraint instanceof ConstraintReferential key && deferred().isDeferred(key)) {
+              if (constraint instanceof ConstraintReferential key
+                  && (!checksForeignKeys() || deferred().isDeferred(key))) {
                 Violation.of(this, key, oldRow, newRow).forEach(deferred()::add);
               } else {
                 MixedTypeForeignKeys.checkRow(this, constraint, oldRow, newRow);
               }
-              if (oldRow != null) {
+              if (oldRow != null && checksForeignKeys()) {
                 ReferencingRowChecks.checkDefaults(this, constraint, newRow == null);
               }
             };

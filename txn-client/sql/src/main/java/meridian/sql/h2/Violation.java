@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.h2.internals.H2Field;
 import meridian.txn.Entry;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintActionType;
@@ -30,6 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// @param check returns the error, unless the violation has been repaired
 record Violation(
     String name, List<Long> tables, Function<Constraint, Optional<DbException>> check) {
+  private static final H2Field<ConstraintActionType> ON_DELETE =
+      H2Field.of(ConstraintReferential.class, "deleteAction");
+  private static final H2Field<ConstraintActionType> ON_UPDATE =
+      H2Field.of(ConstraintReferential.class, "updateAction");
+
   Constraint constraint(Engine engine) {
     Constraint found =
         engine.database().getSchema(Engine.SCHEMA).findConstraint(engine.session(), name);
@@ -84,8 +90,7 @@ record Violation(
     }
     if (old != null && key.getRefTable().equals(table)) {
       Row next = changed == null ? null : asParentOnly(key, changed);
-      if ((next == null ? key.getDeleteAction() : key.getUpdateAction())
-          != ConstraintActionType.NO_ACTION) {
+      if (table.checksForeignKeys() && action(next).get(key) != ConstraintActionType.NO_ACTION) {
         MixedTypeForeignKeys.checkRow(table, key, old, next);
       } else if (failure(table, key, old, next).isPresent()) {
         Row parent = copy(old);
@@ -132,8 +137,15 @@ record Violation(
     return Row.get(row.getValueList().clone(), 1, row.getKey());
   }
 
+  private static H2Field<ConstraintActionType> action(@Nullable Row changed) {
+    return changed == null ? ON_DELETE : ON_UPDATE;
+  }
+
+  /// Checks a change without running the key's action.
   private static Optional<DbException> failure(
       Table table, ConstraintReferential key, @Nullable Row old, @Nullable Row changed) {
+    ConstraintActionType declared = action(changed).get(key);
+    action(changed).set(key, ConstraintActionType.NO_ACTION);
     try {
       MixedTypeForeignKeys.checkRow((KvTable) table, key, old, changed);
       return Optional.empty();
@@ -142,6 +154,8 @@ record Violation(
         throw failed;
       }
       return Optional.of(failed);
+    } finally {
+      action(changed).set(key, declared);
     }
   }
 
