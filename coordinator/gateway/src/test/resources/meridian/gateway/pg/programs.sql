@@ -380,3 +380,16 @@ do $$ declare x int := 1; begin declare x int := x + 1; begin raise notice '%', 
 do $$ begin case 3 when 1,2 then null; end case; end $$
 do $$ declare x int := 5; begin case x % 3 when 1 then raise notice 'one'; when 2, 0 then case when x % 2 = 1 then raise notice 'odd'; else null; end case; else null; end case; if x % 2 = 0 then null; elsif x % 5 = 0 then raise notice 'five'; else null; end if; end $$
 create function unterminated() returns int language sql as $$ select 'a $$
+
+-- The interpreter's own errors have PostgreSQL's SQLSTATEs
+do $$ begin for i in 1..null loop end loop; exception when null_value_not_allowed then raise notice 'bound'; end $$
+do $$ begin execute null; exception when null_value_not_allowed then raise notice 'text'; end $$
+
+-- Every overload is visible
+create function overloaded(a bigint) returns int language sql as 'select 1'
+create function overloaded(a text) returns int language sql as 'select 2'
+select count(*) from pg_proc where proname = 'overloaded' and pg_function_is_visible(oid) -- gateway
+
+-- The largest LIMIT stands for none
+select counting() > 0 from generate_series(1, 3) limit 9223372036854775807 offset 1 -- gateway
+select counting() > 0 from generate_series(1, 3) limit null offset 1 -- gateway

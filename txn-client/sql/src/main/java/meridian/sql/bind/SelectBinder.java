@@ -137,12 +137,16 @@ final class SelectBinder {
     return skipping.build();
   }
 
+  private static Expr numeric(int at, long value) {
+    var digits = new Expr.Literal(at, new Token(Token.Category.NUMBER, "" + value, "", at, at));
+    return new Expr.Cast(at, digits, TypeName.of("numeric"), false);
+  }
+
   private Query.Limit withSkipped(Query.Limit limit) {
     int at = limit.count().at();
-    var zero = new Expr.Literal(at, new Token(Token.Category.NUMBER, "0", "", at, at));
-    List<Expr> skipped =
-        List.of(tail.offset().orElseThrow(), new Expr.Cast(at, zero, TypeName.of("bigint"), false));
-    var sum = new Expr.Infix(at, "+", limit.count(), new Expr.Call(at, "coalesce", skipped));
+    List<Expr> skipped = List.of(tail.offset().orElseThrow(), numeric(at, 0));
+    var exact = new Expr.Infix(at, "+", limit.count(), new Expr.Call(at, "coalesce", skipped));
+    var sum = new Expr.Call(at, "least", List.of(exact, numeric(at, Long.MAX_VALUE)));
     return new Query.Limit(sum, limit.isPercent(), limit.hasTies());
   }
 

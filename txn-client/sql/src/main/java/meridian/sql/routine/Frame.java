@@ -114,7 +114,7 @@ final class Frame {
   }
 
   String text(Fragment expression, String errorIfNull) throws SQLException {
-    return text(value(expression)).orElseThrow(() -> new SQLException(errorIfNull, "22004"));
+    return text(value(expression)).orElseThrow(() -> new Report.Raised(errorIfNull, "22004"));
   }
 
   /// Returns the text that a client would receive for a value, unless it is NULL.

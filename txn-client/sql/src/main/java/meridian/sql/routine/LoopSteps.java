@@ -57,7 +57,7 @@ record LoopSteps(ProgramText text, Tokens in) {
     Fragment expression = text.expression("LOOP");
     return frame -> {
       if (!(frame.value(expression) instanceof Datum.Scalar(String type, ValueArray array))) {
-        throw new SQLException("FOREACH expression must be an array, and not null", "22004");
+        throw new Report.Raised("FOREACH expression must be an array, and not null", "22004");
       }
       List<Value> all = flattened(array).toList();
       String element = type.replaceFirst("(\\[0?])+$", "");
@@ -128,7 +128,7 @@ record LoopSteps(ProgramText text, Tokens in) {
     return frame -> {
       Datum.Scalar value = frame.convert(frame.value(expression), "integer");
       if (value.isNull()) {
-        throw new SQLException(role + " of FOR loop cannot be null", "22004");
+        throw new Report.Raised(role + " of FOR loop cannot be null", "22004");
       }
       return value.value().getLong();
     };

@@ -3,7 +3,6 @@ package meridian.sql.routine;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import meridian.sql.syntax.Fragment;
@@ -163,7 +162,7 @@ record ProgramParser(ProgramText text, Tokens in, boolean hasResult, boolean isI
   }
 
   private static void caseNotFound(Frame frame) throws SQLException {
-    throw new Report.Raised(new Report(Report.EXCEPTION, "20000", "case not found", Map.of()));
+    throw new Report.Raised("case not found", "20000");
   }
 
   private Step caseOfOperand() {

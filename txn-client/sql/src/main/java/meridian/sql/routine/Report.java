@@ -24,6 +24,10 @@ public record Report(String level, String state, String message, Map<String, Str
       this.report = report;
     }
 
+    Raised(String message, String state) {
+      this(new Report(EXCEPTION, state, message, Map.of()));
+    }
+
     public Report report() {
       return report;
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
@@ -59,7 +60,11 @@ record ObjectNames(CatalogContents contents, SessionFacts session, SqlSession sq
 
   /// @param name the parts of a name that may be qualified
   Optional<Row> find(Category category, List<String> name) {
-    List<Row> candidates = rows(category).with(category.name, name.getLast()).toList();
+    return find(category, name, any -> true);
+  }
+
+  private Optional<Row> find(Category category, List<String> name, Predicate<Row> test) {
+    List<Row> candidates = rows(category).with(category.name, name.getLast()).filter(test).toList();
     if (category == Category.SCHEMA || category == Category.ROLE) {
       return candidates.stream().findFirst();
     }
@@ -127,7 +132,11 @@ record ObjectNames(CatalogContents contents, SessionFacts session, SqlSession sq
   }
 
   boolean isVisible(Category category, Row object) {
-    return find(category, List.of(object.text(category.name)))
+    Predicate<Row> mayHide =
+        other ->
+            category != Category.FUNCTION
+                || other.text("proargtypes").equals(object.text("proargtypes"));
+    return find(category, List.of(object.text(category.name)), mayHide)
         .filter(found -> found.oid() == object.oid())
         .isPresent();
   }
