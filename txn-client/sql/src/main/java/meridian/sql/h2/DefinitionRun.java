@@ -198,12 +198,7 @@ final class DefinitionRun {
     return catalog
         .mapTables(table -> table.mapColumns(column -> column.with(ColumnDeclaration.NONE)))
         .mapTables(table -> table.mapIndexes(index -> index.with(IndexDeclaration.NONE)))
-        .mapTables(
-            table ->
-                table.constrained(
-                    table.constraints().stream()
-                        .map(one -> one.timed(ConstraintTiming.NOT_DEFERRABLE))
-                        .toList()))
+        .mapTables(table -> table.mapConstraints(one -> one.timed(ConstraintTiming.NOT_DEFERRABLE)))
         .all(Definition.Named.class);
   }
 

@@ -119,8 +119,8 @@ public final class Routines {
   /// Whether the function with a signature may return another value at each call.
   boolean isVolatile(String signature) {
     // A view is planned while its catalog is being installed, so this must not fill the cache.
-    return engine.catalog().all(Definition.Routine.class).stream()
-        .anyMatch(one -> one.signature().equals(signature) && one.source().isVolatile());
+    return new RoutineCatalog(engine.catalog())
+        .withSignature(signature).stream().anyMatch(one -> one.source().isVolatile());
   }
 
   private Value call(String signature, Value[] values) throws SQLException {

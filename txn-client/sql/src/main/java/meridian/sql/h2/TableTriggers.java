@@ -38,12 +38,11 @@ final class TableTriggers {
   private final KvTable table;
   private final Engine engine;
 
-  /// H2's schema modification ID for which the next three fields hold.
+  /// H2's schema modification ID for which the next two fields hold.
   private long definitions = -1;
 
   private List<Definition.Trigger> enabled = List.of();
   private List<Type.Member> columns = List.of();
-  private boolean callsInCondition;
 
   TableTriggers(KvTable table, Engine engine) {
     this.table = table;
@@ -56,12 +55,9 @@ final class TableTriggers {
     }
     if (definitions != engine.database().getModificationMetaId()) {
       definitions = engine.database().getModificationMetaId();
-      var all = new RoutineCatalog(engine.catalog());
       enabled =
-          all.triggersOf(table.getName()).stream().filter(Definition.Trigger::isEnabled).toList();
-      callsInCondition =
-          enabled.stream()
-              .anyMatch(one -> all.isAnyNamedIn(one.source().condition().orElse(""), any -> true));
+          new RoutineCatalog(engine.catalog())
+              .triggersOf(table.getName()).stream().filter(Definition.Trigger::isEnabled).toList();
       columns =
           enabled.isEmpty()
               ? List.of()
@@ -78,12 +74,12 @@ final class TableTriggers {
   }
 
   private List<Definition.Trigger> of(Event event, boolean isBefore) {
-    return exist()
-        ? enabled.stream()
-            .filter(one -> one.source().isBefore() == isBefore)
-            .filter(one -> one.source().events().contains(event))
-            .toList()
-        : List.of();
+    return enabled().isEmpty()
+        ? List.of()
+        : enabled.stream()
+            .filter(
+                one -> one.source().isBefore() == isBefore && one.source().events().contains(event))
+            .toList();
   }
 
   /// Whether BEFORE triggers or the statement's volatile functions run before each row. Updated and
@@ -127,8 +123,8 @@ final class TableTriggers {
   /// @param checks the CHECK constraints, which apply to the final row
   boolean beforeRow(@Nullable Row old, @Nullable Row next, Runnable checks) {
     Event event = event(old, next);
-    if (exist() && callsInCondition) {
-      engine.beforeImages().keep(); // a STABLE function reads the statement's snapshot
+    if (exist() && enabled.stream().anyMatch(one -> one.source().condition().isPresent())) {
+      engine.beforeImages().keep(); // a STABLE function in WHEN reads the statement's snapshot
     }
     if (!precede(event)) {
       checks.run();

@@ -10,7 +10,6 @@ import java.util.Set;
 /// Parses DO, and the statements on functions and triggers.
 record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) {
   private static final String MANUAL = "see docs/sql/triggers.md";
-  private static final int PARAMETERS_MAX = 100;
 
   /// Reads DO, after that word.
   Statement block() {
@@ -97,10 +96,6 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
   }
 
   private static void checkParameters(List<FunctionSource.Parameter> parameters) {
-    if (parameters.size() > PARAMETERS_MAX) {
-      throw new SqlError(
-          "54023", "functions cannot have more than " + PARAMETERS_MAX + " arguments");
-    }
     var names = new HashSet<String>();
     for (FunctionSource.Parameter one : parameters) {
       if (!one.name().isEmpty() && !names.add(one.name())) {
@@ -132,9 +127,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
 
   private void mode() {
     in.take("IN");
-    if (in.peek().isAny(Set.of("OUT", "INOUT", "VARIADIC"))) {
-      throw SqlError.unsupported("a parameter with " + in.peek().key(), MANUAL).at(in.offset());
-    }
+    List.of("OUT", "INOUT", "VARIADIC").forEach(mode -> in.refuse(mode, MANUAL));
   }
 
   private String type() {
@@ -165,9 +158,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     if (in.take("SET")) {
       throw SqlError.unsupported("SET " + in.label() + " in a function", "set it in the session");
     }
-    for (String word : List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS")) {
-      in.refuse(word, MANUAL);
-    }
+    List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS").forEach(word -> in.refuse(word, MANUAL));
     if (in.take("PARALLEL") || in.take("COST")) {
       in.next(); // these only guide PostgreSQL's planner
     } else {
@@ -204,9 +195,7 @@ record RoutineParser(Tokens in, ExpressionParser expressions, UtilityBuilder out
     var events = EnumSet.noneOf(TriggerSource.Event.class);
     do {
       in.refuse("UPDATE OF", "compare OLD and NEW in WHEN");
-      if (in.is("TRUNCATE")) {
-        throw SqlError.unsupported("a trigger on TRUNCATE", MANUAL).at(in.offset());
-      }
+      in.refuse("TRUNCATE", "a trigger fires for each changed row");
       var event = TriggerSource.Event.valueOf(in.expectAny("INSERT", "UPDATE", "DELETE"));
       if (!events.add(event)) {
         throw new SqlError("42601", "duplicate trigger events specified").at(in.offset());
