@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -13,9 +14,8 @@ import meridian.model.Timestamp;
 
 /// Saves an attempt that has locked its keys from an abort that its locks cannot prevent: a short
 /// commit lock of another transaction, a migration, the lock of a neighboring row ([LockMarks]), or
-/// a new value in a key whose existence it has checked. It reads everything again. If the body
-/// would see no difference, the same writes can be committed under a new ID without running the
-/// body (rule L15).
+/// a change that none of its checks depends on. It reads everything again. If the body would see no
+/// difference, the same writes can be committed under a new ID without running the body (rule L15).
 final class CommitRetry {
   static final int RETRIES_MAX = 10;
 
@@ -35,7 +35,10 @@ final class CommitRetry {
             .filter(
                 key ->
                     turns.held().contains(key)
-                        || attempt.buffer().existenceChecks().containsKey(key))
+                        || attempt.buffer().existenceChecks().containsKey(key)
+                        || Loops.any(
+                            attempt.buffer().gapChecks(),
+                            check -> check.page().covered().contains(key)))
             .isPresent();
     return attempt.readsLatest()
         && !turns.held().isEmpty()
@@ -63,7 +66,12 @@ final class CommitRetry {
     NavigableMap<Key, Reading.Page> checks = buffer.existenceChecks();
     List<KeyRange> exact = Loops.map(buffer.coverage().since(0), TxnReadSet.ReadInterval::range);
     List<KeyRange> all =
-        Stream.concat(exact.stream(), checks.keySet().stream().map(KeyRange::point)).toList();
+        Stream.of(
+                exact.stream(),
+                checks.keySet().stream().map(KeyRange::point),
+                buffer.gapChecks().stream().map(check -> check.page().covered()))
+            .flatMap(ranges -> ranges)
+            .toList();
     Optional<Turns.Claim> claim =
         turns.nextClaim(
             reason.key().filter(checks::containsKey).stream().toList(),
@@ -83,6 +91,14 @@ final class CommitRetry {
             failure -> then.accept(false));
   }
 
+  private static boolean hasChanged(TxnBuffer.GapCheck check, TxnReadSet current) {
+    var before = new TxnReadSet();
+    before.add(check.page());
+    return check.searches().stream()
+        .flatMap(search -> current.pages(search).stream())
+        .anyMatch(page -> before.differsFrom(StatementReads.withoutValues(page)));
+  }
+
   private static boolean adopt(TxnReadSet current, List<KeyRange> exact, Attempt attempt) {
     NavigableMap<Key, Reading.Page> checks = attempt.buffer().existenceChecks();
     if (Loops.anyValue(
@@ -90,6 +106,17 @@ final class CommitRetry {
         check -> current.pages(check.covered()).getFirst().rows().size() != check.rows().size())) {
       return false;
     }
+    var gaps = new ArrayList<TxnBuffer.GapCheck>();
+    for (TxnBuffer.GapCheck check : attempt.buffer().gapChecks()) {
+      if (hasChanged(check, current)) {
+        return false;
+      }
+      for (Reading.Page page : current.pages(check.page().covered())) {
+        gaps.add(new TxnBuffer.GapCheck(StatementReads.withoutValues(page), check.searches()));
+      }
+    }
+    attempt.buffer().gapChecks().clear();
+    attempt.buffer().gapChecks().addAll(gaps);
     checks.replaceAll((key, check) -> current.pages(check.covered()).getFirst());
     attempt.forgetReads(0);
     try {

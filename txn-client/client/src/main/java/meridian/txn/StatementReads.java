@@ -29,6 +29,7 @@ public final class StatementReads {
   /// The number of lock marks when the statement began.
   private final int marksBefore;
 
+  private final int gapChecksBefore;
   private final FreshReads fresh;
   private boolean isStrict;
 
@@ -53,6 +54,7 @@ public final class StatementReads {
     this.run = run;
     this.start = attempt.buffer().coverage().size();
     this.marksBefore = attempt.marks().size();
+    this.gapChecksBefore = attempt.buffer().gapChecks().size();
     this.fresh = new FreshReads(attempt, run);
     run.turns().busy().clear();
   }
@@ -268,7 +270,26 @@ public final class StatementReads {
     }
   }
 
-  private static Reading.Page withoutValues(Reading.Page page) {
+  /// Makes the commit validate gaps, even after [#forget]; see [TxnBuffer.GapCheck].
+  ///
+  /// @param gaps each with the searches that it conceals
+  public void checkGaps(Map<KeyRange, List<KeyRange>> gaps) {
+    TxnBuffer buffer = attempt.buffer();
+    gaps.forEach(
+        (gap, searches) -> {
+          for (Reading.Page page : buffer.coverage().pages(gap)) {
+            buffer.gapChecks().add(new TxnBuffer.GapCheck(withoutValues(page), searches));
+          }
+        });
+  }
+
+  /// Drops the gap checks of this statement and all later ones.
+  public void dropGapChecks() {
+    List<TxnBuffer.GapCheck> checks = attempt.buffer().gapChecks();
+    checks.subList(Math.min(gapChecksBefore, checks.size()), checks.size()).clear();
+  }
+
+  static Reading.Page withoutValues(Reading.Page page) {
     return new Reading.Page(
         page.shard(),
         page.generation(),

@@ -44,6 +44,12 @@ public final class TxnBuffer {
   /// but they answer no later read, and [CommitRetry] accepts a changed value.
   private final NavigableMap<Key, Reading.Page> existenceChecks = new TreeMap<>();
 
+  /// A read that only conceals the bounds of some searches (rule C30). It is validated like all
+  /// others, but it answers no later read, and [CommitRetry] accepts changes outside the searches.
+  record GapCheck(Reading.Page page, List<KeyRange> searches) {}
+
+  private final List<GapCheck> gapChecks = new ArrayList<>();
+
   /// The latest write of each key.
   private final NavigableMap<Key, Write> writes = new TreeMap<>();
 
@@ -273,7 +279,8 @@ public final class TxnBuffer {
   /// Returns the read set for a commit, in key order.
   public List<ClientMessage.ShardRead> reads() {
     List<ClientMessage.ShardRead> reads = coverage.reads();
-    if (!existenceChecks.isEmpty()) {
+    if (!existenceChecks.isEmpty() || !gapChecks.isEmpty()) {
+      gapChecks.forEach(check -> reads.add(readOf(check.page())));
       existenceChecks.forEach(
           (key, check) -> {
             // A later read that agrees makes the check redundant.
@@ -281,11 +288,7 @@ public final class TxnBuffer {
                 .at(key)
                 .filter(later -> later.rows().containsKey(key) != check.rows().isEmpty())
                 .isEmpty()) {
-              reads.add(
-                  new ClientMessage.ShardRead(
-                      check.shard(),
-                      check.generation(),
-                      new Observed(check.covered(), check.slot())));
+              reads.add(readOf(check));
             }
           });
       reads.sort(Comparator.comparing(read -> read.observed().range().start()));
@@ -293,12 +296,21 @@ public final class TxnBuffer {
     return reads;
   }
 
+  private static ClientMessage.ShardRead readOf(Reading.Page page) {
+    return new ClientMessage.ShardRead(
+        page.shard(), page.generation(), new Observed(page.covered(), page.slot()));
+  }
+
+  List<GapCheck> gapChecks() {
+    return gapChecks;
+  }
+
   NavigableMap<Key, Reading.Page> existenceChecks() {
     return existenceChecks;
   }
 
   boolean hasReads() {
-    return coverage.size() > 0 || !existenceChecks.isEmpty();
+    return coverage.size() > 0 || !existenceChecks.isEmpty() || !gapChecks.isEmpty();
   }
 
   /// Whether the commit validates or writes a key, so that the key's shard takes part in it.
@@ -497,6 +509,7 @@ public final class TxnBuffer {
   private long keysTouched() {
     return (long) coverage.size()
         + existenceChecks.size()
+        + gapChecks.size()
         + writes.size()
         + deleted.ranges().size();
   }

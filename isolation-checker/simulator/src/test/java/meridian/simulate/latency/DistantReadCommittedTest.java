@@ -126,6 +126,62 @@ class DistantReadCommittedTest {
   }
 
   @Test
+  void aPlainInsertWaitsForAnUncommittedDuplicateAcrossAFailover() throws SQLException {
+    regions.run("taiwan", "begin", "insert into account values (3, 1)");
+    pause(5);
+    regions.cutOff("oregon");
+    regions.start("belgium", "insert into account values (3, 2)");
+    pause(30);
+    assertTrue(regions.isRunning("belgium"));
+    regions.run("taiwan", "commit");
+    assertEquals(
+        "23505", assertThrows(SQLException.class, () -> regions.await("belgium")).getSQLState());
+  }
+
+  /// Deletes parent 1, whose check of the children in another tablespace reads a gap (rule C30).
+  private void deleteParent(String action) throws SQLException {
+    regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
+    regions.run(
+        "belgium",
+        "create table parent(id int primary key) tablespace eu",
+        "create table child(id int primary key, p int references parent on delete %s) tablespace asia"
+            .formatted(action),
+        "insert into parent values (1), (2)",
+        action.equals("cascade") ? "insert into child values (0, 1)" : "select 1");
+    regions.run("belgium", "begin", "delete from parent where id = 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restrict", "cascade"})
+  void aChildOfAnotherParentInTheGapCausesNoConflict(String action) throws SQLException {
+    deleteParent(action);
+    regions.run("taiwan", "insert into child values (1, 2)");
+    assertEquals(List.of("1"), regions.run("belgium", "select id from child where p > 0").rows());
+    regions.run("belgium", "commit");
+    assertEquals(List.of("2"), regions.run("oregon", "select id from parent").rows());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"restrict", "cascade"})
+  void aChildOfTheDeletedParentInTheGapFailsTheCommit(String action) throws SQLException {
+    deleteParent(action);
+    regions.run("taiwan", "insert into child values (1, 1)");
+    assertEquals(
+        "40001",
+        assertThrows(SQLException.class, () -> regions.run("belgium", "commit")).getSQLState());
+  }
+
+  @Test
+  void aRollbackToASavepointDropsTheCheckOfAGap() throws SQLException {
+    deleteParent("restrict");
+    regions.run(
+        "belgium", "savepoint s", "delete from parent where id = 2", "rollback to savepoint s");
+    regions.run("taiwan", "insert into child values (1, 2)");
+    regions.run("belgium", "commit");
+    assertEquals(List.of("2"), regions.run("oregon", "select id from parent").rows());
+  }
+
+  @Test
   void anUpsertWhoseConditionFailsWaits() throws SQLException {
     assertWaitsForHolder(
         "insert into account values (1, 5) on conflict (id) do update set n = 5 where account.n > 0",

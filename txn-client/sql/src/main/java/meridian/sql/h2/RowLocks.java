@@ -301,6 +301,7 @@ public final class RowLocks implements AutoCloseable {
     }
     List<KeyRange> validated = keptRanges();
     footprint.checkedKeys.forEach(key -> validated.add(KeyRange.point(key)));
+    footprint.checkedGaps.values().forEach(validated::addAll);
     var shown = new TreeSet<Key>();
     if (!policy.isRepeatable()) {
       shown.addAll(needed);
@@ -407,6 +408,9 @@ public final class RowLocks implements AutoCloseable {
   }
 
   private void skipValidation(Predicate<Long> tables) {
+    if (!footprint.checkedGaps.isEmpty()) {
+      scope.run(reads -> reads.checkGaps(footprint.checkedGaps));
+    }
     scope.skipValidation(range -> isOfRows(range, tables), keptRanges(), footprint.checkedKeys);
   }
 
@@ -429,6 +433,7 @@ public final class RowLocks implements AutoCloseable {
     return () -> {
       later.run(StatementReads::releaseKeysRead);
       later.run(StatementReads::dropMarks);
+      later.run(StatementReads::dropGapChecks);
       later.skipValidation(range -> isOfRows(range, table -> true), List.of(), List.of());
     };
   }

@@ -1,6 +1,7 @@
 package meridian.sql.h2;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ final class RunFootprint {
 
   /// The ranges that constraint checks and index maintenance rely on.
   final List<KeyRange> checkedRanges = new ArrayList<>();
+
+  /// The checks that have left those two for [SearchBounds], by the gap that conceals them.
+  final Map<KeyRange, List<KeyRange>> checkedGaps = new LinkedHashMap<>();
 
   final List<RowSelection> selections = new ArrayList<>();
 

@@ -78,14 +78,15 @@ public final class SearchBounds {
     }
     List<KeyRange> points = footprint.checkedKeys.stream().map(KeyRange::point).toList();
     findGaps(points);
-    for (KeyRange point : points) {
-      if (!gap(point).equals(point)) {
-        footprint.checkedKeys.remove(point.start());
-        footprint.checkedRanges.add(point);
-      }
-    }
     findGaps(footprint.checkedRanges);
-    footprint.checkedRanges.replaceAll(this::gap);
+    footprint.checkedKeys.removeIf(key -> movesToGap(KeyRange.point(key), footprint));
+    footprint.checkedRanges.removeIf(range -> movesToGap(range, footprint));
+  }
+
+  private boolean movesToGap(KeyRange check, RunFootprint footprint) {
+    KeyRange gap = gap(check);
+    return !gap.equals(check)
+        && footprint.checkedGaps.computeIfAbsent(gap, any -> new ArrayList<>()).add(check);
   }
 
   private KeyRange gap(KeyRange range) {
