@@ -9,6 +9,7 @@ import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.coordination.IdleSequenceDraws;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.LastSequenceValues;
 import meridian.sql.h2.lock.LockPolicy;
 import meridian.sql.syntax.Statement;
 
@@ -32,15 +33,21 @@ final class LockFreeAttempt {
   /// Whether the attempt would probably save a round trip. Safety does not depend on the answer.
   static boolean suits(ClassifiedStatement plan, Engine engine, boolean isReadCommitted)
       throws SQLException {
-    if (plan.mayLockRows() || plan.explains()) {
+    if (plan.mayLockRows()) {
       return false;
     }
-    if (plan.kind() == ClassifiedStatement.Kind.QUERY) {
+    // EXPLAIN ANALYZE must report the round trips that the statement takes by itself.
+    Statement written = plan.text().parsed().statement();
+    Statement statement =
+        written instanceof Statement.Explain explain ? explain.statement() : written;
+    if (!(statement instanceof Statement.Change change)) {
       // A repetition would call its functions again, and leave gaps in its sequences.
-      return isReadCommitted && !plan.isOneRequest() && !plan.readsCatalog();
+      return plan.kind() == ClassifiedStatement.Kind.QUERY
+          && isReadCommitted
+          && !plan.isOneRequest()
+          && !plan.readsCatalog();
     }
     return (isReadCommitted || engine.sequences().isShared())
-        && plan.text().parsed().statement() instanceof Statement.Change change
         && change.action() instanceof Statement.Insert
         && plan.translation().write().flatMap(write -> write.conflict()).isEmpty()
         && plan.text().tokens().stream().noneMatch(token -> token.is("SELECT"))
@@ -66,7 +73,9 @@ final class LockFreeAttempt {
   /// Returns empty if the statement must run as usual.
   <T> Optional<T> run(Database kv, Execution<T> execution) throws SQLException {
     try {
-      return Optional.of(execution.in(kv.with(kv.options().withAttemptsMax(1))));
+      T result = execution.in(kv.with(kv.options().withAttemptsMax(1)));
+      draws = Optional.empty();
+      return Optional.of(result);
     } catch (LockPolicy.LocksNeeded needed) {
       return Optional.empty();
     } catch (SQLException failed) {
@@ -79,12 +88,15 @@ final class LockFreeAttempt {
         return Optional.empty();
       }
       throw failed;
+    } finally {
+      // Without the commit, another session may get the same values.
+      draws.ifPresent(lost -> LastSequenceValues.forget(engine, lost.sequences()));
     }
   }
 
   /// A failed statement must use up its sequence values, or a duplicate key would recur for ever.
   private boolean isOfUnreservedValues(SQLException failed) {
-    return draws.filter(IdleSequenceDraws::isUsed).isPresent()
+    return draws.filter(some -> !some.sequences().isEmpty()).isPresent()
         && SqlErrorTranslator.mayDependOnRows(failed);
   }
 }

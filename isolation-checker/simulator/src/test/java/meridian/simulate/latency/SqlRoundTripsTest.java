@@ -270,6 +270,25 @@ class SqlRoundTripsTest {
   }
 
   @Test
+  void currvalShowsNoValueThatAnIdleInsertHasFailedToReserve() throws SQLException {
+    String insert = "insert into invoices default values returning id";
+    regions.run(
+        "oregon",
+        "create sequence numbers",
+        "create table invoices(id int default nextval('numbers'))");
+    regions.run("taiwan", insert);
+    regions.run("oregon", insert);
+    regions.pause(IDLE_MICROS);
+    regions.cutOff("taiwan");
+    assertThrows(SQLException.class, () -> regions.run("taiwan", insert));
+    regions.reconnect();
+    regions.pause(25 * SqlRegions.ROUND_TRIP_MICROS);
+    for (String call : List.of("currval('numbers')", "lastval()")) {
+      assertThrows(SQLException.class, () -> regions.run("taiwan", "select " + call), call);
+    }
+  }
+
+  @Test
   void explainAnalyzeNamesTheCauses() throws SQLException {
     regions.run(
         "taiwan", "select * from users where id = 400", "select * from orders where id = 1");
@@ -285,6 +304,19 @@ class SqlRoundTripsTest {
     assertEquals(
         "-- wide-area round trips: 1 (read of users)",
         explained("select * from users where id = 399"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"off", "on"})
+  void explainAnalyzeCountsWhatTheStatementTakesAlone(String level) throws SQLException {
+    for (Operation operation : OPERATIONS) {
+      if (operation.statements().length == 1) {
+        long alone = trips("taiwan", level.equals("on"), operation);
+        regions.pause(3 * SqlRegions.ROUND_TRIP_MICROS);
+        String count = explained(operation.statements()[0].replace("#", "" + ++used));
+        assertTrue(count.contains("trips: " + alone + " "), operation.name() + count);
+      }
+    }
   }
 
   private String explained(String statement) throws SQLException {

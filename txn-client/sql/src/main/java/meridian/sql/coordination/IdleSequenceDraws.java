@@ -2,7 +2,9 @@ package meridian.sql.coordination;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.client.Transaction;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -17,7 +19,7 @@ public final class IdleSequenceDraws {
   /// The counters that the transaction advances, by sequence.
   private final Map<Long, Long> counters = new TreeMap<>();
 
-  private boolean isUsed;
+  private final Set<Long> sequences = new TreeSet<>();
 
   public IdleSequenceDraws(Transaction tx) {
     this.tx = tx;
@@ -29,7 +31,7 @@ public final class IdleSequenceDraws {
       if (!shared.isIdle(sequence)) {
         return Optional.empty();
       }
-      isUsed = true;
+      sequences.add(sequence);
       Optional<Entry> stored = tx.getEntry(SqlKeyLayout.counter(sequence));
       Optional<SharedSequences.Taken> ofBlock = shared.takeIdle(sequence, count, stored);
       if (ofBlock.isPresent()) {
@@ -42,8 +44,9 @@ public final class IdleSequenceDraws {
         new SharedSequences.Taken(end, unused -> counters.replace(sequence, end, end - unused)));
   }
 
-  public boolean isUsed() {
-    return isUsed;
+  /// The sequences whose values depend on the commit.
+  public Set<Long> sequences() {
+    return sequences;
   }
 
   /// Call it after the statement's last run, since undoing a run would discard the writes.

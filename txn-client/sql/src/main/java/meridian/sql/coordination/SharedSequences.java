@@ -76,7 +76,8 @@ public final class SharedSequences {
     synchronized void discardIfIdle() {
       if (!isTrusted()) {
         size = Math.max(1, size / 2);
-        used = end;
+        used = 0; // so that no statement can return values to it
+        end = 0;
         trust();
       }
     }

@@ -11,6 +11,7 @@ import org.h2.engine.SessionLocal;
 import org.h2.schema.Sequence;
 import org.h2.value.Value;
 import org.h2.value.ValueBigint;
+import org.h2.value.ValueNull;
 import org.jspecify.annotations.Nullable;
 
 /// Saves and restores the results of `lastval` and `currval`. A statement may run several times,
@@ -65,6 +66,16 @@ public final class LastSequenceValues {
     values.saved.put(sequence, ValueBigint.get(value));
     if (values.lastUsed.equals(Optional.of(sequence))) {
       values.last = ValueBigint.get(value);
+    }
+    values.restore();
+  }
+
+  /// Makes `currval` and `lastval` undefined for some sequences.
+  public static void forget(Engine engine, Set<Long> sequences) {
+    var values = new LastSequenceValues(engine);
+    values.saved.keySet().removeAll(sequences);
+    if (values.lastUsed.filter(sequences::contains).isPresent()) {
+      values.last = ValueNull.INSTANCE;
     }
     values.restore();
   }
