@@ -34,6 +34,7 @@ import meridian.model.Hlc;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.node.ClockRule;
 import meridian.node.Effects;
@@ -341,6 +342,7 @@ public final class ReadHandler {
     ask.position = largeReplies.nextPosition();
     InFlightRead.ShardReadRequest q = ask.question;
     callWitnesses(id, ask, now, out);
+    promptLeader(ask, now, out);
     if (ask.fetch.request.mode() != Reading.Mode.NEAREST) {
       load.asked(q.shard().id());
     }
@@ -432,7 +434,7 @@ public final class ReadHandler {
           // Alternate with the leader: if the nearest replica cannot serve the snapshot yet, the
           // leader can close its timestamp on demand.
           case NEAREST ->
-              ask.isSnapshot() && (ask.tries % 2 == 1 || (ask.tries == 0 && isOpen(ask, now)))
+              ask.isSnapshot() && ask.tries % 2 == 1
                   ? router.leader(ask.question.shard().id())
                   : nextNearest(ask, now);
           // Every second try goes to another replica, to discover the current leader.
@@ -443,13 +445,36 @@ public final class ReadHandler {
     return target;
   }
 
-  /// Whether a snapshot is so recent that a replica far from the leader would wait for several
-  /// round trips until it is closed. With a clock bound, closed timestamps lead the clock.
-  private boolean isOpen(PendingShardRead ask, Now now) {
-    return !rule.bound().isKnown()
-        && !isFederated
-        && router.isFar(router.leader(ask.question.shard().id()))
-        && ask.fetch.request.at().plusMillis(OPEN_MILLIS).isAfter(hlc.peek(now.wallMicros()));
+  /// Makes a distant leader close a snapshot of the present, by a small read whose reply is
+  /// ignored. The asked follower learns of that in one round trip (rule P6); the leader's reply
+  /// takes two. With a clock bound, closed timestamps lead the clock anyway.
+  private void promptLeader(PendingShardRead ask, Now now, Effects out) {
+    ShardMap.Shard shard = ask.question.shard();
+    Timestamp at = ask.fetch.request.at();
+    if (ask.tries != 1
+        || !ask.isSnapshot()
+        || !at.plusMillis(OPEN_MILLIS).isAfter(hlc.peek(now.wallMicros()))
+        || rule.bound().isKnown()
+        || isFederated) {
+      return;
+    }
+    NodeId leader = router.leader(shard.id());
+    if (router.isFar(leader) && !leader.equals(ask.to)) {
+      out.send(
+          leader,
+          new ParticipantMessage.ReadRequest(
+              shard.id(),
+              shard.generation(),
+              nextId(now),
+              ask.question.ranges().stream()
+                  .limit(1)
+                  .map(one -> new Reading.Range(one.keys(), 1, false))
+                  .toList(),
+              Reading.Mode.NEAREST,
+              at,
+              false,
+              Optional.empty()));
+    }
   }
 
   /// Returns the nearest untried replica. Starts a new round once all have been tried.
