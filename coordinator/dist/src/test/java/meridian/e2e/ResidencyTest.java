@@ -20,9 +20,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.admin.Routes;
+import meridian.admin.SqlRequest;
+import meridian.admin.TableInfo;
+import meridian.admin.client.AdminClient;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.ChangesCommand;
 import meridian.backup.cli.RestoreCommand;
@@ -34,8 +39,10 @@ import meridian.dev.DevCluster;
 import meridian.directory.Policy;
 import meridian.harness.cluster.LocalCluster;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.server.host.HostedNode;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,17 +106,22 @@ class ResidencyTest {
     return regions;
   }
 
-  private static void split(LocalCluster cluster, int id) {
+  /// Splits a table's rows in the first tablespace that was created.
+  private static void split(LocalCluster cluster, String table, UnaryOperator<TupleWriter> key) {
     try (Database db = Meridian.connect(cluster.endpoints())) {
       Key rows =
-          db.read(ReadOptions.STRICT, Catalog::read)
-              .table("t")
+          db
+              .read(ReadOptions.STRICT, Catalog::read)
+              .table(table)
               .orElseThrow()
               .keys()
               .rows()
-              .getFirst()
-              .start();
-      Key at = Key.wrap(new TupleWriter().raw(rows.unsafeBytes()).integer(id).toBytes());
+              .stream()
+              .map(KeyRange::start)
+              .filter(start -> SqlKeyLayout.tablespaceOf(start) == 1)
+              .findFirst()
+              .orElseThrow();
+      Key at = Key.wrap(key.apply(new TupleWriter().raw(rows.unsafeBytes())).toBytes());
       var shard = cluster.control().nodes().getFirst().map().map().shardMap().owner(at).id();
       run(
           0,
@@ -138,7 +150,7 @@ class ResidencyTest {
           "truncate t",
           insert(1_100),
           "analyze t");
-      split(cluster, 500);
+      split(cluster, "t", key -> key.integer(500));
       sql(c, "update t set n = email where id between 490 and 510");
       run(0, new BackupCommand(), "-c", cluster.endpoints(), "--to", backup);
       run(
@@ -268,9 +280,32 @@ class ResidencyTest {
           "check table p",
           "truncate p",
           many);
+      split(cluster, "p", key -> key.text("eu").text("m"));
+      sql(c, "update p set n = 0 where n < 9");
       assertEquals(
           List.of("1100"), sql(c, "select count(*) from p where email = '" + MARKER + "'"));
       assertEquals(Set.of("belgium"), regionsWithMarker(cluster));
+    }
+  }
+
+  @Test
+  void theConsoleAndThePoliciesShowThePlacement() throws Exception {
+    try (LocalCluster cluster = LocalCluster.start(folder, 3);
+        Connection c = connect(cluster, "");
+        AdminClient admin = AdminClient.of(cluster.endpoints(), "")) {
+      sql(
+          c,
+          EU,
+          "create table a(id int) tablespace eu",
+          "create table b(id int) with (replicated)",
+          "create table c(home text primary key) with (tablespace_column = 'home')");
+      assertEquals(
+          List.of("eu", "replicated in pg_default, eu", "by column home"),
+          admin.send(Routes.SQL_TABLES, new SqlRequest.Tables(false)).stream()
+              .map(TableInfo::placement)
+              .toList());
+      String policies = run(0, new AdminCommand(), "policy", "--at", cluster.endpoints());
+      assertTrue(policies.matches("(?s).*belgium +1 +none .*"), policies);
     }
   }
 

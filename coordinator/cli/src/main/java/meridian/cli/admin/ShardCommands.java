@@ -270,7 +270,7 @@ final class ShardCommands {
                 MapJson.key(policy.prefix()).toString(),
                 policy.regions().isEmpty() ? "any" : String.join(" ", policy.regions()),
                 String.valueOf(policy.replicas()),
-                policy.survivesRegion() ? REGION : NODE,
+                policy.survivesRegion() ? REGION : policy.replicas() > 1 ? NODE : "none",
                 isMet ? "yes" : "not yet",
                 policy.commit().orElse(Policy.LEADER),
                 policy.leaderRegion().orElse("any")));
