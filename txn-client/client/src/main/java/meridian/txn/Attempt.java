@@ -696,7 +696,9 @@ public final class Attempt {
           // then be reported as an invalid request (rule C16).
           boolean isFuture =
               refused.clock().isAfter(Timestamp.ZERO)
-                  && at.isAfter(refused.clock().plusMillis(Limits.AHEAD_MILLIS_MAX));
+                  && redirection
+                      .orElse(at)
+                      .isAfter(refused.clock().plusMillis(Limits.AHEAD_MILLIS_MAX));
           if (run.canReadLater() && isFuture) {
             doom(AbortReason.of(AbortReason.Kind.CLOCK_SKEW, refused.message()));
           } else if (refused.reason() == ErrorReason.LIMIT_EXCEEDED) {

@@ -165,6 +165,32 @@ class SessionTest extends SessionFixture {
     assertEquals(2, result().attempts());
   }
 
+  @Test
+  void repeatsAStatementWhoseSnapshotIsInTheCoordinatorsFuture() {
+    world.coordinator(0).inner().withClockAhead(15_000);
+    transact(write(A));
+    world.run(SECOND);
+    world.coordinator(0).inner().withClockAhead(0);
+    transact(
+        attempt -> {
+          attempt.beginStatement().readNewSnapshot();
+          readAll(KeyRange.ALL).accept(attempt);
+        });
+    world.coordinator(0).mute(true);
+    world.run(1_000);
+    var read = assertInstanceOf(ClientMessage.Read.class, client.sent().getLast().request());
+    Timestamp clock = Timestamp.ofMicros(world.nowMicros());
+    world.coordinator(0).mute(false);
+    session.onReply(
+        0,
+        new ClientMessage.Refused(
+            read.id(), ClientMessage.Code.INVALID_ARGUMENT, "in the future", 0, clock));
+    world.run(10 * SECOND);
+
+    assertInstanceOf(TxnEnd.Committed.class, result().end());
+    assertEquals(2, result().attempts());
+  }
+
   private void assertReadsTwoSecondsAgo() {
     long beganMillis = world.nowMicros() / 1_000;
     transact(
