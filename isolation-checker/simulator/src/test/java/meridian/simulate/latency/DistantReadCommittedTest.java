@@ -161,9 +161,17 @@ class DistantReadCommittedTest {
     assertEquals(List.of("2"), regions.run("oregon", "select id from parent").rows());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"restrict", "cascade"})
-  void aChildOfTheDeletedParentInTheGapFailsTheCommit(String action) throws SQLException {
+  @Test
+  void aChildOfTheDeletedParentInTheGapFailsTheCommit() throws SQLException {
+    assertNewChildFailsTheCommit("restrict");
+  }
+
+  @Test
+  void aChildThatACascadeHasMissedInTheGapFailsTheCommit() throws SQLException {
+    assertNewChildFailsTheCommit("cascade");
+  }
+
+  private void assertNewChildFailsTheCommit(String action) throws SQLException {
     deleteParent(action);
     regions.run("taiwan", "insert into child values (1, 1)");
     assertEquals(
