@@ -389,6 +389,7 @@ do $$ begin execute null; exception when null_value_not_allowed then raise notic
 create function overloaded(a bigint) returns int language sql as 'select 1'
 create function overloaded(a text) returns int language sql as 'select 2'
 select count(*) from pg_proc where proname = 'overloaded' and pg_function_is_visible(oid) -- gateway
+select count(*) > 2 from pg_proc where pg_function_is_visible(oid) -- gateway
 
 -- The largest LIMIT stands for none
 select counting() > 0 from generate_series(1, 3) limit 9223372036854775807 offset 1 -- gateway

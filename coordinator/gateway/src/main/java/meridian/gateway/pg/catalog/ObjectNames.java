@@ -135,7 +135,7 @@ record ObjectNames(CatalogContents contents, SessionFacts session, SqlSession sq
     Predicate<Row> mayHide =
         other ->
             category != Category.FUNCTION
-                || other.text("proargtypes").equals(object.text("proargtypes"));
+                || other.get("proargtypes").equals(object.get("proargtypes"));
     return find(category, List.of(object.text(category.name)), mayHide)
         .filter(found -> found.oid() == object.oid())
         .isPresent();
