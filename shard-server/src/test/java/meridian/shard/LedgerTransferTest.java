@@ -9,7 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.entry.Ballot;
+import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.ledger.LedgerMessage;
 import meridian.model.Key;
@@ -27,6 +29,8 @@ import org.junit.jupiter.api.Test;
 /// A replica derives the blocks of its own log before a state transfer discards it (rule T11).
 @Tag("slow")
 class LedgerTransferTest {
+  private static final NodeId D = new NodeId(4);
+
   private final TransferFixture fixture = new TransferFixture();
 
   @Test
@@ -104,19 +108,18 @@ class LedgerTransferTest {
   /// prefers D's log, so C must not have applied the entry (rule N13).
   @Test
   void anOfferLeavesTwoSurvivorsOfFiveWithOneHistory() {
-    NodeId d = new NodeId(4);
     NodeId e = new NodeId(5);
-    var shard = new ShardMap.Shard(SHARD, KeyRange.ALL, 0, List.of(A, B, C, d, e));
+    var shard = new ShardMap.Shard(SHARD, KeyRange.ALL, 0, List.of(A, B, C, D, e));
     var five =
         new TransferFixture(
             TransferFixture.FORGETFUL,
             new ShardLayout(new ShardMap(1, List.of(shard)), List.of(A)));
-    List.of(d, e).forEach(node -> five.machines.put(node, five.new Machine(node, five.now())));
+    List.of(D, e).forEach(node -> five.machines.put(node, five.new Machine(node, five.now())));
     five.machines.values().forEach(machine -> machine.host.features = _ -> true);
-    five.run(3_000_000, A, B, C, d, e);
+    five.run(3_000_000, A, B, C, D, e);
     five.write(A, "late", 1, A, C);
     five.lost = letter -> letter.message() instanceof PaxosMessage.Accept;
-    elect(five, d, B, e);
+    elect(five, D, B, e);
     five.lost = letter -> letter.message() instanceof StateMessage.SnapshotChunk;
     five.restart(A);
     elect(five, A, B, e);
@@ -126,16 +129,108 @@ class LedgerTransferTest {
     five.run(3_000_000, A, B, C, e);
     assertFalse(five.fetches().isEmpty());
 
-    var rebuilt = new Configuration(Configuration.REBUILD_STEP, List.of(d, C), List.of());
-    var members = new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, rebuilt, PaxosMessage.Wish.KNOW);
-    List.of(C, d).forEach(node -> five.step(node, new Input.Deliver(d, Timestamp.ZERO, members)));
-    five.run(5_000_000, C, d);
+    assertOneHistoryAfterRebuild(five, D, C);
+  }
 
-    assertTrue(five.leads(C) || five.leads(d));
-    Key late = Key.utf8("late");
-    assertEquals(
-        five.machines.get(d).replica().shardState().latest(late),
-        five.machines.get(C).replica().shardState().latest(late));
+  /// D holds the entry only as a future member, so no majority has it until a third ballot. B has
+  /// the log of the second, which a rebuild prefers (rule N13).
+  @Test
+  void anOfferLeavesAJoiningSurvivorWithOneHistory() {
+    TransferFixture group = changingTo(A, B, C, D);
+    group.lost = letter -> !letter.to().equals(D) && carriesConfiguration(letter);
+    for (int tick = 0; tick < 100 && !hasLoggedConfiguration(group, D); tick++) {
+      group.run(50_000, A, B, C, D);
+    }
+    assertTrue(hasLoggedConfiguration(group, D));
+    group.write(A, "late", 1, A, D);
+    group.lost = letter -> letter.message() instanceof PaxosMessage.Accept;
+    elect(group, B, C, C);
+    group.lost = letter -> letter.message() instanceof StateMessage.SnapshotChunk;
+    group.restart(A);
+    elect(group, A, C, C);
+    group.run(30_000_000, A, C); // A stops archiving its log for the silent replicas.
+    group.delivered.clear();
+    group.run(3_000_000, A, C, D);
+    assertFalse(group.fetches().isEmpty());
+
+    assertOneHistoryAfterRebuild(group, B, D);
+  }
+
+  /// A holds an entry that only the next configuration has chosen. The removed B is outside that
+  /// majority too, and has the log of a ballot in between (rule N13).
+  @Test
+  void anOfferLeavesOneHistoryAcrossAMemberChange() {
+    TransferFixture group = changingTo(A, C, D);
+    group.lost = letter -> letter.to().equals(B) && carriesConfiguration(letter);
+    for (int tick = 0; tick < 100 && configuration(group, A) == 0; tick++) {
+      group.run(50_000, A, B, C, D);
+    }
+    group.write(A, "late", 1, A);
+    group.lost =
+        letter ->
+            letter.message() instanceof PaxosMessage.Accept
+                || letter.message() instanceof PaxosMessage.Members;
+    elect(group, B, C, C);
+    group.restart(A);
+    announce(group, group.machines.get(A).replica().group().configuration());
+    group.lost = letter -> letter.message() instanceof PaxosMessage.Accept;
+    elect(group, C, A, A);
+    group.lost = letter -> letter.message() instanceof StateMessage.SnapshotChunk;
+    group.run(3_000_000, C, D);
+    group.restart(C); // This ends its archive of the log.
+    elect(group, C, D, D);
+    assertTrue(late(group, C).isPresent());
+    group.delivered.clear();
+    group.run(3_000_000, A, C, D);
+    assertFalse(group.fetches().isEmpty());
+
+    assertOneHistoryAfterRebuild(group, B, A);
+  }
+
+  private static TransferFixture changingTo(NodeId... members) {
+    var group = new TransferFixture(TransferFixture.FORGETFUL);
+    group.machines.put(D, group.new Machine(D, group.now()));
+    group.machines.values().forEach(machine -> machine.host.features = _ -> true);
+    group.run(3_000_000, A, B, C);
+    var change = new PaxosMessage.ChangeMembers(SHARD, 0, List.of(members));
+    group.step(A, new Input.Deliver(A, Timestamp.ZERO, change));
+    return group;
+  }
+
+  private static void assertOneHistoryAfterRebuild(
+      TransferFixture group, NodeId best, NodeId other) {
+    announce(
+        group, new Configuration(2 * Configuration.REBUILD_STEP, List.of(best, other), List.of()));
+    group.run(5_000_000, best, other);
+
+    assertTrue(group.leads(best) || group.leads(other));
+    assertEquals(late(group, best), late(group, other));
+  }
+
+  private static void announce(TransferFixture group, Configuration next) {
+    var members = new PaxosMessage.Members(SHARD, KeyRange.ALL, 0, next, PaxosMessage.Wish.KNOW);
+    for (NodeId node : next.members()) {
+      group.step(node, new Input.Deliver(next.members().getFirst(), Timestamp.ZERO, members));
+    }
+  }
+
+  private static Optional<?> late(TransferFixture group, NodeId node) {
+    return group.machines.get(node).replica().shardState().latest(Key.utf8("late"));
+  }
+
+  private static int configuration(TransferFixture group, NodeId node) {
+    return group.machines.get(node).replica().group().configuration().number();
+  }
+
+  private static boolean carriesConfiguration(TransferFixture.Letter letter) {
+    return letter.message() instanceof PaxosMessage.Accept m
+        && m.entries().stream().anyMatch(entry -> entry.command() instanceof Command.Configure);
+  }
+
+  private static boolean hasLoggedConfiguration(TransferFixture group, NodeId node) {
+    return group.machines.get(node).node.replica(SHARD).stream()
+        .flatMap(replica -> replica.unapplied().stream())
+        .anyMatch(entry -> entry.command() instanceof Command.Configure);
   }
 
   private static void elect(TransferFixture group, NodeId candidate, NodeId one, NodeId other) {
