@@ -3,11 +3,9 @@ package meridian.storage.tables;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.model.Loops;
 import meridian.storage.RowSpan;
@@ -36,9 +34,9 @@ record MergePolicy(TableOptions options) {
   /// Returns a combination of runs on the same side of the horizon. An old row in a young run would
   /// stay, and keep its deletion too, for as long as that run keeps absorbing new rows.
   Optional<MergeJob> combinationByAge(List<Run> runs, long horizonSlot) {
-    Map<Boolean, List<Run>> byAge =
-        runs.stream().collect(Collectors.partitioningBy(run -> isBehind(run, horizonSlot)));
-    return combination(byAge.get(false)).or(() -> combination(byAge.get(true)));
+    List<Run> old = runs.stream().filter(run -> isBehind(run, horizonSlot)).toList();
+    List<Run> young = runs.stream().filter(run -> !isBehind(run, horizonSlot)).toList();
+    return combination(young).or(() -> combination(old));
   }
 
   private static boolean isBehind(Run run, long horizonSlot) {
