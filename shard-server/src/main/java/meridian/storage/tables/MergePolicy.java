@@ -31,12 +31,15 @@ record MergePolicy(TableOptions options) {
         .map(chosen -> MergeJob.of(MergeJob.Purpose.COMBINE, chosen, RowSpan.ALL));
   }
 
-  /// Returns a combination of runs on the same side of the horizon. An old row in a young run would
-  /// stay, and keep its deletion too, for as long as that run keeps absorbing new rows.
+  /// Returns a combination that keeps old runs apart while a deletion is ahead of the horizon. An
+  /// old row in a young run would stay, and keep that deletion too, as long as the run absorbs new
+  /// rows.
   Optional<MergeJob> combinationByAge(List<Run> runs, long horizonSlot) {
     List<Run> old = runs.stream().filter(run -> isBehind(run, horizonSlot)).toList();
     List<Run> young = runs.stream().filter(run -> !isBehind(run, horizonSlot)).toList();
-    return combination(young).or(() -> combination(old));
+    return Loops.any(young, run -> run.max(Table::deletions) > 0)
+        ? combination(young).or(() -> combination(old))
+        : combination(runs);
   }
 
   private static boolean isBehind(Run run, long horizonSlot) {

@@ -78,6 +78,15 @@ class MergeQueueTest {
   }
 
   @Test
+  void withoutDeletionsOldAndYoungRunsAreCombined() {
+    add(4 * 4 * LARGE, 1_000, 0, 1);
+    for (long slot : List.of(1L, 2L, HORIZON + 1, HORIZON + 2)) {
+      add(LARGE, 1_000, 0, slot);
+    }
+    assertEquals(4, next(HORIZON).orElseThrow().runs().size());
+  }
+
+  @Test
   void smallMergesDoNotStarveALargeOne() {
     addFourRuns(LARGE);
     MergeJob large = next(0).orElseThrow();
