@@ -20,7 +20,7 @@ public record SqlDatabase(String name, DatabaseId id) {
       return new SqlDatabase(name, Databases.open(cluster, name, false));
     } catch (SQLException unknown) {
       throw new BackupException(
-          ExitCode.USAGE, Databases.unknown(name, ": check --database").getMessage());
+          ExitCode.USAGE, "database \"" + name + "\" does not exist: check --database");
     }
   }
 }
