@@ -13,7 +13,7 @@ public record TriggerSource(
     List<Event> events,
     Optional<String> condition,
     List<String> arguments) {
-  /// The kinds of changes, in the order of their bits in `pg_trigger`. The names are stored.
+  /// The kinds of changes, in the order in which PostgreSQL prints them. The names are stored.
   public enum Event {
     INSERT,
     DELETE,

@@ -111,7 +111,12 @@ record RoutineRows(RowCollector rows, VisibleNames names) {
     var function = (Definition.Routine) names.catalog().get(trigger.function());
     int type = source.isBefore() ? 3 : 1; // the lowest bit means FOR EACH ROW
     for (TriggerSource.Event event : source.events()) {
-      type |= 4 << event.ordinal();
+      type |=
+          switch (event) {
+            case INSERT -> 4;
+            case DELETE -> 8;
+            case UPDATE -> 16;
+          };
     }
     String arguments =
         source.arguments().stream().map(one -> one + '\0').collect(Collectors.joining());
