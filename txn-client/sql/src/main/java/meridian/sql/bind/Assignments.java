@@ -33,13 +33,7 @@ final class Assignments {
   }
 
   private List<Field> columns(List<Expr.Name> names) {
-    return names.stream()
-        .map(
-            name ->
-                target
-                    .column(name.parts())
-                    .orElseThrow(() -> Scope.noColumn(name.parts()).at(name.at())))
-        .toList();
+    return names.stream().map(target::require).toList();
   }
 
   private static List<String> quoted(List<Field> columns) {

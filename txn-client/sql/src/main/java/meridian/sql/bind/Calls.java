@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
@@ -273,46 +274,28 @@ record Calls(Binder binder) {
     }
     Coercion.Unified unified = binder.coercion.unifyAlternatives(arguments);
     boolean isExtreme = name.equals("greatest") || name.equals("least");
-    if (Enums.occurIn(unified.type()) && isExtreme) {
-      return Enums.ofRank(
-          Typed.of(
-              Type.INT4,
-              checked(name) + "(#)",
-              unified.values().stream().map(one -> Enums.rank(one.as(unified.type()))).toList()),
-          unified.type());
+    Type type = unified.type();
+    if (Enums.occurIn(type) && isExtreme) {
+      return Enums.ofRank(extremeKey(name, unified, Enums::rank), type);
     }
-    if (Networks.occurIn(unified.type()) && isExtreme) {
-      Typed key =
-          Typed.of(
-              Type.BYTEA,
-              checked(name) + "(#)",
-              unified.values().stream()
-                  .map(one -> binder.networks.sortKey(one.as(unified.type())))
-                  .toList());
-      return binder.networks.converted(binder.networks.ofSortKey(key), unified.type());
+    if (Networks.occurIn(type) && isExtreme) {
+      Typed key = extremeKey(name, unified, binder.networks::sortKey);
+      return binder.networks.converted(binder.networks.ofSortKey(key), type);
     }
-    if (unified.type().isMixedInterval() && isExtreme) {
+    if (type.isMixedInterval() && isExtreme) {
       return binder.library(
           "interval_" + name, Type.INTERVAL, Sql.of("ARRAY[#]", unified.values()));
     }
-    if (isExtreme && unified.type().equals(Type.of(Kind.BPCHAR)) && binder.isGatewayStatement()) {
-      return binder.library("char_" + name, unified.type(), unified.values());
+    if (isExtreme && type.equals(Type.of(Kind.BPCHAR)) && binder.isGatewayStatement()) {
+      return binder.library("char_" + name, type, unified.values());
     }
-    if (isExtreme && binder.arrayKeys.appliesTo(unified.type())) {
-      List<Typed> keys =
-          unified.values().stream()
-              .map(one -> binder.arrayKeys.of(one.as(unified.type())))
-              .toList();
-      return binder.arrayKeys.array(
-          Typed.of(keys.getFirst().type(), checked(name) + "(#)", keys), unified.type());
+    if (isExtreme && binder.arrayKeys.appliesTo(type)) {
+      return binder.arrayKeys.array(extremeKey(name, unified, binder.arrayKeys::of), type);
     }
-    if (isExtreme
-        && unified.type().kind() == Kind.JSON
-        && binder.overrides(Convention.JSON_COMPARISON)) {
+    if (isExtreme && type.kind() == Kind.JSON && binder.overrides(Convention.JSON_COMPARISON)) {
       throw SqlError.unsupported(name + " of JSON", "use CASE with a comparison");
     }
-    Typed call =
-        Typed.of(unified.type(), template(name, arguments.size()), unified.values().toArray());
+    Typed call = Typed.of(type, template(name, arguments.size()), unified.values().toArray());
     if (call.stored() == Kind.BPCHAR
         && !call.has(Sql.Trait.COLUMN)
         && binder.isGateway()
@@ -326,6 +309,13 @@ record Calls(Binder binder) {
             && arguments.getLast().sql().equals(Typed.NULL.cast(arguments.getFirst().type()).sql())
         ? arguments.getFirst()
         : call;
+  }
+
+  /// Returns the greatest or the least of the sort keys of some values.
+  private static Typed extremeKey(String name, Coercion.Unified unified, UnaryOperator<Typed> key) {
+    List<Typed> keys =
+        unified.values().stream().map(one -> key.apply(one.as(unified.type()))).toList();
+    return Typed.of(keys.getFirst().type(), checked(name) + "(#)", keys);
   }
 
   private Typed nullIf(Typed first, Typed second) {

@@ -50,22 +50,16 @@ record Casts(Binder binder) {
   }
 
   private Type named(TypeName name) {
-    if (binder.isGateway()
-        && MISSING_TYPES.contains(name.name())
-        && binder.environment.names().enumType(name.parts()).isEmpty()) {
+    Optional<StoredNames.EnumLabels> found = binder.environment.names().enumType(name.parts());
+    if (found.isPresent()) {
+      return Type.ofEnum(found.get().name());
+    }
+    if (binder.isGateway() && MISSING_TYPES.contains(name.name())) {
       throw SqlError.unsupported("the type " + name.name(), "use text or jsonb");
     }
-    return binder
-        .environment
-        .names()
-        .enumType(name.parts())
-        .map(found -> Type.ofEnum(found.name()))
-        .orElseGet(
-            () ->
-                binder.hasPostgresConventions()
-                        && name.element().matches("(?i)VARCHAR|CHAR\\w* VARYING")
-                    ? Type.VARCHAR
-                    : ofH2(name.element()));
+    return binder.hasPostgresConventions() && name.element().matches("(?i)VARCHAR|CHAR\\w* VARYING")
+        ? Type.VARCHAR
+        : ofH2(name.element());
   }
 
   private Type ofH2(String name) {
@@ -217,11 +211,8 @@ record Casts(Binder binder) {
           .cast(type, name);
     }
 
-    return (to.isInteger()
-            ? roundedToEven(value)
-                .map(any -> binder.library("float_to_whole", Type.FLOAT8, value))
-                .orElse(value)
-            : value)
+    boolean isRounded = to.isInteger() && roundedToEven(value).isPresent();
+    return (isRounded ? binder.library("float_to_whole", Type.FLOAT8, value) : value)
         .cast(type, name);
   }
 

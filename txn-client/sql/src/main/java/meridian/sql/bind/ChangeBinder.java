@@ -121,10 +121,12 @@ final class ChangeBinder {
     return outer.repeated().add(target);
   }
 
-  private Sql where(Optional<Expr> condition, Scope scope) {
-    return condition
-        .map(one -> Sql.of(" WHERE #", binder.expressions.filter(one, scope)))
-        .orElse(Sql.empty());
+  private Sql condition(Optional<Expr> written, Scope scope) {
+    return written.map(one -> binder.expressions.filter(one, scope)).orElse(Sql.of("TRUE"));
+  }
+
+  private Sql where(Optional<Expr> written, Scope scope) {
+    return written.isEmpty() ? Sql.empty() : Sql.of(" WHERE #", condition(written, scope));
   }
 
   private Sql limit(Optional<Query.Limit> limit) {
@@ -193,10 +195,7 @@ final class ChangeBinder {
   private Joined join(List<From> from, Optional<Expr> where, boolean needsOneTable) {
     FromBinder.Item tables = binder.tables.bind(from, outer.repeated());
     Scope scope = scope().add(tables);
-    Relation rows =
-        tables
-            .relation()
-            .where(where.map(one -> binder.expressions.filter(one, scope)).orElse(Sql.of("TRUE")));
+    Relation rows = tables.relation().where(condition(where, scope));
     Set<Source> sources = rows.sql().sources();
     // Through JDBC, an unqualified name of both sides is the target's.
     boolean isReturned =
@@ -304,8 +303,7 @@ final class ChangeBinder {
     for (Statement.When when : merge.branches()) {
       Scope scope = when.isMatched() ? scope().add(rows) : outer.repeated().add(rows);
       List<Sql> earlier = skipped.computeIfAbsent(when.isMatched(), any -> new ArrayList<>());
-      Sql condition =
-          when.condition().map(one -> binder.expressions.filter(one, scope)).orElse(Sql.of("TRUE"));
+      Sql condition = condition(when.condition(), scope);
       if (when.action().isEmpty()) {
         earlier.add(Sql.of("NOT COALESCE(#, FALSE)", condition));
         continue;
@@ -345,7 +343,7 @@ final class ChangeBinder {
     Source excluded = binder.lowering.source("excluded");
     List<Field> proposed =
         table.columns().stream()
-            .map(column -> new Field(column.name(), excluded.column(column.name(), column.type())))
+            .map(column -> excluded.field(column.name(), column.type()))
             .toList();
     Scope scope = scope();
     scope.ranges.add(new Range(-1, "excluded", proposed, List.of()));
@@ -354,10 +352,7 @@ final class ChangeBinder {
             "UPDATE # SET # WHERE #",
             target.operand(),
             assignments.set(written.assignments(), scope),
-            written
-                .where()
-                .map(one -> binder.expressions.filter(one, scope))
-                .orElse(Sql.of("TRUE")));
+            condition(written.where(), scope));
     binder.readsAfterWriting |= update.has(Sql.Trait.SUBQUERY);
     Sql ofRow =
         Lowering.withArguments(
@@ -372,22 +367,13 @@ final class ChangeBinder {
 
   private static Function<List<String>, H2Text> byKey(
       Sql update, Source target, List<String> columns) {
-    return key ->
-        H2Text.of(
-            Sql.of(
-                "##",
-                update,
-                Sql.clause(
-                    "AND",
-                    " AND ",
-                    key.stream()
-                        .map(
-                            column ->
-                                Sql.of(
-                                    "# IS NOT DISTINCT FROM #",
-                                    target.column(column, Type.OTHER),
-                                    new Sql.Parameter(
-                                        -1 - columns.size() - columns.indexOf(column))))
-                        .toList())));
+    return key -> {
+      var parts = new ArrayList<>(List.of(update));
+      for (String column : key) {
+        var value = new Sql.Parameter(-1 - columns.size() - columns.indexOf(column));
+        parts.add(Sql.of("# IS NOT DISTINCT FROM #", target.column(column, Type.OTHER), value));
+      }
+      return H2Text.of(Sql.join(" AND ", parts));
+    };
   }
 }

@@ -94,16 +94,13 @@ record Comparisons(Binder binder) {
   List<Typed> comparable(List<Typed> given, boolean isEquality) {
     List<Typed> values = binder.coercion.withIntervals(given);
     if (areRows(values)) {
+      List<List<Typed>> rows = values.stream().map(Typed::members).toList();
       List<List<Typed>> columns =
-          IntStream.range(0, values.getFirst().members().size())
-              .mapToObj(
-                  i ->
-                      comparable(
-                          values.stream().map(row -> row.members().get(i)).toList(), isEquality))
+          IntStream.range(0, rows.getFirst().size())
+              .mapToObj(i -> comparable(QueryBinder.at(rows, i), isEquality))
               .toList();
       return IntStream.range(0, values.size())
-          .mapToObj(
-              i -> Typed.row(List.of(), columns.stream().map(column -> column.get(i)).toList()))
+          .mapToObj(i -> Typed.row(List.of(), QueryBinder.at(columns, i)))
           .toList();
     }
     binder.coercion.expectAlike(values);

@@ -42,17 +42,11 @@ record DateCalls(Binder binder, String name, List<Typed> arguments) {
           case "year/1", "month/1", "day/1", "hour/1", "minute/1", "second/1" ->
               binder.calls.ofH2(name, List.of(Intervals.ofDays(last)));
           case "date_trunc/2" -> truncate(timestamp(last));
-          case "date_trunc/3" ->
-              binder.calls.scalar(
-                  "timezone",
-                  List.of(
-                      last,
-                      truncate(
-                          binder.calls.scalar(
-                              "timezone",
-                              List.of(
-                                  last,
-                                  binder.casts.convert(arguments.get(1), Type.TIMESTAMPTZ))))));
+          case "date_trunc/3" -> {
+            Typed instant = binder.casts.convert(arguments.get(1), Type.TIMESTAMPTZ);
+            Typed local = binder.calls.scalar("timezone", List.of(last, instant));
+            yield binder.calls.scalar("timezone", List.of(last, truncate(local)));
+          }
           case "dateadd/3", "timestampadd/3" ->
               binder.typedByH2(
                   "DATEADD(" + writtenField() + ", #, #)",

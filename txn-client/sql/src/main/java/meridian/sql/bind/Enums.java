@@ -26,13 +26,8 @@ record Enums(Binder binder) {
       return call("MERIDIAN_ENUM", type, value.cast(type)).cast(type);
     }
     String label = value.literal().get();
-    if (!binder
-        .environment
-        .names()
-        .enumType(List.of("public", type.enumName().orElseThrow()))
-        .orElseThrow()
-        .labels()
-        .contains(label)) {
+    List<String> name = List.of("public", type.enumName().orElseThrow());
+    if (!binder.environment.names().enumType(name).orElseThrow().labels().contains(label)) {
       throw new SqlError("22P02", "invalid input value for enum " + type + ": \"" + label + '"');
     }
     return Typed.of(type, "#", Token.literal(label));

@@ -146,15 +146,9 @@ record ExpressionBinder(Binder binder) {
 
   private Typed extension(Expr.Extension extension, Scope scope) {
     if (extension.layout().contains("VALUE FOR")) {
-      return SessionCalls.sequenceValue(
-          Typed.of(
-              Type.INT8,
-              extension.layout(),
-              Token.quoted(
-                  binder
-                      .environment
-                      .names()
-                      .relation(((Expr.Name) extension.operands().getFirst()).parts()))));
+      List<String> name = ((Expr.Name) extension.operands().getFirst()).parts();
+      String stored = Token.quoted(binder.environment.names().relation(name));
+      return SessionCalls.sequenceValue(Typed.of(Type.INT8, extension.layout(), stored));
     }
     Typed value = binder.typedByH2(extension.layout(), bind(extension.operands(), scope));
     boolean isVariable = extension.operands().getFirst() instanceof Expr.Verbatim;

@@ -107,19 +107,8 @@ record FromBinder(Binder binder) {
     var inner = new InnerQuery(binder.lowering);
     Typed witness = inner.select(Typed.of(Type.BOOL, "TRUE"));
     Item wrapped = item.map(inner::select, () -> inner.table(item.relation.select(inner.fields())));
-    Range range = wrapped.ranges.getFirst();
     return new Item(
-        wrapped.relation,
-        List.of(
-            new Range(
-                range.at(),
-                range.name(),
-                range.fields(),
-                range.hidden(),
-                range.key(),
-                Optional.of(witness),
-                false)),
-        false);
+        wrapped.relation, List.of(wrapped.ranges.getFirst().witnessedBy(witness)), false);
   }
 
   static Item item(int at, String name, Relation relation, From.Alias alias, List<Field> hidden) {
@@ -141,51 +130,38 @@ record FromBinder(Binder binder) {
 
   private Item named(From.Table table, Scope scope) {
     String name = table.name().getLast();
-    return scope
-        .query(name)
-        .filter(any -> table.name().size() == 1)
-        .filter(
-            any ->
-                !binder.isGateway()
-                    || scope.hasQueryExactly(name)
-                    || !binder.environment.names().hasExactly(table.name()))
-        .map(
-            query ->
-                item(
-                    table.at(),
-                    name,
-                    query.apply(
-                        scope.isUnlocked(table.alias().name().orElse(name))
-                                // PostgreSQL locks no rows of a WITH query.
-                                || !scope.lock.isEmpty()
-                            ? source(table).unlocked()
-                            : source(table)),
-                    table.alias(),
-                    List.of()))
-        .orElseGet(
-            () -> {
-              String alias = table.alias().name().orElse(name);
-              if (scope.isUnlocked(alias)) {
-                return stored(table, lookUp(table), source(table).unlocked());
-              }
-              // With an alias, a table's stored expression survives the renaming of a table that it
-              // reads.
-              var aliased =
-                  new From.Table(
-                      table.at(),
-                      table.name(),
-                      new From.Alias(Optional.of(alias), table.alias().columns(), List.of()));
-              Item item =
-                  stored(binder.isIn(Place.TABLE) ? aliased : table, lookUp(table), source(table));
-              return binder.isGateway()
-                      && (binder.isIn(Place.STATEMENT)
-                          ? binder.hasPostgresConventions()
-                          : !scope.mayBeVolatile)
-                      && binder.environment.names().isVolatileView(table.name())
-                      && binder.overrides(Convention.REPEATED_VIEWS)
-                  ? evaluatedOnce(item)
-                  : item;
-            });
+    String alias = table.alias().name().orElse(name);
+    Optional<Function<Source, Relation>> query = scope.query(name);
+    if (query.isPresent()
+        && table.name().size() == 1
+        && (!binder.isGateway()
+            || scope.hasQueryExactly(name)
+            || !binder.environment.names().hasExactly(table.name()))) {
+      // PostgreSQL locks no rows of a WITH query.
+      Source source =
+          scope.isUnlocked(alias) || !scope.lock.isEmpty()
+              ? source(table).unlocked()
+              : source(table);
+      return item(table.at(), name, query.get().apply(source), table.alias(), List.of());
+    }
+    if (scope.isUnlocked(alias)) {
+      return stored(table, lookUp(table), source(table).unlocked());
+    }
+    // With an alias, a table's stored expression survives the renaming of a table that it reads.
+    var aliased =
+        new From.Table(
+            table.at(),
+            table.name(),
+            new From.Alias(Optional.of(alias), table.alias().columns(), List.of()));
+    Item item = stored(binder.isIn(Place.TABLE) ? aliased : table, lookUp(table), source(table));
+    return binder.isGateway()
+            && (binder.isIn(Place.STATEMENT)
+                ? binder.hasPostgresConventions()
+                : !scope.mayBeVolatile)
+            && binder.environment.names().isVolatileView(table.name())
+            && binder.overrides(Convention.REPEATED_VIEWS)
+        ? evaluatedOnce(item)
+        : item;
   }
 
   private Item evaluatedOnce(Item item) {
@@ -216,8 +192,7 @@ record FromBinder(Binder binder) {
         test ->
             table.columns().stream()
                 .filter(test)
-                .map(
-                    column -> new Field(column.name(), source.column(column.name(), column.type())))
+                .map(column -> source.field(column.name(), column.type()))
                 .toList();
     List<Field> visible =
         renamed(fields.apply(Environment.Column::isVisible), written.alias().columns());
@@ -307,11 +282,9 @@ record FromBinder(Binder binder) {
     Item right =
         bind(join.right(), outer, keepsRight ? lateral.repeated() : lateral.repeated().add(left));
     var on = new ArrayList<Sql>();
-    join.on()
-        .ifPresent(
-            condition ->
-                on.add(
-                    binder.expressions.filter(condition, lateral.repeated().add(left).add(right))));
+    if (join.on().isPresent()) {
+      on.add(binder.expressions.filter(join.on().get(), lateral.repeated().add(left).add(right)));
+    }
     List<String> shared =
         join.isNatural()
             ? Field.names(left.relation.fields()).stream()
@@ -322,13 +295,10 @@ record FromBinder(Binder binder) {
                             || Field.names(right.relation.fields()).contains(name))
                 .toList()
             : join.using();
-    shared.forEach(
-        name ->
-            on.add(
-                binder
-                    .comparisons
-                    .compare("=", column(left, name).value(), column(right, name).value())
-                    .sql()));
+    for (String name : shared) {
+      Typed value = column(left, name).value();
+      on.add(binder.comparisons.compare("=", value, column(right, name).value()).sql());
+    }
     if (on.isEmpty()) {
       on.add(Sql.of("TRUE"));
     }

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.Lowering;
 import meridian.sql.lower.Place;
@@ -121,25 +120,15 @@ final class FunctionTable {
       throw new SqlError(
           "42601", "a column definition list is required, as in AS r(a int, b text)");
     }
-    return IntStream.range(0, alias.types().size())
-        .mapToObj(
-            i -> {
-              TypeName type = alias.types().get(i);
-              Typed member =
-                  binder.operators.infix(
-                      type.name().startsWith("json") ? "->" : "->>",
-                      object,
-                      Typed.string(alias.columns().get(i)));
-              return new Field(
-                  alias.columns().get(i),
-                  binder.casts.written(
-                      member.kind() == Kind.JSON
-                          ? member.wrapped("NULLIF(#, JSON 'null')")
-                          : member,
-                      type,
-                      false));
-            })
-        .toList();
+    var fields = new ArrayList<Field>();
+    for (String column : alias.columns()) {
+      TypeName type = alias.types().get(fields.size());
+      String operator = type.name().startsWith("json") ? "->" : "->>";
+      Typed member = binder.operators.infix(operator, object, Typed.string(column));
+      Typed value = member.kind() == Kind.JSON ? member.wrapped("NULLIF(#, JSON 'null')") : member;
+      fields.add(new Field(column, binder.casts.written(value, type, false)));
+    }
+    return fields;
   }
 
   private Relation ofH2(Expr.Call call) {
@@ -154,9 +143,7 @@ final class FunctionTable {
             : binder.describe("SELECT * FROM " + template, arguments);
     return new Relation(
         Sql.of("##", Sql.of(template, arguments.toArray()), source.declaration()),
-        columns.stream()
-            .map(column -> new Field(column.name(), source.column(column.name(), column.type())))
-            .toList());
+        columns.stream().map(column -> source.field(column.name(), column.type())).toList());
   }
 
   /// Uses H2's own table function for a constant series, which it can search, and in a view, which

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Set;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Signatures;
 
@@ -12,7 +13,7 @@ import meridian.sql.types.Signatures;
 public final class H2Functions {
   /// The functions that PostgreSQL lacks, so that H2's meaning is the only one.
   public static final Set<String> OWN =
-      names(
+      Token.words(
           """
           abort_session any any_value array_contains array_get array_max_cardinality
           array_slice autocommit bit_and_agg bit_nand_agg bit_nor_agg bit_or_agg
@@ -39,7 +40,7 @@ public final class H2Functions {
   /// The functions of both. A test calls each of PostgreSQL's overloads, and requires its result or
   /// a refusal.
   private static final Set<String> SHARED =
-      names(
+      Token.words(
           """
           abs acos array_agg array_to_string asin atan atan2 avg bit_and bit_length bit_or
           bitand bitnot bitor bitxor bool_and bool_or btrim cardinality ceil ceiling char
@@ -59,10 +60,6 @@ public final class H2Functions {
           """);
 
   private H2Functions() {}
-
-  private static Set<String> names(String text) {
-    return Set.of(text.strip().split("\\s+"));
-  }
 
   /// Refuses a function that is not listed. A function with a signature keeps H2's conversions for
   /// arguments that PostgreSQL refuses, and dumps call Meridian's own functions.

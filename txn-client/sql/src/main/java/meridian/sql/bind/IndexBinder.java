@@ -3,7 +3,6 @@ package meridian.sql.bind;
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.sql.lower.BoundKeys;
-import meridian.sql.lower.Field;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
@@ -21,10 +20,7 @@ record IndexBinder(Binder binder, Environment.Table table) {
     Scope scope = Scope.outermost().repeated();
     table.columns().stream()
         .filter(Environment.Column::isVisible)
-        .forEach(
-            column ->
-                scope.columns.add(
-                    new Field(column.name(), new Source("").column(column.name(), column.type()))));
+        .forEach(column -> scope.columns.add(new Source("").field(column.name(), column.type())));
     String name = Identifiers.parts(table.sql(), Profile.JDBC).getLast();
     scope.ranges.add(
         new Range(-1, name.substring(name.indexOf('.') + 1), scope.columns, List.of()));

@@ -100,20 +100,8 @@ record Operators(Binder binder) {
   private Typed concatenation(Typed left, Typed right) {
     List<Typed> both = List.of(left, right);
     if (left.type().isArray() || right.type().isArray()) {
-      // In H2, an untyped operand is an element.
-      List<Typed> typed =
-          both.stream()
-              .map(
-                  one ->
-                      one.isUnknown()
-                              && !one.isNull()
-                              && !one.literal()
-                                  .orElse(binder.isGateway() ? "{" : "")
-                                  .startsWith("{")
-                          ? binder.coercion.implicit(
-                              one, (left.isUnknown() ? right : left).type().element())
-                          : one)
-              .toList();
+
+      List<Typed> typed = List.of(asElement(left, right), asElement(right, left));
       return (binder.prefersLibrary() ? binder.calls.listed("||", typed) : Optional.<Typed>empty())
           .orElseGet(() -> binder.typedByH2("(# || #)", typed));
     }
@@ -131,6 +119,14 @@ record Operators(Binder binder) {
             .toArray();
     return Typed.of(isBinary ? Type.BYTEA : Type.TEXT, "# || #", operands)
         .marked(Sql.Trait.CONCATENATION);
+  }
+
+  /// In H2, an untyped operand beside an array is an element.
+  private Typed asElement(Typed value, Typed array) {
+    boolean isArray = value.literal().orElse(binder.isGateway() ? "{" : "").startsWith("{");
+    return value.isUnknown() && !value.isNull() && !isArray
+        ? binder.coercion.implicit(value, array.type().element())
+        : value;
   }
 
   private Typed overlaps(Typed left, Typed right) {

@@ -2,6 +2,7 @@ package meridian.sql.bind;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
@@ -16,17 +17,9 @@ import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
 /// Binds IN, ANY or ALL of a subquery or an array.
-final class QuantifiedComparison {
-  private final Binder binder;
-  private final Expr.Quantified written;
-  private final Scope scope;
-  private final String operator;
-
-  QuantifiedComparison(Binder binder, Expr.Quantified written, Scope scope) {
-    this.binder = binder;
-    this.written = written;
-    this.scope = scope;
-    this.operator = written.operator();
+record QuantifiedComparison(Binder binder, Expr.Quantified written, Scope scope) {
+  private String operator() {
+    return written.operator();
   }
 
   /// @param isFilter whether NULL has the same effect as false
@@ -36,7 +29,7 @@ final class QuantifiedComparison {
       return ofArray(value, binder.expressions.bind(written.set(), scope));
     }
     // DISTINCT and GROUP BY recognize a repeated comparison only if it has the same tree.
-    var key = List.of(value, operator, written.isAll(), subquery.text(), isFilter);
+    var key = List.of(value, operator(), written.isAll(), subquery.text(), isFilter);
     Typed known = scope.comparisons.get(key);
     if (known != null) {
       return known;
@@ -58,7 +51,7 @@ final class QuantifiedComparison {
       query = binder.lowering.derive(query).selectAll();
     }
     Typed result =
-        Comparisons.OPERATORS.contains(operator)
+        Comparisons.OPERATORS.contains(operator())
             ? ofQuery(value, query, isFilter)
             : rowByRow(value, binder.lowering.derive(query));
     if (!isVolatile && !value.has(Sql.Trait.VOLATILE)) {
@@ -83,11 +76,11 @@ final class QuantifiedComparison {
         value.isUnknown()
             ? binder.coercion.implicit(value, array.type().element())
             : binder.casts.unpadded(value);
-    if (Comparisons.OPERATORS.contains(operator)
+    if (Comparisons.OPERATORS.contains(operator())
         && sought.kind() != Kind.JSON
         && (!array.type().hasAddresses()
-            || (Comparisons.isEquality(operator) && sought.type().equals(array.type().element())))
-        && (sought.kind() != Kind.ENUM || Comparisons.isEquality(operator))
+            || (Comparisons.isEquality(operator()) && sought.type().equals(array.type().element())))
+        && (sought.kind() != Kind.ENUM || Comparisons.isEquality(operator()))
         && !binder
             .comparisons
             .comparedAs(List.of(sought.type(), array.type().element()))
@@ -102,7 +95,7 @@ final class QuantifiedComparison {
       return Comparisons.connect(
           written.isAll() ? "AND" : "OR",
           given.members().stream()
-              .map(one -> binder.operators.infix(operator, sought, one))
+              .map(one -> binder.operators.infix(operator(), sought, one))
               .toList());
     }
     Relation elements =
@@ -120,7 +113,7 @@ final class QuantifiedComparison {
     }
     var test =
         new Field(
-            "test", binder.operators.infix(operator, value, rows.fields().getFirst().value()));
+            "test", binder.operators.infix(operator(), value, rows.fields().getFirst().value()));
     return Typed.of(
         Type.BOOL,
         written.isAll() ? "(NOT (FALSE IN #))" : "(TRUE IN #)",
@@ -138,27 +131,20 @@ final class QuantifiedComparison {
           "the subquery has %d columns, and is compared with %d"
               .formatted(given.fields().size(), fields.size()));
     }
-    boolean isEquality = Comparisons.isEquality(operator);
+    boolean isEquality = Comparisons.isEquality(operator());
     var types = new ArrayList<Type>();
     var sought = new ArrayList<Typed>();
     IntFunction<List<Type>> pair = i -> List.of(fields.get(i).type(), given.fields().get(i).type());
+    BiFunction<Integer, Typed, Typed> key =
+        (i, one) ->
+            binder.comparisons.comparable(
+                binder.paddedStrings.comparable(one, pair.apply(i)), types.get(i), isEquality);
     for (int i = 0; i < fields.size(); i++) {
       binder.coercion.expectAlike(List.of(fields.get(i), given.fields().get(i).value()));
       types.add(binder.comparisons.comparedAs(pair.apply(i)));
-      sought.add(
-          binder.comparisons.comparable(
-              binder.paddedStrings.comparable(fields.get(i), pair.apply(i)),
-              types.get(i),
-              isEquality));
+      sought.add(key.apply(i, fields.get(i)));
     }
-    BoundQuery query =
-        given.map(
-            (i, field) ->
-                field.with(
-                    binder.comparisons.comparable(
-                        binder.paddedStrings.comparable(field.value(), pair.apply(i)),
-                        types.get(i),
-                        isEquality)));
+    BoundQuery query = given.map((i, field) -> field.with(key.apply(i, field.value())));
     if (sought.size() == 1) {
       return compared(
           sought.getFirst(),
@@ -169,7 +155,7 @@ final class QuantifiedComparison {
     if (binder.hasGuards) {
       return compared(row, query.subquery(), false);
     }
-    if (!operator.equals(written.isAll() ? "<>" : "=")) {
+    if (!operator().equals(written.isAll() ? "<>" : "=")) {
       return Typed.of(
           Type.BOOL,
           "COALESCE(#1, CASE WHEN MERIDIAN_IS_COMPARABLE(#2) THEN #1 END)",
@@ -206,12 +192,12 @@ final class QuantifiedComparison {
   /// @param isFiner whether H2 would round the set's values to look them up in an index
   private Typed compared(Typed value, Sql set, boolean isFiner) {
     // For `= ALL`, an index lookup would find no row if the set is empty.
-    boolean hidesIndex = value.isColumn() && operator.equals("=") && (written.isAll() || isFiner);
+    boolean hidesIndex = value.isColumn() && operator().equals("=") && (written.isAll() || isFiner);
     return Typed.of(
         Type.BOOL,
         "(# # # #)",
         hidesIndex ? value.wrapped("COALESCE(#1, #1)") : value,
-        operator,
+        operator(),
         written.isAll() ? "ALL" : "ANY",
         set);
   }

@@ -3,6 +3,7 @@ package meridian.sql.bind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
@@ -124,27 +125,23 @@ record QueryBinder(Binder binder) {
     if (rows.stream().anyMatch(row -> row.size() != width)) {
       throw columnCount().at(values.at());
     }
-    List<Coercion.Unified> columns =
-        IntStream.range(0, width)
-            .mapToObj(i -> binder.coercion.unifyRows(rows.stream().map(row -> row.get(i)).toList()))
-            .toList();
-    List<Field> fields =
-        IntStream.range(0, width)
-            .mapToObj(
-                i ->
-                    new Field(
-                        (binder.isGateway() ? "column" : "C") + (i + 1),
-                        Typed.NULL.as(columns.get(i).type())))
-            .toList();
+    var columns = new ArrayList<List<Typed>>();
+    var fields = new ArrayList<Field>();
+    while (columns.size() < width) {
+      Coercion.Unified column = binder.coercion.unifyRows(at(rows, columns.size()));
+      columns.add(column.values());
+      String name = (binder.isGateway() ? "column" : "C") + columns.size();
+      fields.add(new Field(name, Typed.NULL.as(column.type())));
+    }
     List<Sql> lists =
-        IntStream.range(0, rows.size())
-            .mapToObj(
-                i ->
-                    Sql.of(
-                        "ROW(#)", columns.stream().map(column -> column.values().get(i)).toList()))
-            .toList();
+        IntStream.range(0, rows.size()).mapToObj(i -> Sql.of("ROW(#)", at(columns, i))).toList();
     return binder.lowering.values(
         lists, FromBinder.renamed(fields, names), source, binder.leavesToH2(scope));
+  }
+
+  /// Returns the value at one position of each list.
+  static List<Typed> at(List<List<Typed>> lists, int position) {
+    return lists.stream().map(list -> list.get(position)).toList();
   }
 
   /// Binds `a UNION b UNION c ...` without recursion.
@@ -232,39 +229,36 @@ record QueryBinder(Binder binder) {
       fields.add(
           new Field(field.name(), new Source("").column("$" + fields.size(), type), field.label()));
     }
+    BiFunction<Integer, Field, Field> convert =
+        (i, field) -> {
+          Type type = fields.get(i).type();
+          return field.with(
+              padded.contains(i)
+                  ? binder.casts.padded(field.value()).cast(type)
+                  : operandValue(field.value(), type, first.get(i).type()));
+        };
     return new BoundQuery.Combined(
         operator,
-        operands.stream()
-            .map(
-                operand ->
-                    operand.map(
-                        (i, field) -> {
-                          if (padded.contains(i)) {
-                            return field.with(
-                                binder.casts.padded(field.value()).cast(fields.get(i).type()));
-                          }
-                          if (fields.get(i).type().stored() == Kind.BPCHAR
-                              && field.value().isUnknown()
-                              && binder.isGateway()) {
-                            return field.with(field.value().cast(fields.get(i).type()));
-                          }
-                          Typed value =
-                              binder.coercion.implicit(field.value(), fields.get(i).type());
-                          if (fields.get(i).type().stored() == Kind.HOURS
-                              && binder.hasPostgresConventions()) {
-                            // H2 holds less than a day in its type for days, which would prevail.
-                            return field.with(value.cast(fields.get(i).type().unlimited()));
-                          }
-                          // After a CHAR(n), trailing blanks do not count in any operand.
-                          return field.with(
-                              first.get(i).type().kind() == Kind.BPCHAR
-                                      && value.kind() == Kind.TEXT
-                                      && !value.sql().startsWith("RTRIM(")
-                                  ? value.wrapped("RTRIM(#)")
-                                  : value);
-                        }))
-            .toList(),
+        operands.stream().map(operand -> operand.map(convert)).toList(),
         fields,
         Sql.empty());
+  }
+
+  /// Converts a value to the type of a set operation's column.
+  private Typed operandValue(Typed given, Type type, Type ofFirstOperand) {
+    if (type.stored() == Kind.BPCHAR && given.isUnknown() && binder.isGateway()) {
+      return given.cast(type);
+    }
+    Typed value = binder.coercion.implicit(given, type);
+    if (type.stored() == Kind.HOURS && binder.hasPostgresConventions()) {
+      // H2 holds less than a day in its type for days, which would prevail.
+      return value.cast(type.unlimited());
+    }
+    // After a CHAR(n), trailing blanks do not count in any operand.
+    return ofFirstOperand.kind() == Kind.BPCHAR
+            && value.kind() == Kind.TEXT
+            && !value.sql().startsWith("RTRIM(")
+        ? value.wrapped("RTRIM(#)")
+        : value;
   }
 }

@@ -29,6 +29,10 @@ record Range(
     return new Range(at, name, fields, hidden, key, witness, true);
   }
 
+  Range witnessedBy(Typed column) {
+    return new Range(at, name, fields, hidden, key, Optional.of(column), false);
+  }
+
   Range map(UnaryOperator<Typed> change) {
     return new Range(
         at,

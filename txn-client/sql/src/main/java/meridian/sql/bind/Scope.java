@@ -123,6 +123,10 @@ final class Scope {
     return ownColumn(parts).or(() -> parent.flatMap(outer -> outer.column(parts)));
   }
 
+  Field require(Expr.Name name) {
+    return column(name.parts()).orElseThrow(() -> noColumn(name.parts()).at(name.at()));
+  }
+
   Optional<Field> exactColumn(String name) {
     return findExactly(columns, name).or(() -> parent.flatMap(outer -> outer.exactColumn(name)));
   }

@@ -61,13 +61,11 @@ final class SelectBinder {
       }
       scope.add(from);
       block.read(from.relation());
-      input.lock.tables().stream()
-          .filter(name -> scope.range(name).isEmpty())
-          .findFirst()
-          .ifPresent(
-              name -> {
-                throw Scope.noTable(List.of(name));
-              });
+      for (String name : input.lock.tables()) {
+        if (scope.range(name).isEmpty()) {
+          throw Scope.noTable(List.of(name));
+        }
+      }
     } else if (binder.isIn(Place.VIEW) && !outer.isReadOnce) {
       // H2 would fold a constant subquery while it has no row yet, and store NULL.
       block.from.add(Sql.of("(VALUES (1)) meridian_row(meridian_one)"));
@@ -399,13 +397,7 @@ final class SelectBinder {
                 star.table().isEmpty()
                     ? scope.columns
                     : binder.expressions.range(star, scope).fields());
-        star.except()
-            .forEach(
-                name ->
-                    all.remove(
-                        scope
-                            .column(name.parts())
-                            .orElseThrow(() -> Scope.noColumn(name.parts()).at(name.at()))));
+        star.except().forEach(name -> all.remove(scope.require(name)));
         binder.spend(all.size());
         fields.addAll(all);
       } else if (item.value() instanceof Expr.Member member && member.name().equals("*")) {

@@ -1,5 +1,6 @@
 package meridian.sql.bind;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -68,7 +69,7 @@ record SessionCalls(Binder binder) {
           throw SqlError.unsupported(
               "setval within another expression or statement",
               "select it alone through a gateway, or use ALTER SEQUENCE");
-      case "set_config" -> throw placeholder(name, "use SET");
+      case "set_config" -> throw SqlError.unsupported("the function " + name, "use SET");
       case "has_database_privilege", "has_schema_privilege", "has_table_privilege" ->
           inCatalog(name, "use SHOW GRANTS");
       // Sizes are unknown. A list of tables shows them as NULL.
@@ -102,14 +103,9 @@ record SessionCalls(Binder binder) {
   /// Leaves a function to the gateway's system catalogs, which replace H2's.
   private Optional<Typed> inCatalog(String name, String remedy) {
     if (!binder.environment.isSystemCatalog()) {
-      throw placeholder(name, remedy);
+      throw SqlError.unsupported("the function " + name, remedy);
     }
     return Optional.empty();
-  }
-
-  /// The error for a function that H2 accepts but does not implement.
-  private static SqlError placeholder(String name, String remedy) {
-    return SqlError.unsupported("the function " + name, remedy);
   }
 
   /// Without a schema, H2 would take the quotes of `'"s"'` for a part of the name.
@@ -178,16 +174,11 @@ record SessionCalls(Binder binder) {
   }
 
   private Typed setting(SessionFacts session, List<Typed> arguments) {
-    List<Sql> branches =
-        new TreeMap<>(session.settings())
-            .entrySet().stream()
-                .map(
-                    one ->
-                        Sql.of(
-                            "WHEN # THEN #",
-                            Token.literal(one.getKey().toLowerCase(Locale.ROOT)),
-                            Token.literal(one.getValue())))
-                .toList();
+    var branches = new ArrayList<Sql>();
+    for (var one : new TreeMap<>(session.settings()).entrySet()) {
+      String name = Token.literal(one.getKey().toLowerCase(Locale.ROOT));
+      branches.add(Sql.of("WHEN # THEN #", name, Token.literal(one.getValue())));
+    }
     return Typed.of(
         Type.TEXT,
         "CAST(CASE LOWER(#1) #2 ELSE CASE WHEN NOT #3 THEN SIGNAL('42704', 'unrecognized configuration parameter \"' || #1 || '\"') END END AS VARCHAR)",

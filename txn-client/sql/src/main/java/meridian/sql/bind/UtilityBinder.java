@@ -59,10 +59,7 @@ final class UtilityBinder {
                 ? names.created(statement.subject())
                 : names.relation(statement.subject());
     this.declared =
-        statement.parts().stream()
-            .filter(Statement.ColumnType.class::isInstance)
-            .map(part -> declared((Statement.ColumnType) part))
-            .toList();
+        statement.parts(Statement.ColumnType.class).stream().map(this::declared).toList();
   }
 
   private BoundDefinition.Declared declared(Statement.ColumnType column) {
@@ -88,21 +85,19 @@ final class UtilityBinder {
     }
     // The action renames an index or a sequence, and changes the letter case of a name.
     boolean renamesOther =
-        statement.actions().stream()
+        statement.actions(SchemaAction.Rename.class).stream()
             .anyMatch(
-                action ->
-                    action instanceof SchemaAction.Rename rename
-                        && (binder.environment.table(statement.subject()).isEmpty()
-                            || names.sibling(subject, rename.to()).equalsIgnoreCase(subject)));
+                rename ->
+                    binder.environment.table(statement.subject()).isEmpty()
+                        || names.sibling(subject, rename.to()).equalsIgnoreCase(subject));
     Sql sql =
         renamesOther
             ? Sql.empty()
             : Sql.join(" ", statement.parts().stream().map(this::part).toList());
     Optional<BoundDefinition.Domain> domain =
-        statement.actions().stream()
-            .filter(SchemaAction.CreateDomain.class::isInstance)
+        statement.actions(SchemaAction.CreateDomain.class).stream()
             .findFirst()
-            .map(action -> binder.domains.define((SchemaAction.CreateDomain) action));
+            .map(binder.domains::define);
     List<String> warnings =
         Stream.concat(statement.warnings().stream(), binder.kept.stream().map(Convention::warning))
             .toList();
@@ -181,9 +176,8 @@ final class UtilityBinder {
   }
 
   private boolean hasWords(Pattern words) {
-    return statement.parts().stream()
-        .anyMatch(
-            part -> part instanceof Statement.Words(String text) && words.matcher(text).find());
+    return statement.parts(Statement.Words.class).stream()
+        .anyMatch(part -> words.matcher(part.text()).find());
   }
 
   private Optional<BoundDefinition.Declared> declaration(Optional<String> column) {
@@ -220,23 +214,14 @@ final class UtilityBinder {
     Statement.IndexKeys keys = written.keys();
     boolean isPlain = keys.isPlain() && !hasJson(keys.names());
     // Through JDBC, H2 names a plain index of the default schema.
-    Optional<String> name =
-        written
-            .name()
-            .map(given -> names.sibling(subject, List.of(given)))
-            .or(
-                () ->
-                    binder.isGateway() || !isPlain || subject.contains(".")
-                        ? Optional.of(
-                            names.newIndex(
-                                subject,
-                                keys.keys().stream()
-                                    .map(
-                                        key ->
-                                            ColumnNames.of(key.value())
-                                                .replace(Field.UNNAMED, "expr"))
-                                    .toList()))
-                        : Optional.empty());
+    Optional<String> name = written.name().map(given -> names.sibling(subject, List.of(given)));
+    if (name.isEmpty() && (binder.isGateway() || !isPlain || subject.contains("."))) {
+      List<String> columns =
+          keys.keys().stream()
+              .map(key -> ColumnNames.of(key.value()).replace(Field.UNNAMED, "expr"))
+              .toList();
+      name = Optional.of(names.newIndex(subject, columns));
+    }
     if (!isPlain) {
       Environment.Table table =
           binder
@@ -283,8 +268,8 @@ final class UtilityBinder {
     var fields = new ArrayList<Field>();
     types.forEach(
         (name, type) -> {
-          scope.columns.add(new Field(name, new Source("").column(name, type)));
-          fields.add(new Field(name, qualified.column(name, type)));
+          scope.columns.add(new Source("").field(name, type));
+          fields.add(qualified.field(name, type));
         });
     scope.ranges.add(new Range(-1, statement.subject().getLast(), fields, List.of()));
   }
@@ -372,19 +357,12 @@ final class UtilityBinder {
   private Typed stored(Statement.Stored stored) {
     if (stored.value() instanceof Expr.Call call
         && call.name().equals("nextval")
-        && call.arguments().size() == 1) {
-      Expr argument = call.arguments().getFirst();
-      while (argument instanceof Expr.Cast cast) {
-        argument = cast.operand();
-      }
-      if (argument instanceof Expr.Literal literal
-          && literal.token().category() == Token.Category.STRING) {
-        // With this form, H2 refuses to drop the sequence while it is in use.
-        return Typed.of(
-            Type.INT8,
-            "NEXT VALUE FOR #",
-            Token.quoted(binder.relationIn(literal.token().value())));
-      }
+        && call.arguments().size() == 1
+        && call.arguments().getFirst().uncast() instanceof Expr.Literal literal
+        && literal.token().category() == Token.Category.STRING) {
+      // With this form, H2 refuses to drop the sequence while it is in use.
+      return Typed.of(
+          Type.INT8, "NEXT VALUE FOR #", Token.quoted(binder.relationIn(literal.token().value())));
     }
     Scope own = scope;
     if (stored.isGenerated()) { // H2 cannot resolve a qualified column there

@@ -16,13 +16,10 @@ public final class Ddl {
 
   /// Returns the CREATE SEQUENCE statement.
   public static String create(Definition.Sequence sequence) {
-    return "CREATE SEQUENCE %s START WITH %d INCREMENT BY %d MINVALUE %d MAXVALUE %d%s"
+    return "CREATE SEQUENCE %s %s%s"
         .formatted(
             quoted(sequence.name()),
-            sequence.first(),
-            sequence.step(),
-            sequence.least(),
-            sequence.most(),
+            sequence.options(),
             sequence.isOfColumn() ? " BELONGS_TO_TABLE" : "");
   }
 

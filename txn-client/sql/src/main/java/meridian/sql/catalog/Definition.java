@@ -70,6 +70,12 @@ public sealed interface Definition {
               .longValueExact();
     }
 
+    /// The options of CREATE SEQUENCE that give its values.
+    public String options() {
+      return "START WITH %d INCREMENT BY %d MINVALUE %d MAXVALUE %d"
+          .formatted(first, step, least, most);
+    }
+
     /// Returns the bound at which the sequence ends.
     public long last() {
       return step > 0 ? most : least;

@@ -58,11 +58,9 @@ public record ExpiryPolicy(TableDefinition table, String constraint, ColumnDefin
 
   /// The columns by which expired rows are deleted: the primary key, or else the deadline.
   public List<ColumnDefinition> keyColumns() {
-    for (ConstraintDefinition one : table.constraints()) {
-      if (one instanceof ConstraintDefinition.Unique key && key.isPrimary()) {
-        return key.places().stream().map(table::columnAt).toList();
-      }
-    }
-    return List.of(column);
+    return table
+        .primaryKey()
+        .map(key -> key.places().stream().map(table::columnAt).toList())
+        .orElse(List.of(column));
   }
 }

@@ -51,11 +51,7 @@ public final class RestoredTable {
   }
 
   public boolean isIdentity(Definition.Sequence sequence) {
-    return table.columns().stream()
-        .anyMatch(
-            column ->
-                column.filling() instanceof Filling.Identity identity
-                    && identity.sequence() == sequence.number());
+    return table.columns().stream().anyMatch(column -> column.hasIdentity(sequence));
   }
 
   private boolean isInDefault(Definition.Sequence sequence) {
@@ -250,25 +246,21 @@ public final class RestoredTable {
   public List<String> foreignKeyStatements(Catalog target) {
     UnaryOperator<String> names = freeNames(target);
     var statements = new ArrayList<String>();
-    for (ConstraintDefinition constraint : original.constraints()) {
-      if (constraint instanceof ForeignKey key && key.parent() != table.number()) {
+    for (ForeignKey key : original.constraints(ForeignKey.class)) {
+      if (key.parent() != table.number()) {
         TableDefinition parent = source.table(key.parent()).orElseThrow();
         statements.add(
             "ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s) ON DELETE %s ON UPDATE %s"
                 .formatted(
                     Token.quoted(name),
                     Token.quoted(names.apply(key.name())),
-                    columns(table, key.places()),
+                    table.columnList(key.places(), Token::quoted),
                     Token.quoted(parent.name()),
-                    columns(parent, key.parentPlaces()),
+                    parent.columnList(key.parentPlaces(), Token::quoted),
                     key.onDelete().name().replace('_', ' '),
                     key.onUpdate().name().replace('_', ' ') + key.timing().clause()));
       }
     }
     return statements;
-  }
-
-  private static String columns(TableDefinition table, List<Integer> places) {
-    return Ddl.names(table.columnNames(places));
   }
 }

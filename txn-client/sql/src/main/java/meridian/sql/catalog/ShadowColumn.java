@@ -33,11 +33,9 @@ final class ShadowColumn {
 
   private static boolean isInForeignKey(Catalog stored, SchemaChangeRequirement.Converted change) {
     for (TableDefinition table : stored.all(TableDefinition.class)) {
-      for (ConstraintDefinition constraint : table.constraints()) {
-        if (constraint instanceof ConstraintDefinition.ForeignKey key
-            && ((table.number() == change.table() && key.places().contains(change.place()))
-                || (key.parent() == change.table()
-                    && key.parentPlaces().contains(change.place())))) {
+      for (var key : table.constraints(ConstraintDefinition.ForeignKey.class)) {
+        if ((table.number() == change.table() && key.places().contains(change.place()))
+            || (key.parent() == change.table() && key.parentPlaces().contains(change.place()))) {
           return true;
         }
       }
@@ -47,13 +45,9 @@ final class ShadowColumn {
 
   private static boolean isInExpression(TableDefinition table, ColumnDefinition column) {
     String name = Token.quoted(column.name());
-    return table.constraints().stream()
-            .anyMatch(
-                one ->
-                    one instanceof ConstraintDefinition.Check check
-                        && check.expression().contains(name))
-        || table.columns().stream()
-            .filter(one -> !SchemaChangeGuards.isGuard(one.name()))
+    return table.constraints(ConstraintDefinition.Check.class).stream()
+            .anyMatch(check -> check.expression().contains(name))
+        || table.visibleColumns().stream()
             .anyMatch(
                 one ->
                     one.filling() instanceof Filling.Generated(String expression)

@@ -71,19 +71,7 @@ public record TableDefinition(
 
   /// Returns a copy with the given indexes.
   public TableDefinition with(List<IndexDefinition> others) {
-    int used = others.stream().mapToInt(IndexDefinition::number).reduce(indexesUsed, Math::max);
-    return new TableDefinition(
-        number,
-        name,
-        stamp,
-        columns,
-        placesUsed,
-        others,
-        used,
-        constraints,
-        comment,
-        contents,
-        placement);
+    return withParts(columns, others, constraints);
   }
 
   public Optional<ColumnDefinition> columnNamed(String columnName) {
@@ -125,28 +113,34 @@ public record TableDefinition(
   }
 
   TableDefinition withColumns(List<ColumnDefinition> others) {
-    if (others.equals(columns)) {
-      return this;
-    }
-    int used = others.stream().mapToInt(column -> column.place() + 1).reduce(placesUsed, Math::max);
+    return others.equals(columns) ? this : withParts(others, indexes, constraints);
+  }
+
+  public TableDefinition constrained(List<ConstraintDefinition> others) {
+    return others.equals(constraints) ? this : withParts(columns, indexes, others);
+  }
+
+  /// Positions and index numbers that were ever assigned stay used.
+  private TableDefinition withParts(
+      List<ColumnDefinition> columns,
+      List<IndexDefinition> indexes,
+      List<ConstraintDefinition> constraints) {
     return new TableDefinition(
         number,
         name,
         stamp,
-        others,
-        used,
+        columns,
+        columns.stream().mapToInt(column -> column.place() + 1).reduce(placesUsed, Math::max),
         indexes,
-        indexesUsed,
+        indexes.stream().mapToInt(IndexDefinition::number).reduce(indexesUsed, Math::max),
         constraints,
         comment,
         contents,
         placement);
   }
 
-  public TableDefinition constrained(List<ConstraintDefinition> others) {
-    if (others.equals(constraints)) {
-      return this;
-    }
+  private TableDefinition withProperties(
+      long number, long stamp, Contents contents, Placement placement) {
     return new TableDefinition(
         number,
         name,
@@ -155,10 +149,14 @@ public record TableDefinition(
         placesUsed,
         indexes,
         indexesUsed,
-        others,
+        constraints,
         comment,
         contents,
         placement);
+  }
+
+  TableDefinition renumbered(long other) {
+    return withProperties(other, stamp, contents, placement);
   }
 
   TableDefinition plus(ConstraintDefinition constraint) {
@@ -221,18 +219,7 @@ public record TableDefinition(
 
   /// Returns a copy stamped with the given catalog version.
   public TableDefinition stamped(long version) {
-    return new TableDefinition(
-        number,
-        name,
-        version,
-        columns,
-        placesUsed,
-        indexes,
-        indexesUsed,
-        constraints,
-        comment,
-        contents,
-        placement);
+    return withProperties(number, version, contents, placement);
   }
 
   /// Returns a copy with the column at the same position replaced.
@@ -246,6 +233,12 @@ public record TableDefinition(
 
   public <T extends ConstraintDefinition> List<T> constraints(Class<T> kind) {
     return constraints.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  public Optional<ConstraintDefinition.Unique> primaryKey() {
+    return constraints(ConstraintDefinition.Unique.class).stream()
+        .filter(ConstraintDefinition.Unique::isPrimary)
+        .findFirst();
   }
 
   /// Returns a unique constraint on exactly these columns, in any order.
@@ -308,11 +301,7 @@ public record TableDefinition(
   boolean uses(Definition.Sequence sequence) {
     return expressions()
             .anyMatch(sql -> sql.contains(sequence.name()) || sql.contains("VALUE FOR \"main\".U&"))
-        || columns.stream()
-            .anyMatch(
-                column ->
-                    column.filling() instanceof ColumnDefinition.Filling.Identity identity
-                        && identity.sequence() == sequence.number());
+        || columns.stream().anyMatch(column -> column.hasIdentity(sequence));
   }
 
   public boolean isMaterializedView() {
@@ -320,33 +309,11 @@ public record TableDefinition(
   }
 
   public TableDefinition holding(Contents other) {
-    return new TableDefinition(
-        number,
-        name,
-        stamp,
-        columns,
-        placesUsed,
-        indexes,
-        indexesUsed,
-        constraints,
-        comment,
-        other,
-        placement);
+    return withProperties(number, stamp, other, placement);
   }
 
   public TableDefinition placed(Placement other) {
-    return new TableDefinition(
-        number,
-        name,
-        stamp,
-        columns,
-        placesUsed,
-        indexes,
-        indexesUsed,
-        constraints,
-        comment,
-        contents,
-        other);
+    return withProperties(number, stamp, contents, other);
   }
 
   public TableKeys keys() {

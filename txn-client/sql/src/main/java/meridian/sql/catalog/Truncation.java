@@ -37,24 +37,12 @@ public final class Truncation {
   }
 
   private static TableDefinition renumbered(TableDefinition table, LongUnaryOperator number) {
-    return new TableDefinition(
-        number.applyAsLong(table.number()),
-        table.name(),
-        table.stamp(),
-        table.columns(),
-        table.placesUsed(),
-        table.indexes(),
-        table.indexesUsed(),
-        table.constraints().stream().map(one -> renumbered(one, number)).toList(),
-        table.comment(),
-        table.contents(),
-        table.placement());
-  }
-
-  private static ConstraintDefinition renumbered(
-      ConstraintDefinition constraint, LongUnaryOperator number) {
-    return constraint instanceof ConstraintDefinition.ForeignKey key
-        ? key.linking(key.index(), number.applyAsLong(key.parent()), key.key())
-        : constraint;
+    return table
+        .renumbered(number.applyAsLong(table.number()))
+        .mapConstraints(
+            one ->
+                one instanceof ConstraintDefinition.ForeignKey key
+                    ? key.linking(key.index(), number.applyAsLong(key.parent()), key.key())
+                    : one);
   }
 }

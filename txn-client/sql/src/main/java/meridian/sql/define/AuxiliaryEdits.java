@@ -157,16 +157,10 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
     var names = new HashSet<String>();
     var checks = new ArrayList<Definition.Domain.Check>();
     for (SchemaAction.DomainCheck check : create.checks()) {
-      String name =
-          check
-              .name()
-              .or(
-                  () ->
-                      Stream.iterate(0, i -> i + 1)
-                          .map(i -> create.name().getLast() + "_check" + (i == 0 ? "" : i))
-                          .filter(one -> !names.contains(one))
-                          .findFirst())
-              .orElseThrow();
+      String name = check.name().orElse(create.name().getLast() + "_check");
+      for (int i = 1; check.name().isEmpty() && names.contains(name); i++) {
+        name = create.name().getLast() + "_check" + i;
+      }
       if (!names.add(name)) {
         throw exists("42710", "constraint", name);
       }
@@ -326,20 +320,11 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
   private Catalog dropSchema(String schema, boolean cascades) {
     var numbers = new ArrayList<Long>();
     for (String name : content(catalog, schema)) {
-      numbers.add(
-          unused(
-              catalog
-                  .userType(name)
-                  .filter(any -> cascades)
-                  .orElseThrow(
-                      () ->
-                          new SqlError(
-                              "2BP01",
-                              "schema "
-                                  + schema
-                                  + " contains "
-                                  + name
-                                  + ": drop it first, or add CASCADE"))));
+      if (!cascades || catalog.userType(name).isEmpty()) {
+        throw new SqlError(
+            "2BP01", "schema " + schema + " contains " + name + ": drop it first, or add CASCADE");
+      }
+      numbers.add(unused(catalog.userType(name).get()));
     }
     catalog.all(Definition.Extension.class).stream()
         .filter(one -> one.schema().equals(schema))

@@ -67,35 +67,24 @@ public record DefinitionChange(
     return names.path().candidates(name).stream()
         .flatMap(
             stored ->
-                before().all(TableDefinition.class).stream()
-                    .filter(
-                        table ->
-                            table.constraints(ConstraintDefinition.Unique.class).stream()
-                                .anyMatch(
-                                    key ->
-                                        before()
-                                            .sibling(
-                                                table.name(),
-                                                ConstraintNames.shown(table, key.name()))
-                                            .equalsIgnoreCase(stored))))
+                before().all(TableDefinition.class).stream().filter(table -> hasKey(table, stored)))
         .findFirst();
+  }
+
+  private boolean hasKey(TableDefinition table, String stored) {
+    return table.constraints(ConstraintDefinition.Unique.class).stream()
+        .map(key -> before().sibling(table.name(), ConstraintNames.shown(table, key.name())))
+        .anyMatch(stored::equalsIgnoreCase);
   }
 
   /// Returns the statements that H2 must run first.
   public List<String> prerequisites(Consumer<String> warnings) {
-    for (SchemaAction action : actions()) {
-      if (action instanceof SchemaAction.Expect expected) {
-        new KindCheck(names.path()).check(expected);
-      }
-    }
+    statement().actions(SchemaAction.Expect.class).forEach(new KindCheck(names.path())::check);
     if (profile == Profile.GATEWAY) {
       new TargetCheck(this, warnings).run();
     }
-    if (actions().stream()
-        .anyMatch(
-            action ->
-                action instanceof SchemaAction.Rename rename
-                    && rename.kind() == SchemaAction.ObjectKind.INDEX)) {
+    if (statement().actions(SchemaAction.Rename.class).stream()
+        .anyMatch(rename -> rename.kind() == SchemaAction.ObjectKind.INDEX)) {
       names.index(bound.statement().subject());
     }
     if (isSkipped()) {

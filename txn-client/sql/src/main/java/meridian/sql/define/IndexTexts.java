@@ -26,7 +26,7 @@ public final class IndexTexts {
             column.size() > 1
                 ? Optional.of(Identifiers.quotedIfNeeded(column.getLast()))
                 : Optional.empty(),
-        type -> path.userType(type).map(found -> written(path.catalog().qualified(found.name()))));
+        type -> path.userType(type).map(found -> path.catalog().qualified(found.name()).sql()));
   }
 
   static IndexExpressions.Term withColumnRenamed(
@@ -58,14 +58,8 @@ public final class IndexTexts {
             column -> Optional.empty(),
             type ->
                 type.equals(List.of(from.schema(), from.name()))
-                    ? Optional.of(written(to))
+                    ? Optional.of(to.sql())
                     : Optional.empty()));
-  }
-
-  private static String written(QualifiedName name) {
-    return Identifiers.quotedIfNeeded(name.schema())
-        + "."
-        + Identifiers.quotedIfNeeded(name.name());
   }
 
   private static String mapNames(

@@ -37,11 +37,8 @@ record PlacementCheck(DefinitionChange change) {
     }
   }
 
-  private <T> List<T> clauses(Class<T> kind) {
-    return change.bound().statement().actions().stream()
-        .filter(kind::isInstance)
-        .map(kind::cast)
-        .toList();
+  private <T extends SchemaAction> List<T> clauses(Class<T> kind) {
+    return change.statement().actions(kind);
   }
 
   private void checkColumn(TableDefinition table) {
@@ -86,7 +83,7 @@ record PlacementCheck(DefinitionChange change) {
   }
 
   private static List<String> columns(TableDefinition table, IndexDefinition index) {
-    return folded(index.places().stream().map(place -> table.columnAt(place).name()).toList());
+    return folded(table.columnNames(index.places()));
   }
 
   private static List<String> folded(List<String> names) {

@@ -106,22 +106,19 @@ final class Prerequisites {
         .sorted(
             Comparator.comparingLong(
                 name -> -catalog.named(name).map(Definition::number).orElse(0L)))
-        .flatMap(
-            name ->
-                Stream.concat(
-                    drop.cascades() && drop.kind() == ObjectKind.SEQUENCE
-                        ? dropDefaults(name)
-                        : drop.cascades() && drop.kind() == ObjectKind.INDEX
-                            ? dropReferences(name)
-                            : Stream.empty(),
-                    Stream.of(
-                        "DROP "
-                            + drop.kind()
-                            + (change.isConditional() ? " IF EXISTS " : " ")
-                            + quoted(name)
-                            + (drop.cascades() && drop.kind() == ObjectKind.VIEW
-                                ? " CASCADE"
-                                : ""))));
+        .flatMap(name -> dropRelation(drop, name));
+  }
+
+  private Stream<String> dropRelation(SchemaAction.DropRelations drop, String name) {
+    String sql =
+        "DROP " + drop.kind() + (change.isConditional() ? " IF EXISTS " : " ") + quoted(name);
+    return !drop.cascades()
+        ? Stream.of(sql)
+        : switch (drop.kind()) {
+          case SEQUENCE -> Stream.concat(dropDefaults(name), Stream.of(sql));
+          case INDEX -> Stream.concat(dropReferences(name), Stream.of(sql));
+          default -> Stream.of(sql + " CASCADE");
+        };
   }
 
   /// Drops the foreign keys that reference a unique index, with the constraint that they imply.
@@ -139,21 +136,16 @@ final class Prerequisites {
   }
 
   private Stream<String> dropDefaults(String name) {
-    return catalog.named(name).stream()
-        .flatMap(
-            sequence ->
-                catalog.all(TableDefinition.class).stream()
-                    .flatMap(
-                        table ->
-                            table.columns().stream()
-                                .filter(column -> SequenceEdits.isDefaultOf(column, sequence))
-                                .map(
-                                    column ->
-                                        alter(
-                                            table,
-                                            "ALTER COLUMN "
-                                                + quoted(column.name())
-                                                + " DROP DEFAULT"))));
+    var statements = new ArrayList<String>();
+    Optional<Definition.Named> sequence = catalog.named(name);
+    for (TableDefinition table : catalog.all(TableDefinition.class)) {
+      for (ColumnDefinition column : table.columns()) {
+        if (sequence.isPresent() && SequenceEdits.isDefaultOf(column, sequence.get())) {
+          statements.add(alter(table, "ALTER COLUMN " + quoted(column.name()) + " DROP DEFAULT"));
+        }
+      }
+    }
+    return statements.stream();
   }
 
   private Stream<String> dropDependents(SchemaAction.DropAuxiliary drop) {
@@ -258,15 +250,18 @@ final class Prerequisites {
         .limit(1)
         .map(
             index ->
-                alter(
+                addKey(
                     parent,
-                    "ADD CONSTRAINT "
-                        + quoted(
-                            DistinctNames.forConstraint(
-                                ConstraintDefinition.Unique.IMPLIED_PREFIX + index.name(), catalog))
-                        + " UNIQUE ("
-                        + parent.columnList(index.places(), Token::quoted)
-                        + ")"));
+                    DistinctNames.forConstraint(
+                        ConstraintDefinition.Unique.IMPLIED_PREFIX + index.name(), catalog),
+                    "UNIQUE",
+                    index));
+  }
+
+  private static String addKey(
+      TableDefinition table, String name, String kind, IndexDefinition index) {
+    String columns = table.columnList(index.places(), Token::quoted);
+    return alter(table, "ADD CONSTRAINT %s %s (%s)".formatted(quoted(name), kind, columns));
   }
 
   private static boolean canBeKey(IndexDefinition index) {
@@ -296,15 +291,7 @@ final class Prerequisites {
                 : "UNIQUE";
     return Stream.of(
         "DROP INDEX " + quoted(index.name()),
-        alter(
-            table,
-            "ADD CONSTRAINT "
-                + quoted(names.newConstraint(table.name(), key.constraint()))
-                + " "
-                + kind
-                + "("
-                + table.columnList(index.places(), Token::quoted)
-                + ")"));
+        addKey(table, names.newConstraint(table.name(), key.constraint()), kind, index));
   }
 
   /// Renames an index or the index of a key. The indexes of a table follow it to another schema.

@@ -73,15 +73,13 @@ record RelationEdits(DefinitionChange change) {
     for (ColumnDefinition column : table.columns()) {
       domain(column.declared()).ifPresent(domain -> checkFilling(column, domain));
     }
-    for (Statement.Part part : change.statement().parts()) {
-      if (part instanceof Statement.Index written) {
-        table =
-            table.mapIndexes(
-                index ->
-                    change.before().tableWithIndex(index.name()).isPresent()
-                        ? index
-                        : index.with(declaration(written)));
-      }
+    for (Statement.Index written : change.statement().parts(Statement.Index.class)) {
+      table =
+          table.mapIndexes(
+              index ->
+                  change.before().tableWithIndex(index.name()).isPresent()
+                      ? index
+                      : index.with(declaration(written)));
     }
     return table;
   }
@@ -168,17 +166,14 @@ record RelationEdits(DefinitionChange change) {
   static void checkAddressKeys(Catalog catalog) {
     for (TableDefinition table : catalog.all(TableDefinition.class)) {
       for (var key : table.constraints(ConstraintDefinition.ForeignKey.class)) {
-        catalog
-            .table(key.parent())
-            .ifPresent(
-                parent -> {
-                  if (!networks(table, key.places()).equals(networks(parent, key.parentPlaces()))) {
-                    throw new SqlError(
-                        "42804",
-                        "a foreign key from %s to %s pairs a network address with another type: give both columns the same type"
-                            .formatted(table.name(), parent.name()));
-                  }
-                });
+        Optional<TableDefinition> parent = catalog.table(key.parent());
+        if (parent.isPresent()
+            && !networks(table, key.places()).equals(networks(parent.get(), key.parentPlaces()))) {
+          throw new SqlError(
+              "42804",
+              "a foreign key from %s to %s pairs a network address with another type: give both columns the same type"
+                  .formatted(table.name(), parent.get().name()));
+        }
       }
     }
   }
@@ -268,37 +263,30 @@ record RelationEdits(DefinitionChange change) {
             .table(change.subject())
             .map(
                 table ->
-                    catalog.with(
-                        table.mapTerms(
-                            term ->
-                                IndexTexts.withColumnRenamed(term, rename.from(), rename.to()))))
+                    table.mapTerms(
+                        term -> IndexTexts.withColumnRenamed(term, rename.from(), rename.to())))
+            .map(catalog::with)
             .orElse(catalog));
   }
 
   /// Stores the default names that a rename would otherwise change, such as `t_pkey`. Through JDBC,
   /// constraints keep the names that H2 has generated.
   private Catalog withNamesKept(Catalog catalog) {
-    if (change.profile() != Profile.GATEWAY) {
+    Optional<TableDefinition> old = change.before().table(change.subject());
+    if (change.profile() != Profile.GATEWAY || old.isEmpty()) {
       return catalog;
     }
-    return change
-        .before()
-        .table(change.subject())
-        .map(
-            old -> {
-              TableDefinition table = catalog.table(old.number()).orElseThrow();
-              return DistinctNames.relinked(
-                  catalog.with(
-                      table.mapConstraints(
-                          one -> {
-                            String shown = ConstraintNames.shown(old, one.name());
-                            return shown.equals(ConstraintNames.shown(table, one.name()))
-                                    || shown.equals(one.name())
-                                ? one
-                                : one.named(DistinctNames.forConstraint(shown, catalog));
-                          })));
-            })
-        .orElse(catalog);
+    TableDefinition table = catalog.table(old.get().number()).orElseThrow();
+    TableDefinition kept =
+        table.mapConstraints(
+            one -> {
+              String shown = ConstraintNames.shown(old.get(), one.name());
+              return shown.equals(ConstraintNames.shown(table, one.name()))
+                      || shown.equals(one.name())
+                  ? one
+                  : one.named(DistinctNames.forConstraint(shown, catalog));
+            });
+    return DistinctNames.relinked(catalog.with(kept));
   }
 
   /// Drops the implied constraints that no foreign key references any longer.

@@ -11,7 +11,6 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnTypeChange;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.MaterializedViews;
-import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.ConstraintNames;
@@ -69,9 +68,8 @@ record TypeChanges(DefinitionChange change) {
   }
 
   private static void checkOwnExpressions(TableDefinition table, ColumnDefinition old) {
-    for (ColumnDefinition other : table.columns()) {
+    for (ColumnDefinition other : table.visibleColumns()) {
       if (other.filling() instanceof ColumnDefinition.Filling.Generated(String sql)
-          && !SchemaChangeGuards.isGuard(other.name())
           && reads(sql, table, old)) {
         throw refusal(old, "the generated column " + other.name());
       }

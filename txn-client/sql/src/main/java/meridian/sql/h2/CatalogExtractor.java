@@ -89,17 +89,12 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
   /// queries can read.
   private void nameUnfilledIndexes() {
     for (TableDefinition old : before.all(TableDefinition.class)) {
-      engine.table(old.name()).stream()
-          .flatMap(table -> table.namedIndexes().stream())
-          .filter(index -> !index.isFilled())
-          .forEach(
-              index ->
-                  old.index(index.number())
-                      .map(IndexDefinition::name)
-                      .filter(name -> index.getName().endsWith("_" + name))
-                      .ifPresent(
-                          name ->
-                              engine.database().renameSchemaObject(engine.session(), index, name)));
+      for (KvIndex index : engine.table(old.name()).map(KvTable::namedIndexes).orElse(List.of())) {
+        old.index(index.number())
+            .map(IndexDefinition::name)
+            .filter(name -> !index.isFilled() && index.getName().endsWith("_" + name))
+            .ifPresent(name -> engine.database().renameSchemaObject(engine.session(), index, name));
+      }
     }
   }
 

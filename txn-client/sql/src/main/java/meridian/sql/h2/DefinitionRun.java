@@ -70,11 +70,8 @@ final class DefinitionRun {
   private void refuseCircularView() {
     BoundDefinition bound = change.bound();
     if (bound.query().isEmpty()
-        || bound.statement().parts().stream()
-            .noneMatch(
-                part ->
-                    part instanceof Statement.Words(String text)
-                        && text.toUpperCase(Locale.ROOT).contains("REPLACE"))
+        || bound.statement().parts(Statement.Words.class).stream()
+            .noneMatch(part -> part.text().toUpperCase(Locale.ROOT).contains("REPLACE"))
         || !(engine.catalog().named(bound.subject()).orElse(null) instanceof ViewDefinition old)) {
       return;
     }
@@ -206,17 +203,11 @@ final class DefinitionRun {
   /// one.
   boolean dropMaterializedOrphan() throws SQLException {
     for (TableDefinition old : engine.catalog().all(TableDefinition.class)) {
+      Optional<KvTable> table = engine.table(old.name());
+      String query = MaterializedViews.queryName(old.name());
       if (MaterializedViews.hasQuery(engine.catalog(), old)
-          && engine
-              .table(old.name())
-              .filter(
-                  table ->
-                      table
-                              .getSchema()
-                              .findTableOrView(
-                                  engine.session(), MaterializedViews.queryName(old.name()))
-                          == null)
-              .isPresent()) {
+          && table.isPresent()
+          && table.get().getSchema().findTableOrView(engine.session(), query) == null) {
         engine.execute("DROP TABLE " + Token.quoted(old.name()) + " CASCADE");
         return true;
       }

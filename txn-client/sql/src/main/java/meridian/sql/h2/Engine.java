@@ -346,19 +346,15 @@ public final class Engine implements AutoCloseable {
   }
 
   private KvSchema emptySchema() {
-    h2.session().lock();
-    try {
-      h2.database().lockMeta(h2.session());
-      schema.ifPresent(old -> h2.database().removeDatabaseObject(h2.session(), old));
-      var fresh = new KvSchema(this, h2.database().allocateObjectId(), SCHEMA, h2.user());
-      h2.database().addDatabaseObject(h2.session(), fresh);
-      h2.session().setCurrentSchema(fresh);
-      h2.session().commit(true);
-      schema = Optional.of(fresh);
-      return fresh;
-    } finally {
-      h2.session().unlock();
-    }
+    withMeta(
+        () -> {
+          schema.ifPresent(old -> h2.database().removeDatabaseObject(h2.session(), old));
+          var fresh = new KvSchema(this, h2.database().allocateObjectId(), SCHEMA, h2.user());
+          h2.database().addDatabaseObject(h2.session(), fresh);
+          h2.session().setCurrentSchema(fresh);
+          schema = Optional.of(fresh);
+        });
+    return schema.orElseThrow();
   }
 
   /// Completes a schema change that H2 has executed, and returns the resulting catalog.

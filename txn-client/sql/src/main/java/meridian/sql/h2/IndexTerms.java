@@ -164,22 +164,18 @@ final class IndexTerms {
   /// Whether ON CONFLICT with a target can use this index. The user's text also counts, because
   /// JDBC and a gateway lower some expressions differently.
   boolean isInferredBy(IndexTerms target) {
-    return Stream.<Function<IndexExpressions.Term, String>>of(
-                IndexExpressions.Term::sql, IndexExpressions.Term::source)
-            .anyMatch(
-                text ->
-                    definition.keys().stream()
-                        .map(text)
-                        .collect(Collectors.toSet())
-                        .equals(
-                            target.definition.keys().stream()
-                                .map(text)
-                                .collect(Collectors.toSet())))
+    return (keyTexts(IndexExpressions.Term::sql).equals(target.keyTexts(IndexExpressions.Term::sql))
+            || keyTexts(IndexExpressions.Term::source)
+                .equals(target.keyTexts(IndexExpressions.Term::source)))
         && (new RowConditions(target.row, target.predicate.stream()).imply(predicate)
             || definition
                 .predicate()
                 .map(IndexExpressions.Term::source)
                 .equals(target.definition.predicate().map(IndexExpressions.Term::source)));
+  }
+
+  private Set<String> keyTexts(Function<IndexExpressions.Term, String> text) {
+    return definition.keys().stream().map(text).collect(Collectors.toSet());
   }
 
   /// The columns that are its keys, or none if it has other keys.

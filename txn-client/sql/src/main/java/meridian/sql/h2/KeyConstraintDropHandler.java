@@ -58,9 +58,8 @@ record KeyConstraintDropHandler(Engine engine, KvSchema schema) {
   /// foreign keys that reference it.
   void refuseLostForeignKeys() {
     for (TableDefinition old : engine.catalog().all(TableDefinition.class)) {
-      for (ConstraintDefinition constraint : old.constraints()) {
-        if (constraint instanceof ConstraintDefinition.ForeignKey key
-            && schema.findConstraint(engine.session(), key.name()) == null
+      for (var key : old.constraints(ConstraintDefinition.ForeignKey.class)) {
+        if (schema.findConstraint(engine.session(), key.name()) == null
             && key.places().stream().allMatch(place -> hasColumn(old, place))) {
           throw DbException.fromUser(
               "2BP01",
@@ -80,7 +79,7 @@ record KeyConstraintDropHandler(Engine engine, KvSchema schema) {
   /// either their rows are still keyed by it, or a UNIQUE constraint has inherited its index.
   List<KvTable> tablesToCopy() {
     return engine.catalog().all(TableDefinition.class).stream()
-        .filter(old -> old.constraints(Unique.class).stream().anyMatch(Unique::isPrimary))
+        .filter(old -> old.primaryKey().isPresent())
         .flatMap(old -> kept(old).stream())
         .filter(table -> !table.hasPrimaryKey())
         .filter(table -> table.primary().isPresent() || table.findPrimaryKey() != null)

@@ -132,28 +132,22 @@ public final class Lowering {
   /// one numbers the rows.
   public Relation expand(List<SetCall> calls, Source source) {
     var fields = new ArrayList<Field>();
-    calls.forEach(
-        call ->
-            call.columns.forEach(
-                column ->
-                    fields.add(new Field("c" + fields.size(), Typed.NULL.as(column.type())))));
+    var arguments = new ArrayList<Typed>();
+    var sizes = new ArrayList<Operator.Call>();
+    for (SetCall call : calls) {
+      for (Type.Member column : call.columns) {
+        fields.add(new Field("c" + fields.size(), Typed.NULL.as(column.type())));
+      }
+      arguments.addAll(call.arguments);
+      sizes.add(new Operator.Call(call.function, call.arguments.size(), call.columns.size()));
+    }
     fields.add(new Field("ordinality", Typed.NULL.as(Type.INT8)));
-    Sql arguments =
-        Sql.of("SELECT #", calls.stream().flatMap(call -> call.arguments.stream()).toList());
     return read(
         define(
             "this use of " + calls.getFirst().function,
             fields,
-            List.of(arguments),
-            texts ->
-                new Operator.Expansion(
-                    texts.getFirst(),
-                    calls.stream()
-                        .map(
-                            call ->
-                                new Operator.Call(
-                                    call.function, call.arguments.size(), call.columns.size()))
-                        .toList())),
+            List.of(Sql.of("SELECT #", arguments)),
+            texts -> new Operator.Expansion(texts.getFirst(), sizes)),
         source);
   }
 

@@ -44,15 +44,11 @@ public record Ordering(
     var inner = new InnerQuery(lowering);
     SelectBlock input =
         choosesRowsFirst ? splitAtDistinct(inner, keys) : split(inner, value -> false);
-    List<Lowering.SetCall> outer =
-        calls.stream()
-            .map(
-                call ->
-                    new Lowering.SetCall(
-                        call.function(),
-                        call.arguments().stream().map(inner::select).toList(),
-                        call.columns()))
-            .toList();
+    var outer = new ArrayList<Lowering.SetCall>();
+    for (Lowering.SetCall call : calls) {
+      List<Typed> selected = call.arguments().stream().map(inner::select).toList();
+      outer.add(new Lowering.SetCall(call.function(), selected, call.columns()));
+    }
     input.fields.addAll(inner.fields());
     block.read(inner.table(new Ordering(lowering, input, equalityKey, sortKey).finish()));
     block.read(lowering.expand(outer, source));

@@ -19,6 +19,10 @@ public record Source(String alias) {
     return new Typed(type, new Sql.Column(this, name, type));
   }
 
+  public Field field(String name, Type type) {
+    return new Field(name, column(name, type));
+  }
+
   /// The alias, in the place where a FROM clause introduces it.
   public Sql declaration() {
     return new Sql.Declaration(this, " " + Token.quoted(alias));

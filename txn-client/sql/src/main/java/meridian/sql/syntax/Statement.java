@@ -37,7 +37,15 @@ public sealed interface Statement
       List<Part> parts,
       List<SchemaAction> actions,
       List<String> warnings)
-      implements Statement {}
+      implements Statement {
+    public <T extends Part> List<T> parts(Class<T> kind) {
+      return parts.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    public <T extends SchemaAction> List<T> actions(Class<T> kind) {
+      return actions.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+  }
 
   /// `ALTER TABLE t SET EXPIRY (column)`, or without a column, `DROP EXPIRY POLICY`.
   record Expiry(List<String> table, Optional<String> column) implements Statement {}

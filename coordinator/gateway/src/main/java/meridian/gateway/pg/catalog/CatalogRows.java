@@ -99,7 +99,10 @@ final class CatalogRows {
               "spcoptions",
               tablespace.options().entrySet().stream().map(Object::toString).toArray());
     }
-    extensions();
+    extension("btree_gin", "1.3");
+    extension("btree_gist", "1.7");
+    extension("pgcrypto", "1.3");
+    extension("uuid-ossp", "1.1");
     catalog.all(Definition.EnumType.class).forEach(this::enumType);
     catalog.all(Definition.Domain.class).forEach(this::domain);
     rows.of("pg_type").forEach(type -> types.put(type.oid(), type));
@@ -120,34 +123,25 @@ final class CatalogRows {
     new RoutineRows(rows, names).addAll();
   }
 
-  private void extensions() {
-    new TreeMap<>(
-            Map.of("pgcrypto", "1.3", "uuid-ossp", "1.1", "btree_gin", "1.3", "btree_gist", "1.7"))
-        .forEach(
-            (name, version) -> {
-              Row available =
-                  rows.add("pg_available_extensions")
-                      .set("name", name)
-                      .set("default_version", version);
-              catalog
-                  .find(Definition.Extension.class, name)
-                  .ifPresent(
-                      extension -> {
-                        available.set("installed_version", version);
-                        long schema =
-                            catalog
-                                .schema(extension.schema())
-                                .map(this::schema)
-                                .orElse((long) RowCollector.PG_CATALOG);
-                        Row row =
-                            rows.add("pg_extension")
-                                .set("oid", oid(extension))
-                                .set("extname", name)
-                                .set("extversion", version)
-                                .set("extnamespace", schema);
-                        rows.dependency(row, 'n', "pg_namespace", schema);
-                      });
-            });
+  private void extension(String name, String version) {
+    Row available =
+        rows.add("pg_available_extensions").set("name", name).set("default_version", version);
+    Optional<Definition.Extension> installed = catalog.find(Definition.Extension.class, name);
+    if (installed.isPresent()) {
+      available.set("installed_version", version);
+      long schema =
+          catalog
+              .schema(installed.get().schema())
+              .map(this::schema)
+              .orElse((long) RowCollector.PG_CATALOG);
+      Row row =
+          rows.add("pg_extension")
+              .set("oid", oid(installed.get()))
+              .set("extname", name)
+              .set("extversion", version)
+              .set("extnamespace", schema);
+      rows.dependency(row, 'n', "pg_namespace", schema);
+    }
   }
 
   private long schema(String name) {
@@ -290,7 +284,7 @@ final class CatalogRows {
   }
 
   private Row table(TableDefinition table) throws SQLException {
-    List<ColumnDefinition> columns = columns(table);
+    List<ColumnDefinition> columns = table.visibleColumns();
     Row relation =
         relation(table, "r", columns.size())
             .set("relam", HEAP)
@@ -327,20 +321,12 @@ final class CatalogRows {
   private List<String> rowPlacement(TableDefinition table) {
     var options = new ArrayList<String>();
     options.add("tablespace_column=" + Placement.ByColumn.column(table).orElseThrow().name());
-    for (ConstraintDefinition.Unique key : table.constraints(ConstraintDefinition.Unique.class)) {
-      if (key.isPrimary() && names.areForDump()) {
-        options.add("primary_key=" + ConstraintNames.shown(table, key.name()));
-        key.places().forEach(place -> options.add("key_column=" + table.columnAt(place).name()));
-      }
+    Optional<ConstraintDefinition.Unique> key = table.primaryKey();
+    if (key.isPresent() && names.areForDump()) {
+      options.add("primary_key=" + ConstraintNames.shown(table, key.get().name()));
+      table.columnNames(key.get().places()).forEach(name -> options.add("key_column=" + name));
     }
     return options;
-  }
-
-  /// The columns in the order of their numbers, without those of a schema change in progress.
-  static List<ColumnDefinition> columns(TableDefinition table) {
-    return table.columns().stream()
-        .filter(column -> !SchemaChangeGuards.isGuard(column.name()))
-        .toList();
   }
 
   Row attribute(Row relation, int number, String name, String h2Type, ColumnDeclaration declared) {

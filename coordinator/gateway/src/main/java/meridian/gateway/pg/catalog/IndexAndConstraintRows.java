@@ -6,7 +6,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.gateway.pg.wire.PgType;
@@ -90,30 +89,27 @@ record IndexAndConstraintRows(
 
   private List<IndexKey> keys(IndexDefinition index) {
     if (index.computed().isEmpty()) {
-      return index.places().stream().map(table::columnAt).map(IndexAndConstraintRows::key).toList();
+      return index.places().stream()
+          .map(table::columnAt)
+          .map(IndexAndConstraintRows::columnKey)
+          .toList();
     }
-    return index.computed().get().keys().stream()
-        .map(
-            term ->
-                table.columns().stream()
-                    .filter(
-                        column ->
-                            reads(
-                                text ->
-                                    term.sql().equals(text)
-                                        || term.sql()
-                                            .endsWith("SHA-256', MERIDIAN_JSON_KEY(" + text + "))"),
-                                column))
-                    .findFirst()
-                    .map(IndexAndConstraintRows::key)
-                    .orElseGet(
-                        () ->
-                            new IndexKey(
-                                new ExpressionPrinter(names).indexKey(term), Optional.empty())))
-        .toList();
+    return index.computed().get().keys().stream().map(this::key).toList();
   }
 
-  private static IndexKey key(ColumnDefinition column) {
+  private IndexKey key(IndexExpressions.Term term) {
+    String sql = term.sql();
+    for (ColumnDefinition column : table.columns()) {
+      if (reads(
+          text -> sql.equals(text) || sql.endsWith("SHA-256', MERIDIAN_JSON_KEY(" + text + "))"),
+          column)) {
+        return columnKey(column);
+      }
+    }
+    return new IndexKey(new ExpressionPrinter(names).indexKey(term), Optional.empty());
+  }
+
+  private static IndexKey columnKey(ColumnDefinition column) {
     return new IndexKey(Identifiers.quotedIfNeeded(column.name()), Optional.of(column));
   }
 
@@ -322,9 +318,7 @@ record IndexAndConstraintRows(
   }
 
   private static String columnList(TableDefinition table, List<Integer> places) {
-    return places.stream()
-        .map(place -> Identifiers.quotedIfNeeded(table.columnAt(place).name()))
-        .collect(Collectors.joining(", "));
+    return table.columnList(places, Identifiers::quotedIfNeeded);
   }
 
   private static Object[] numbers(TableDefinition table, List<Integer> places) {
@@ -332,6 +326,6 @@ record IndexAndConstraintRows(
   }
 
   private static int number(TableDefinition table, ColumnDefinition column) {
-    return CatalogRows.columns(table).indexOf(column) + 1;
+    return table.visibleColumns().indexOf(column) + 1;
   }
 }

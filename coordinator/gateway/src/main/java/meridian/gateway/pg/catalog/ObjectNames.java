@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
 import meridian.sql.bind.SessionFacts;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.SqlTree;
@@ -153,9 +154,7 @@ record ObjectNames(CatalogContents contents, SessionFacts session, SqlSession sq
   }
 
   String qualified(Category category, Row object) {
-    return Identifiers.quotedIfNeeded(schemaOf(category, object))
-        + "."
-        + Identifiers.quotedIfNeeded(object.text(category.name));
+    return new QualifiedName(schemaOf(category, object), object.text(category.name)).sql();
   }
 
   private String schemaOf(Category category, Row object) {

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Identifiers;
@@ -150,22 +151,15 @@ record QueryPrinter(ExpressionPrinter expressions) {
               expressions.print(
                   new Expr.Name(
                       0, Stream.concat(qualifier.stream(), Stream.of(column.name())).toList()));
-      expressions
-          .catalog()
-          .table(item.name().getLast())
-          .filter(
-              table ->
-                  table.constraints(ConstraintDefinition.Unique.class).stream()
-                      .anyMatch(
-                          key ->
-                              key.isPrimary()
-                                  && key.places().stream()
-                                      .map(table::columnAt)
-                                      .map(text)
-                                      .allMatch(keys::contains)))
-          .ifPresent(
-              table ->
-                  table.columns().stream().map(text).filter(uses::contains).forEach(keys::add));
+      Optional<TableDefinition> table = expressions.catalog().table(item.name().getLast());
+      Optional<ConstraintDefinition.Unique> key = table.flatMap(TableDefinition::primaryKey);
+      if (key.isPresent()
+          && key.get().places().stream()
+              .map(table.get()::columnAt)
+              .map(text)
+              .allMatch(keys::contains)) {
+        table.get().columns().stream().map(text).filter(uses::contains).forEach(keys::add);
+      }
     }
     return String.join(", ", keys);
   }

@@ -88,13 +88,8 @@ public final class Types {
       return PgType.of(element).map(PgType::arrayOid).orElse(element);
     }
     return switch (type.kind()) {
-      case INET -> PgType.INET.oid();
-      case CIDR -> PgType.CIDR.oid();
-      case OID -> PgType.OID.oid();
-      case NAME -> PgType.NAME.oid();
-      case CHAR -> PgType.CHAR.oid();
-      case INTERVAL -> PgType.INTERVAL.oid();
-      case BPCHAR -> PgType.BPCHAR.oid();
+      case INET, CIDR, OID, NAME, CHAR, INTERVAL, BPCHAR ->
+          PgType.valueOf(type.kind().name()).oid();
       case TEXT -> (type.precision() > 0 ? PgType.VARCHAR : PgType.TEXT).oid();
       case REGCLASS, REGTYPE, REGPROC, REGROLE, REGNAMESPACE -> PgType.TEXT.oid();
       default -> oid(Type.of(type.kind()).sql());

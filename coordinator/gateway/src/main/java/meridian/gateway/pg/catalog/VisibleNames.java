@@ -33,9 +33,7 @@ record VisibleNames(Catalog catalog, List<String> path, boolean areForDump) {
   }
 
   String qualified(String stored) {
-    return Identifiers.quotedIfNeeded(catalog.qualified(stored).schema())
-        + "."
-        + unqualified(stored);
+    return catalog.qualified(stored).sql();
   }
 
   String unqualified(String stored) {

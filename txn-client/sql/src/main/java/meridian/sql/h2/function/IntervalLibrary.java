@@ -65,14 +65,11 @@ public final class IntervalLibrary {
             intervals(in)
                 .reduce(IntervalValue::plus)
                 .map(sum -> divided(sum, BigDecimal.valueOf(intervals(in).count()))));
-    List.of("interval_min", "interval_least")
-        .forEach(
-            name ->
-                strict(name, in -> intervals(in).min(Comparator.comparing(IntervalValue::length))));
-    List.of("interval_max", "interval_greatest")
-        .forEach(
-            name ->
-                strict(name, in -> intervals(in).max(Comparator.comparing(IntervalValue::length))));
+    Comparator<IntervalValue> byLength = Comparator.comparing(IntervalValue::length);
+    strict("interval_min", in -> intervals(in).min(byLength));
+    strict("interval_least", in -> intervals(in).min(byLength));
+    strict("interval_max", in -> intervals(in).max(byLength));
+    strict("interval_greatest", in -> intervals(in).max(byLength));
     strict("plus_interval", in -> plus(in, in.get(0), interval(in.get(1))));
     strict("age", in -> age(local(in, in.get(0)), local(in, in.get(1))));
     strict("timestamp_for_rounding", in -> DateFunctions.forRounding(in.get(0), in.session()));

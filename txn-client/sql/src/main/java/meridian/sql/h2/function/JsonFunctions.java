@@ -89,23 +89,13 @@ public final class JsonFunctions {
     }
     JSONValue first = parsed(left);
     JSONValue second = parsed(right);
-    var result = new JSONByteArrayTarget();
     if (first instanceof JSONObject && second instanceof JSONObject) {
       Map<String, JSONValue> merged = members(first);
       merged.putAll(members(second));
-      result.startObject();
-      merged.forEach(
-          (name, value) -> {
-            result.member(name);
-            value.addTo(result);
-          });
-      result.endObject();
-    } else {
-      result.startArray();
-      Stream.concat(elements(first), elements(second)).forEach(one -> one.addTo(result));
-      result.endArray();
+      return JsonLibrary.value(JsonLibrary.object(merged)).getBytes();
     }
-    return result.getResult();
+    return JsonLibrary.value(JsonLibrary.array(Stream.concat(elements(first), elements(second))))
+        .getBytes();
   }
 
   /// The operator `=`, for which neither the order of members nor the scale of a number counts.

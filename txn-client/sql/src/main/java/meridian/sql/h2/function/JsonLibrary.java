@@ -143,7 +143,7 @@ final class JsonLibrary {
             json instanceof JSONString string ? string.getString() : in.output(value(json)));
   }
 
-  private static JSONValue object(Map<String, JSONValue> members) {
+  static JSONValue object(Map<String, JSONValue> members) {
     var out = new org.h2.util.json.JSONValueTarget();
     out.startObject();
     members.forEach(
@@ -155,7 +155,7 @@ final class JsonLibrary {
     return out.getResult();
   }
 
-  private static JSONValue array(Stream<JSONValue> elements) {
+  static JSONValue array(Stream<JSONValue> elements) {
     var out = new org.h2.util.json.JSONValueTarget();
     out.startArray();
     elements.forEach(element -> element.addTo(out));

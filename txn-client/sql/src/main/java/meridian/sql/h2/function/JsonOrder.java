@@ -1,9 +1,6 @@
 package meridian.sql.h2.function;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.math.BigDecimal;
-import java.util.Comparator;
 import java.util.Map;
 import java.util.StringJoiner;
 import meridian.sql.codec.TupleReader;
@@ -22,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 /// Implements the sort order of PostgreSQL's `jsonb`. H2 compares JSON as text, so that 10 would
 /// precede 9.
 public final class JsonOrder {
-  private static final Comparator<String> NAMES =
-      Comparator.<String>comparingInt(name -> name.getBytes(UTF_8).length)
-          .thenComparing(Comparator.naturalOrder());
 
   private JsonOrder() {}
 
@@ -98,7 +92,7 @@ public final class JsonOrder {
         Map<String, JSONValue> members = JsonFunctions.members(object);
         key.integer(5).integer(members.size());
         members.entrySet().stream()
-            .sorted(Map.Entry.comparingByKey(NAMES))
+            .sorted(Map.Entry.comparingByKey(JsonLibrary.KEY_ORDER))
             .forEachOrdered(member -> write(member.getValue(), key.text(member.getKey())));
       }
       default -> key.integer(0);

@@ -284,9 +284,7 @@ public final class RegexFunctions {
   private record Interruptible(String text) implements CharSequence {
     @Override
     public char charAt(int index) {
-      if (Thread.currentThread().isInterrupted()) {
-        throw DbException.get(ErrorCode.STATEMENT_WAS_CANCELED);
-      }
+      Functions.checkCancelled();
       return text.charAt(index);
     }
 

@@ -237,14 +237,8 @@ final class TextLibrary {
                         + specifier.group()
                         + ": use %s, %I, %L or %%");
           };
-      String padding =
-          " "
-              .repeat(
-                  specifier.group(3) == null
-                      ? 0
-                      : (int)
-                          Math.max(
-                              0, Integer.parseInt(specifier.group(3)) - TextFunctions.count(text)));
+      int width = specifier.group(3) == null ? 0 : Integer.parseInt(specifier.group(3));
+      String padding = " ".repeat((int) Math.max(0, width - TextFunctions.count(text)));
       out.append(specifier.group(2) == null ? padding + text : text + padding);
     }
     return specifier.appendTail(out).toString();

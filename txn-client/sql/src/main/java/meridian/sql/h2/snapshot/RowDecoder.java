@@ -45,32 +45,25 @@ public final class RowDecoder implements AutoCloseable {
   public Map<String, Optional<Object>> decode(String tableName, meridian.model.Value stored) {
     var table =
         (KvTable)
-            engine
-                .session()
-                .getDatabase()
-                .getSchema(Engine.SCHEMA)
-                .getTableOrView(engine.session(), tableName);
+            engine.database().getSchema(Engine.SCHEMA).getTableOrView(engine.session(), tableName);
     Row row = table.format().decode(stored);
     var columns = new LinkedHashMap<String, Optional<Object>>();
     for (Column column : table.getColumns()) {
       Value value = row.getValue(column.getColumnId());
       if (!SchemaChangeGuards.isGuard(column.getName())) {
-        columns.put(
-            column.getName(),
-            value.getValueType() == Value.NULL ? Optional.empty() : Optional.of(plain(value)));
+        columns.put(column.getName(), optional(value));
       }
     }
     return columns;
   }
 
+  private Optional<Object> optional(Value value) {
+    return value.getValueType() == Value.NULL ? Optional.empty() : Optional.of(plain(value));
+  }
+
   private Object plain(Value value) {
     return switch (value.getValueType()) {
-      case Value.ARRAY ->
-          Stream.of(((ValueArray) value).getList())
-              .map(
-                  one ->
-                      one.getValueType() == Value.NULL ? Optional.empty() : Optional.of(plain(one)))
-              .toList();
+      case Value.ARRAY -> Stream.of(((ValueArray) value).getList()).map(this::optional).toList();
       case Value.BOOLEAN -> value.getBoolean();
       case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> value.getLong();
       case Value.DECFLOAT -> decimal((ValueDecfloat) value);

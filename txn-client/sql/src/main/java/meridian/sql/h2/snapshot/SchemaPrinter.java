@@ -100,7 +100,7 @@ public record SchemaPrinter(Catalog catalog) {
         yield all;
       }
       case Definition.Sequence sequence ->
-          List.of("CREATE SEQUENCE " + name(sequence.name()) + " " + numbers(sequence));
+          List.of("CREATE SEQUENCE " + name(sequence.name()) + " " + sequence.options());
       case Definition.Unknown unknown ->
           List.of(
               "-- "
@@ -253,11 +253,9 @@ public record SchemaPrinter(Catalog catalog) {
   public List<String> comments(TableDefinition table) {
     var all = new ArrayList<String>();
     comment("TABLE", name(table.name()), table.comment()).ifPresent(all::add);
-    for (ColumnDefinition column : table.columns()) {
-      String name = name(table.name()) + "." + name(column.name());
-      if (!SchemaChangeGuards.isGuard(column.name())) {
-        comment("COLUMN", name, column.comment()).ifPresent(all::add);
-      }
+    for (ColumnDefinition column : table.visibleColumns()) {
+      comment("COLUMN", name(table.name()) + "." + name(column.name()), column.comment())
+          .ifPresent(all::add);
     }
     return all;
   }
@@ -426,12 +424,7 @@ public record SchemaPrinter(Catalog catalog) {
             && sequence.step() == 1
             && sequence.least() == 1
             && sequence.most() == most;
-    return isPlain ? "" : "(" + numbers(sequence) + ")";
-  }
-
-  private static String numbers(Definition.Sequence sequence) {
-    return "START WITH %d INCREMENT BY %d MINVALUE %d MAXVALUE %d"
-        .formatted(sequence.first(), sequence.step(), sequence.least(), sequence.most());
+    return isPlain ? "" : "(" + sequence.options() + ")";
   }
 
   private String constraint(TableDefinition table, ConstraintDefinition constraint) {

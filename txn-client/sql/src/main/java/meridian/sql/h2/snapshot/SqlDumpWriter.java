@@ -74,11 +74,9 @@ public final class SqlDumpWriter {
         catalog.all(TableDefinition.class).stream()
             .filter(table -> !MaterializedViews.hasQuery(catalog, table))
             .toList();
-    for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
-      if (!sequence.isOfColumn()) {
-        text.create(sequence).forEach(this::statement);
-      }
-    }
+    List<Definition.Sequence> sequences =
+        catalog.all(Definition.Sequence.class).stream().filter(one -> !one.isOfColumn()).toList();
+    sequences.forEach(sequence -> text.create(sequence).forEach(this::statement));
     tables.forEach(this::createTable);
     tables.forEach(table -> text.ownSequences(table).forEach(this::statement));
     for (TableDefinition table : tables) {
@@ -92,11 +90,7 @@ public final class SqlDumpWriter {
     for (Definition.Unknown unknown : catalog.all(Definition.Unknown.class)) {
       text.create(unknown).forEach(out::println);
     }
-    for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
-      if (!sequence.isOfColumn()) {
-        restart(sequence, "ALTER SEQUENCE " + SchemaPrinter.name(sequence.name()));
-      }
-    }
+    sequences.forEach(one -> restart(one, "ALTER SEQUENCE " + SchemaPrinter.name(one.name())));
     tables.forEach(this::confirm);
   }
 
