@@ -427,8 +427,7 @@ public final class RecordCodec {
             tables.chain(),
             tables.leaderless(),
             tables.attachedSeal(),
-            tables.attachedSlot(),
-            tables.earlierEnds())
+            tables.attachedSlot())
         .write(out);
   }
 
@@ -467,8 +466,7 @@ public final class RecordCodec {
         end.attachedSeal(),
         end.attachedSlot(),
         end.chain(),
-        end.leaderless(),
-        end.earlierEnds());
+        end.leaderless());
   }
 
   private static void prepared(WireWriter out, ShardMetadata.Prepared prepared) {

@@ -6,7 +6,6 @@ import meridian.entry.Ballot;
 import meridian.entry.LeaderlessState;
 import meridian.storage.ChainState;
 import meridian.storage.RangeTombstone;
-import meridian.storage.ShardMetadata.OriginEnd;
 import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
@@ -22,8 +21,7 @@ record ShardMetadataTrailer(
     Optional<ChainState> chain,
     Optional<LeaderlessState> leaderless,
     long attachedSeal,
-    long attachedSlot,
-    List<OriginEnd> earlierEnds) {
+    long attachedSlot) {
   void write(WireWriter out) {
     if (tombstones.isEmpty()
         && chain.isEmpty()
@@ -45,8 +43,7 @@ record ShardMetadataTrailer(
           Optional.empty(),
           Optional.empty(),
           0,
-          0,
-          List.of());
+          0);
     }
     return in.has(15)
         ? new ShardMetadataTrailer(
@@ -56,8 +53,7 @@ record ShardMetadataTrailer(
             Optional.empty(),
             Optional.empty(),
             0,
-            0,
-            List.of())
+            0)
         : in.message(20, ShardMetadataTrailer::fields);
   }
 
@@ -69,7 +65,6 @@ record ShardMetadataTrailer(
     out.optional(5, end.leaderless, LeaderlessRecordCodec::state);
     out.number(6, end.attachedSeal);
     out.number(7, end.attachedSlot);
-    out.list(8, end.earlierEnds, ShardMetadataTrailer::originEnd); // Safe to skip.
   }
 
   private static ShardMetadataTrailer fields(WireReader in) throws BadMessage {
@@ -80,16 +75,6 @@ record ShardMetadataTrailer(
         in.has(4) ? Optional.of(LedgerCodec.read(in, 4, ChainState::read)) : Optional.empty(),
         in.optional(5, LeaderlessRecordCodec::state),
         in.natural(6),
-        in.natural(7),
-        in.list(8, ShardMetadataTrailer::originEnd));
-  }
-
-  private static void originEnd(WireWriter out, OriginEnd end) {
-    out.message(1, end.origin(), RecordCodec::ballot);
-    out.number(2, end.slot());
-  }
-
-  private static OriginEnd originEnd(WireReader in) throws BadMessage {
-    return new OriginEnd(in.message(1, RecordCodec::ballot), in.natural(2));
+        in.natural(7));
   }
 }

@@ -666,20 +666,6 @@ public final class Replica {
     }
   }
 
-  /// Whether a rebuild might prefer a log that lacks entries of this one, although a ballot has
-  /// chosen them. That takes two survivors outside that ballot's majority, which may be future or
-  /// previous members (rule N13).
-  public boolean mayLoseRebuild(Ballot choosing) {
-    Ballot own = acceptor.logBallot();
-    return choosing.isAbove(own)
-        && membership
-            .in(own)
-            .filter(_ -> choosing.configuration() == own.configuration())
-            .filter(members -> members.contains(membership.self()))
-            .map(members -> members.size() - Configuration.majority(members) >= 2)
-            .orElse(true);
-  }
-
   /// Applies the chosen entries, until the state machine declines one.
   public void applyChosen(Now now, Effects out) {
     while (applied < acceptor.chosenThrough()

@@ -10,7 +10,6 @@ import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.node.Effects;
 import meridian.node.Now;
-import meridian.paxos.Log;
 import meridian.paxos.Replica;
 import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.PreRebuildFilter;
@@ -115,7 +114,7 @@ final class StateSynchronizer {
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
     if (!receiver.isReceiving()) {
       m.gaps().forEach(gap -> replica().applyThrough(gap.slot(), gap.origin(), now, out));
-      if (m.tables().chain().isPresent() && !replica().mayLoseRebuild(m.tables().barrier())) {
+      if (m.tables().chain().isPresent()) {
         applyIncluded(m.tables(), now, out);
       }
     }
@@ -138,15 +137,12 @@ final class StateSynchronizer {
     }
   }
 
-  /// Applies the entries of this replica's log that an offered state includes.
+  /// Applies the entries of this replica's log that an offered state includes, unless the replica
+  /// has missed an election. Only the later ballot may then have chosen them, and a rebuild could
+  /// prefer the log of a ballot in between, which lacks them (rule N13).
   private void applyIncluded(ShardMetadata offered, Now now, Effects out) {
-    Log log = owner.group().log();
-    for (long slot = log.slotLast(); slot > replica().acceptor().chosenThrough(); slot--) {
-      if (offered.includes(slot, log.originOf(slot))) {
-        replica().applyThrough(slot, log.originOf(slot), now, out);
-        return;
-      }
-    }
+    long slot = Math.min(offered.slot(), owner.group().log().slotLast());
+    replica().applyThrough(slot, offered.origin(), now, out);
   }
 
   /// Serves a request for a snapshot chunk. A leader also takes the request as evidence that the

@@ -1,8 +1,6 @@
 package meridian.state;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -45,10 +43,6 @@ import meridian.storage.VersionBlock;
 /// A shard's state as of the last applied slot. It is a function of the chosen log, and so is equal
 /// on all replicas that have applied the same slot.
 public final class ShardState {
-  /// How many changes of leader a follower can miss, and still learn which of its entries are
-  /// chosen.
-  private static final int EARLIER_ENDS_MAX = 64;
-
   private final ShardId shard;
   private final VersionStore versions;
   private final PartialStateReplay replay;
@@ -95,7 +89,6 @@ public final class ShardState {
   private long attachedSlot;
   private Optional<ChainRecorder> chain;
   private Optional<LeaderlessState> leaderless;
-  private final Deque<ShardMetadata.OriginEnd> earlierEnds;
 
   public ShardState(ShardId shard, VersionStore versions, ShardMetadata tables) {
     this.shard = shard;
@@ -121,7 +114,6 @@ public final class ShardState {
     this.attachedSlot = tables.attachedSlot();
     this.chain = tables.chain().map(ChainRecorder::new);
     this.leaderless = tables.leaderless();
-    this.earlierEnds = new ArrayDeque<>(tables.earlierEnds());
   }
 
   /// Returns the shard's metadata for a flush or a snapshot: all state except versions and
@@ -147,8 +139,7 @@ public final class ShardState {
         attachedSeal,
         attachedSlot,
         chain.map(ChainRecorder::state),
-        leaderless,
-        List.copyOf(earlierEnds));
+        leaderless);
   }
 
   /// Applies the next entry.
@@ -171,12 +162,6 @@ public final class ShardState {
     } catch (CorruptRecord damaged) {
       slot--;
       throw damaged;
-    }
-    if (chain.isPresent() && !entry.origin().equals(origin)) {
-      earlierEnds.addLast(new ShardMetadata.OriginEnd(origin, slot - 1));
-      if (earlierEnds.size() > EARLIER_ENDS_MAX) {
-        earlierEnds.removeFirst();
-      }
     }
     origin = entry.origin();
     leaderless = LeaderlessState.after(leaderless, entry);

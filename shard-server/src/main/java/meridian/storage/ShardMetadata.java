@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import meridian.entry.Ballot;
 import meridian.entry.Electorate;
 import meridian.entry.LeaderlessState;
@@ -37,7 +36,6 @@ import meridian.model.TxnPart;
 /// @param attachedSlot this shard's slot of its last attachment, or zero
 /// @param chain present once the shard keeps a ledger
 /// @param leaderless present during a leaderless period
-/// @param earlierEnds the last entries of the latest earlier origins, if the shard keeps a ledger
 public record ShardMetadata(
     long slot,
     Ballot origin,
@@ -58,8 +56,7 @@ public record ShardMetadata(
     long attachedSeal,
     long attachedSlot,
     Optional<ChainState> chain,
-    Optional<LeaderlessState> leaderless,
-    List<OriginEnd> earlierEnds) {
+    Optional<LeaderlessState> leaderless) {
   /// The size of the field headers of an encoded read, write or participant.
   private static final long ELEMENT_OVERHEAD_BYTES = 16;
 
@@ -73,11 +70,7 @@ public record ShardMetadata(
   /// The timestamp of a committed read of a range, which later writes to the range must exceed.
   public record Floor(KeyRange range, Timestamp ts) {}
 
-  /// The last chosen entry that a ballot has created.
-  public record OriginEnd(Ballot origin, long slot) {}
-
   public ShardMetadata {
-    earlierEnds = List.copyOf(earlierEnds);
     prepared = List.copyOf(prepared);
     floors = List.copyOf(floors);
     tombstones = List.copyOf(tombstones);
@@ -107,13 +100,6 @@ public record ShardMetadata(
         + Loops.sum(part.authors(), user -> ELEMENT_OVERHEAD_BYTES + user.length())
         + ELEMENT_OVERHEAD_BYTES * elements
         + HEADER_BYTES * (1 + part.programs().size());
-  }
-
-  /// Whether this state is known to include the entry that a ballot created in a slot. It does if
-  /// it includes a later one of that ballot, since a leader only appends (rule T11).
-  public boolean includes(long entrySlot, Ballot entryOrigin) {
-    return Stream.concat(earlierEnds.stream(), Stream.of(new OriginEnd(origin, slot)))
-        .anyMatch(end -> end.origin().equals(entryOrigin) && entrySlot <= end.slot());
   }
 
   /// Whether the state is complete: the stored rows reflect this slot and no later one.
@@ -162,7 +148,6 @@ public record ShardMetadata(
     copy.tombstones = tombstones;
     copy.attachedSeal = attachedSeal;
     copy.attachedSlot = attachedSlot;
-    copy.earlierEnds = earlierEnds;
     copy.chain = chain;
     copy.leaderless = leaderless;
     return copy;
@@ -188,7 +173,6 @@ public record ShardMetadata(
     private List<RangeTombstone> tombstones = List.of();
     private long attachedSeal;
     private long attachedSlot;
-    private List<OriginEnd> earlierEnds = List.of();
     private Optional<ChainState> chain = Optional.empty();
     private Optional<LeaderlessState> leaderless = Optional.empty();
 
@@ -280,8 +264,7 @@ public record ShardMetadata(
           attachedSeal,
           attachedSlot,
           chain,
-          leaderless,
-          earlierEnds);
+          leaderless);
     }
   }
 }

@@ -13,7 +13,6 @@ import meridian.ledger.LedgerMessage;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.node.Input;
 import meridian.shard.TransferFixture.Letter;
 import org.junit.jupiter.api.Test;
 
@@ -87,13 +86,7 @@ class LedgerDamageTransferTest {
     b.isStuck = false;
     fixture.restart(B);
     assertTrue(b.disk.corruptVersion(SHARD, KEY, new Random(1)));
-    fixture.run(2_000_000, A, C);
-    fixture.restart(A); // This ends its archive of the log.
-    for (int tick = 0; tick < 100 && !fixture.leads(A); tick++) {
-      fixture.micros += 50_000;
-      fixture.step(A, new Input.Tick());
-      fixture.deliver(TransferFixture.among(A, C));
-    }
-    fixture.run(2_000_000, A, C);
+    fixture.machines.get(A).disk.limitArchive(0);
+    fixture.run(30_000_000, A, C);
   }
 }

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.entry.Ballot;
+import java.util.function.Predicate;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.ledger.LedgerMessage;
@@ -22,7 +22,6 @@ import meridian.model.Timestamp;
 import meridian.node.Input;
 import meridian.paxos.PaxosMessage;
 import meridian.state.StateMessage;
-import meridian.storage.ShardMetadata;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,20 +34,15 @@ class LedgerTransferTest {
 
   @Test
   void aReceiverKeepsTheBlocksOfEntriesThatItHadNotApplied() {
-    assertKeepsBlock(0, true);
-  }
-
-  @Test
-  void aReceiverKeepsBlocksAfterMissingElections() {
-    assertKeepsBlock(2, true);
+    assertKeepsBlock(true);
   }
 
   @Test
   void aReceiverKeepsTheBlocksOfAnIdleShard() {
-    assertKeepsBlock(0, false);
+    assertKeepsBlock(false);
   }
 
-  private void assertKeepsBlock(int elections, boolean hasWrite) {
+  private void assertKeepsBlock(boolean hasWrite) {
     fixture.machines.values().forEach(machine -> machine.host.features = _ -> true);
     fixture.run(3_000_000, A, B, C);
     fixture.lost = letter -> letter.message() instanceof LedgerMessage; // No backfill.
@@ -63,16 +57,13 @@ class LedgerTransferTest {
     fixture.machines.get(B).flushes.clear();
     fixture.machines.get(B).isStuck = false;
     fixture.restart(B);
-    for (int i = 0; i <= elections; i++) {
-      if (i > 0) {
-        fixture.restart(A);
-        fixture.restart(C);
-      }
-      fixture.run(10_000_000, A, C);
-      fixture.write(fixture.leads(A) ? A : C, "later", 100_000, A, C);
-    }
-    fixture.restart(A); // This ends its archive of the log.
     fixture.run(10_000_000, A, C);
+    fixture.write(A, "later", 100_000, A, C);
+    fixture.run(1_000_000, A, C);
+    // A's stored state stays in B's ballot, but its new ballot tells B nothing about chosen slots.
+    fixture.machines.get(A).isStuck = true;
+    fixture.restart(A); // This ends its archive of the log.
+    elect(fixture, A, C, C);
     assertTrue(fixture.machines.get(B).state.chains().block(SHARD, height).isEmpty());
     fixture.delivered.clear();
     // The block must be durable before the transfer can end.
@@ -85,23 +76,6 @@ class LedgerTransferTest {
     assertEquals(
         fixture.machines.get(A).state.chains().block(SHARD, height).orElseThrow(),
         fixture.machines.get(B).state.chains().block(SHARD, height).orElseThrow());
-  }
-
-  @Test
-  void aStateIncludesNoEntryAfterTheLastChosenOneOfItsBallot() {
-    fixture.machines.values().forEach(machine -> machine.host.features = _ -> true);
-    fixture.run(3_000_000, A, B, C);
-    fixture.write(A, "lost", 1, A);
-    fixture.letters.clear();
-    long lost = fixture.machines.get(A).replica().group().log().slotLast();
-    Ballot origin = fixture.machines.get(A).replica().group().log().originOf(lost);
-    fixture.run(10_000_000, B, C);
-
-    ShardMetadata state = fixture.machines.get(B).replica().shardState().tables();
-    assertTrue(state.slot() > lost);
-    assertEquals(
-        List.of(true, false),
-        List.of(state.includes(fixture.slot(A), origin), state.includes(lost, origin)));
   }
 
   /// C holds an entry that only a third ballot has chosen, and D the log of the second. A rebuild
@@ -187,13 +161,59 @@ class LedgerTransferTest {
     assertOneHistoryAfterRebuild(group, B, A);
   }
 
+  /// The previous member C has the log of a ballot that chose nothing, and A holds an entry that
+  /// only the next ballot has chosen. Once both are removed, they are the last resort of a rebuild,
+  /// which prefers C's log (rule N13).
+  @Test
+  void anOfferLeavesTwoRemovedSurvivorsWithOneHistory() {
+    TransferFixture group = changingTo(A, B, D);
+    Predicate<TransferFixture.Letter> dismisses =
+        letter ->
+            letter.message() instanceof PaxosMessage.Members m
+                && m.wish() == PaxosMessage.Wish.LEAVE;
+    group.lost = dismisses;
+    group.run(3_000_000, A, B, C, D);
+    group.write(A, "late", 1, A);
+    group.lost = dismisses.or(l -> l.message() instanceof PaxosMessage.Accept && !l.to().equals(C));
+    elect(group, B, D, C);
+    group.run(300_000, B, C);
+    group.restart(A);
+    group.restart(B);
+    group.restart(D);
+    group.lost = dismisses.or(letter -> letter.message() instanceof PaxosMessage.Accept);
+    elect(group, D, A, A);
+    group.lost = dismisses.or(letter -> letter.message() instanceof StateMessage.SnapshotChunk);
+    group.run(3_000_000, B, D);
+    group.restart(D); // This ends its archive of the log.
+    elect(group, D, B, B);
+    assertTrue(late(group, D).isPresent());
+    group.delivered.clear();
+    group.run(3_000_000, A, B, D);
+    assertFalse(group.fetches().isEmpty());
+    requestMembers(group, D, D, B);
+    group.run(3_000_000, B, D);
+    requestMembers(group, D, D, B, A, C);
+    group.run(3_000_000, A, B, C, D);
+
+    for (NodeId node : List.of(A, C)) {
+      assertEquals(2, configuration(group, node));
+      assertEquals(StateMessage.Condition.WHOLE, group.machines.get(node).replica().condition());
+    }
+    assertOneHistoryAfterRebuild(group, C, A);
+  }
+
+  private static void requestMembers(TransferFixture group, NodeId leader, NodeId... members) {
+    var change =
+        new PaxosMessage.ChangeMembers(SHARD, configuration(group, leader), List.of(members));
+    group.step(leader, new Input.Deliver(leader, Timestamp.ZERO, change));
+  }
+
   private static TransferFixture changingTo(NodeId... members) {
     var group = new TransferFixture(TransferFixture.FORGETFUL);
     group.machines.put(D, group.new Machine(D, group.now()));
     group.machines.values().forEach(machine -> machine.host.features = _ -> true);
     group.run(3_000_000, A, B, C);
-    var change = new PaxosMessage.ChangeMembers(SHARD, 0, List.of(members));
-    group.step(A, new Input.Deliver(A, Timestamp.ZERO, change));
+    requestMembers(group, A, members);
     return group;
   }
 
