@@ -169,18 +169,13 @@ insert into seat values (9, 1) on conflict (place) do nothing
 insert into seat values (1, 9) on conflict (id) do nothing
 create table ticket(place int references seat(place))
 select indexrelid::regclass::text as name, indimmediate from pg_index where indrelid = 'seat'::regclass
--- Indexes on JSONB
+-- Indexes on the text of JSONB
 create table zone(id int not null, name text, spec jsonb)
 insert into zone values (1, 'a', '{"a": 1, "b": [2]}'), (2, 'b', null), (3, 'c', null)
-create index on zone(spec)
-create index on zone(id, (spec -> 'b'))
-create unique index one_spec on zone(spec)
 create unique index on zone(md5(spec::text))
-insert into zone values (4, 'd', '{"b": [2], "a": 1.0}')
+insert into zone values (4, 'd', '{"a":1,"b":[2]}')
 insert into zone values (4, 'd', '{"b": [3], "a": 1}')
-select id from zone where spec = '{"a": 1, "b": [3]}'
 select id from zone where md5(spec::text) = md5('{"a": 1, "b": [2]}')
-select pg_get_indexdef('one_spec'::regclass)
 -- Single statements
 select name from zone where name ~>~ 'a' and name ~<=~ 'c'
 select name from zone order by name using ~>~ limit 1

@@ -6,12 +6,10 @@ import meridian.sql.lower.BoundKeys;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
-import meridian.sql.lower.Typed;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
-import meridian.sql.types.Kind;
 
 /// Binds the expressions of an index. They are lowered like those of a query, so that the planner
 /// recognizes them there.
@@ -26,9 +24,7 @@ record IndexBinder(Binder binder, Environment.Table table) {
         new Range(-1, name.substring(name.indexOf('.') + 1), scope.columns, List.of()));
     return new BoundKeys(
         written.keys().stream()
-            .map(
-                key ->
-                    term(key, key(binder.expressions.bind(key.value(), scope), written.method())))
+            .map(key -> term(key, binder.expressions.bind(key.value(), scope).sql()))
             .toList(),
         written
             .predicate()
@@ -37,13 +33,6 @@ record IndexBinder(Binder binder, Environment.Table table) {
         written.keys().stream()
             .map(key -> written.method().isEmpty() ? "" : key.operatorClass())
             .toList());
-  }
-
-  /// A JSON value is indexed by a hash, which is equal for equal values and always fits into a key.
-  private static Sql key(Typed value, String method) {
-    return value.kind() == Kind.JSON && method.isEmpty()
-        ? Sql.of("HASH('SHA-256', MERIDIAN_JSON_KEY(#))", value)
-        : value.sql();
   }
 
   private static BoundKeys.Term term(Statement.Term written, Sql bound) {

@@ -212,17 +212,16 @@ final class UtilityBinder {
 
   private Sql index(Statement.Index written) {
     Statement.IndexKeys keys = written.keys();
-    boolean isPlain = keys.isPlain() && !hasJson(keys.names());
     // Through JDBC, H2 names a plain index of the default schema.
     Optional<String> name = written.name().map(given -> names.sibling(subject, List.of(given)));
-    if (name.isEmpty() && (binder.isGateway() || !isPlain || subject.contains("."))) {
+    if (name.isEmpty() && (binder.isGateway() || !keys.isPlain() || subject.contains("."))) {
       List<String> columns =
           keys.keys().stream()
               .map(key -> ColumnNames.of(key.value()).replace(Field.UNNAMED, "expr"))
               .toList();
       name = Optional.of(names.newIndex(subject, columns));
     }
-    if (!isPlain) {
+    if (!keys.isPlain()) {
       Environment.Table table =
           binder
               .environment
@@ -241,15 +240,6 @@ final class UtilityBinder {
         name.map(Token::quoted).orElse(""),
         Token.quoted(subject),
         keys.names().stream().map(Token::quoted).toList());
-  }
-
-  private boolean hasJson(List<String> columns) {
-    return binder.environment.table(statement.subject()).stream()
-        .flatMap(table -> table.columns().stream())
-        .anyMatch(
-            column ->
-                column.type().kind() == Kind.JSON
-                    && columns.stream().anyMatch(column.name()::equalsIgnoreCase));
   }
 
   private void addColumns() {

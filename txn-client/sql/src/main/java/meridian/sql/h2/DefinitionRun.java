@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.BoundDefinition;
@@ -167,17 +166,8 @@ final class DefinitionRun {
                 number -> Type.UNKNOWN)
             .definition()
             .flatMap(BoundDefinition::index)
-            .map(BoundDefinition.ComputedIndex::keys)
-            // An index on JSON has plain columns as keys once they have another type.
-            .orElseGet(
-                () ->
-                    new BoundKeys(
-                        old.keys().stream()
-                            .map(key -> new BoundKeys.Term(key.source(), key.source()))
-                            .toList(),
-                        Optional.empty(),
-                        old.method(),
-                        old.classes()));
+            .orElseThrow()
+            .keys();
     return IndexTerms.stored(table, keys, engine.searchPath());
   }
 

@@ -98,11 +98,8 @@ record IndexAndConstraintRows(
   }
 
   private IndexKey key(IndexExpressions.Term term) {
-    String sql = term.sql();
     for (ColumnDefinition column : table.columns()) {
-      if (reads(
-          text -> sql.equals(text) || sql.endsWith("SHA-256', MERIDIAN_JSON_KEY(" + text + "))"),
-          column)) {
+      if (reads(term.sql()::equals, column)) {
         return columnKey(column);
       }
     }
