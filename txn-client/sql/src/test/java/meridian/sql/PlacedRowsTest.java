@@ -254,18 +254,6 @@ class PlacedRowsTest {
   }
 
   @Test
-  void aDeferredKeyMayBeViolatedWithinAHome() throws SQLException {
-    each(
-        c,
-        "alter table t add unique(home, email) deferrable initially deferred",
-        "begin",
-        "update t set email = 'of eu 2' where home = 'eu' and id = 1");
-    assertEquals("2", rows(c, "select count(*) from t where home = 'eu' and email = 'of eu 2'"));
-    each(c, "update t set email = 'of eu 1' where home = 'eu' and id = 2", "commit");
-    assertEquals("", problems(c, "t"));
-  }
-
-  @Test
   void tablespacesComeAndGo() throws SQLException {
     assertEquals("23514", state(other, "insert into t(home, id) values ('asia', 1)"));
     each(c, "create tablespace asia with (regions = 'taiwan')");

@@ -144,14 +144,14 @@ class QueriesAsPostgresTest {
   }
 
   @Test
-  void onlyADeferrablePrimaryKeyCausesAWarning() throws IOException, SQLException {
+  void onlyADeferrableUniqueKeyCausesAWarning() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect();
         Statement statement = ours.createStatement()) {
       statement.execute("create table t(a int primary key deferrable initially deferred)");
       assertTrue(String.valueOf(statement.getWarnings()).contains("DEFERRABLE has no effect"));
       statement.execute(
-          "create table u(a int primary key not deferrable, b int unique deferrable)");
+          "create table u(a int primary key not deferrable, b int references t deferrable)");
       assertNull(statement.getWarnings());
     }
   }

@@ -74,10 +74,10 @@ class TriggersTest {
     Local.each(
         client,
         "insert into item select g, g from generate_series(1, 5000) g",
-        "alter table item add unique (n) deferrable",
+        "alter table item add unique (n)",
         function("pass", "return new;"),
         trigger("before update", "pass"));
-    String plan = Local.rows(client, "explain analyze update item set n = n + 1");
+    String plan = Local.rows(client, "explain analyze update item set n = n - 1");
     assertTrue(plan.contains("-- 2 run(s)"), plan);
   }
 
@@ -314,7 +314,8 @@ class TriggersTest {
   @Test
   void earlierDriversChangeNoSchemaWhileFormatThreeIsInUse() throws Exception {
     assertTrue(hasNameInTwoFormats());
-    Local.each(driver, "alter table item add constraint u unique (n) deferrable");
+    Local.each(
+        driver, "alter table item add constraint u foreign key (n) references total deferrable");
     Local.each(driver, "drop function note", "drop function tally");
     assertTrue(hasNameInTwoFormats());
     assertEquals("", Local.rows(client, "select relname from pg_class where relname like '% %'"));

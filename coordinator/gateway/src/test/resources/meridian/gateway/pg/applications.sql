@@ -121,54 +121,6 @@ truncate team
 truncate team, member, badge
 select count(*) from member
 create table wrong(a int unique not deferrable initially deferred)
--- Deferred unique constraints
-create table seat(id int primary key, place int unique deferrable initially deferred, a int, b int, constraint pair unique (a, b) deferrable)
-insert into seat values (1, 1, 1, 1), (2, 2, 1, 2), (3, 3, 1, 3)
-insert into seat values (4, 1)
-begin
-update seat set place = 2 where id = 1
-select id from seat where place = 2
-update seat set place = 2 where id = 3
-select id from seat where place = 2
-select count(*) from seat s join seat t on t.place = s.place
-update seat set place = 1 where id = 2
-update seat set place = 3 where id = 3
-select id from seat where place = 2
-commit
-select id, place from seat where place in (1, 2, 3)
-begin
-update seat set place = 2
-commit
-begin
-insert into seat values (4, 1), (5, 1)
-delete from seat where id = 2
-commit
-begin
-insert into seat values (4, 1)
-savepoint s
-delete from seat where id = 2
-set constraints all immediate
-rollback to s
-commit
-begin
-insert into seat values (4, 1)
-update seat set id = 5 where id = 4
-delete from seat where id = 2
-commit
-select id from seat where place = 1
-begin
-update seat set b = 3 where id = 1
-rollback
-begin
-set constraints pair deferred
-update seat set b = 3 where id = 1
-update seat set b = 1 where id = 3
-commit
-select * from seat
-insert into seat values (9, 1) on conflict (place) do nothing
-insert into seat values (1, 9) on conflict (id) do nothing
-create table ticket(place int references seat(place))
-select indexrelid::regclass::text as name, indimmediate from pg_index where indrelid = 'seat'::regclass
 -- Indexes on the text of JSONB
 create table zone(id int not null, name text, spec jsonb)
 insert into zone values (1, 'a', '{"a": 1, "b": [2]}'), (2, 'b', null), (3, 'c', null)

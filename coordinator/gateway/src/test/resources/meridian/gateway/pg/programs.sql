@@ -262,17 +262,6 @@ select * from shifted order by 1
 merge into shifted using (values (1, 11), (11, 12), (12, 13)) s(a, b) on n = a when matched then update set n = b
 select * from shifted order by 1
 
--- A deferrable key is checked at the end of the statement, also with a BEFORE trigger
-create table seat(id int primary key, n int unique deferrable)
-insert into seat values (1, 1), (2, 2), (3, 3)
-create trigger unchanged before update on seat for each row execute function unchanged()
-update seat set n = n + 1
-update seat set n = 6 - n from generate_series(1, 3) g where id = g
-update seat set n = 2
-insert into seat values (4, 2)
-do $$ begin update seat set n = 2; exception when unique_violation then update seat set n = n + 1; end $$
-select n, id from seat where n > 0 order by 1
-
 -- A volatile function sees the rows that its statement has changed so far
 create table invoice(id int primary key, num int not null unique)
 create function next_num() returns int language sql as 'select coalesce(max(num), 0) + 1 from invoice'
@@ -305,9 +294,8 @@ update watched set n = n + 1 returning *
 
 -- TRUNCATE does not discard a pending violation
 create table keeper(id int primary key)
-create table owned(id int references keeper deferrable initially deferred, n int unique deferrable initially deferred)
+create table owned(id int references keeper deferrable initially deferred, n int)
 do $$ begin insert into owned values (1, 1); truncate owned; end $$
-do $$ begin insert into owned values (null, 1), (null, 1); truncate owned; end $$
 do $$ begin insert into owned values (1, 1); truncate keeper, owned; end $$
 do $$ begin insert into owned values (1, 1); truncate watched; insert into keeper values (1); end $$
 select * from owned

@@ -39,7 +39,7 @@ record TranslatedStatement(List<String> statements, Optional<String> notice) {
 
   private static final Pattern DEFERRABLE =
       MaskedStatement.pattern(
-          "(PRIMARY KEY \\([^)]*+\\)) DEFERRABLE(?: INITIALLY (?:DEFERRED|IMMEDIATE))?");
+          "((?:PRIMARY KEY|UNIQUE(?: NULLS NOT DISTINCT)?) \\([^)]*+\\)) DEFERRABLE(?: INITIALLY (?:DEFERRED|IMMEDIATE))?");
 
   static TranslatedStatement run(String sql) {
     return new TranslatedStatement(List.of(sql), Optional.empty());
@@ -87,7 +87,7 @@ record TranslatedStatement(List<String> statements, Optional<String> notice) {
         List.of(statement.restore(immediate)),
         immediate.equals(text)
             ? Optional.empty()
-            : Optional.of("skipped DEFERRABLE: a primary key is checked by each statement"));
+            : Optional.of("skipped DEFERRABLE: a unique key is checked by each statement"));
   }
 
   /// Translates CREATE INDEX. An unsupported index is skipped if it is not unique, since it then

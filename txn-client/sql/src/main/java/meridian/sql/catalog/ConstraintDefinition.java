@@ -11,6 +11,7 @@ public sealed interface ConstraintDefinition {
     return ConstraintTiming.NOT_DEFERRABLE;
   }
 
+  /// Returns a copy with another timing, which only a foreign key has.
   default ConstraintDefinition timed(ConstraintTiming other) {
     return with(name(), other);
   }
@@ -22,7 +23,7 @@ public sealed interface ConstraintDefinition {
   private ConstraintDefinition with(String other, ConstraintTiming timing) {
     return switch (this) {
       case Check check -> new Check(other, check.expression);
-      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary, timing);
+      case Unique key -> new Unique(other, key.places, key.index, key.isPrimary);
       case ForeignKey key ->
           new ForeignKey(
               other,
@@ -41,8 +42,7 @@ public sealed interface ConstraintDefinition {
   ///
   /// @param index the number of the index that enforces it
   /// @param isPrimary whether it is the primary key
-  record Unique(
-      String name, List<Integer> places, int index, boolean isPrimary, ConstraintTiming timing)
+  record Unique(String name, List<Integer> places, int index, boolean isPrimary)
       implements ConstraintDefinition {
     public static final String IMPLIED_PREFIX = "implied#";
 

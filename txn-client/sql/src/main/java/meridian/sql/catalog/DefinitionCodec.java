@@ -433,8 +433,7 @@ final class DefinitionCodec {
     int kind = (int) in.integer();
     return switch (kind) {
       case UNIQUE ->
-          new ConstraintDefinition.Unique(
-              name, places(in), (int) in.integer(), in.bool(), ConstraintTiming.NOT_DEFERRABLE);
+          new ConstraintDefinition.Unique(name, places(in), (int) in.integer(), in.bool());
       case CHECK -> new ConstraintDefinition.Check(name, in.text());
       case FOREIGN_KEY ->
           new ConstraintDefinition.ForeignKey(

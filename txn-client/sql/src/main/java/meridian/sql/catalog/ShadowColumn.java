@@ -118,11 +118,7 @@ final class ShadowColumn {
         constraint ->
             constraint instanceof ConstraintDefinition.Unique unique
                 ? new ConstraintDefinition.Unique(
-                    unique.name(),
-                    moved.apply(unique.places()),
-                    unique.index(),
-                    unique.isPrimary(),
-                    unique.timing())
+                    unique.name(), moved.apply(unique.places()), unique.index(), unique.isPrimary())
                 : constraint);
   }
 

@@ -206,11 +206,7 @@ public record TableDefinition(
     return switch (constraint) {
       case ConstraintDefinition.Unique key ->
           new ConstraintDefinition.Unique(
-              key.name(),
-              key.places(),
-              key.index() == from ? to : key.index(),
-              key.isPrimary(),
-              key.timing());
+              key.name(), key.places(), key.index() == from ? to : key.index(), key.isPrimary());
       case ConstraintDefinition.ForeignKey key ->
           key.linking(key.index() == from ? to : key.index(), key.parent(), key.key());
       case ConstraintDefinition.Check check -> check;
@@ -250,19 +246,6 @@ public record TableDefinition(
 
   boolean hasDeferrableConstraint() {
     return constraints.stream().anyMatch(one -> one.timing().isDeferrable());
-  }
-
-  /// Returns the unique constraints that an index enforces, or none unless all that depends on its
-  /// uniqueness is deferrable.
-  public List<ConstraintDefinition.Unique> deferrableKeys(int indexNumber) {
-    List<ConstraintDefinition.Unique> keys =
-        constraints(ConstraintDefinition.Unique.class).stream()
-            .filter(key -> key.index() == indexNumber)
-            .toList();
-    return keys.stream().allMatch(key -> key.timing().isDeferrable())
-            && index(indexNumber).filter(IndexDefinition::isOfConstraint).isPresent()
-        ? keys
-        : List.of();
   }
 
   /// The numbers of the tables that its foreign keys reference.

@@ -127,7 +127,6 @@ public record DefinitionChange(
         catalog = new TimingEdits(this).apply(edit, catalog);
       }
     }
-    TimingEdits.checkReferencedKeys(catalog);
     new PlacementCheck(this).run(catalog);
     catalog = new TriggerEdits(this, catalog).followingTables();
     return RelationEdits.withoutUnusedKeys(new MaterializedViewEdits(this).completed(catalog));

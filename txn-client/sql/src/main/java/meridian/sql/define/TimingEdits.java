@@ -5,16 +5,15 @@ import java.util.Optional;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
-import meridian.sql.catalog.ConstraintDefinition.Unique;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
 
-/// Records which constraints are deferrable, which H2 does not know.
+/// Records which foreign keys are deferrable, which H2 does not know.
 record TimingEdits(DefinitionChange change) {
   Catalog apply(SchemaAction.OnTiming action, Catalog catalog) {
     TableDefinition table = CatalogNames.table(catalog, change.subject());
-    Optional<ConstraintDefinition> target =
+    Optional<? extends ConstraintDefinition> target =
         switch (action) {
           case SchemaAction.Defer defer -> added(defer, table, catalog);
           case SchemaAction.AlterTiming alter -> Optional.of(foreignKey(table, alter.constraint()));
@@ -25,34 +24,20 @@ record TimingEdits(DefinitionChange change) {
   }
 
   /// Finds the constraint that H2 has made of a clause. IF NOT EXISTS may have skipped it.
-  private Optional<ConstraintDefinition> added(
+  private Optional<ForeignKey> added(
       SchemaAction.Defer defer, TableDefinition table, Catalog catalog) {
     Optional<TableDefinition> old = change.before().table(change.subject());
     List<Integer> places =
         defer.columns().stream().map(name -> CatalogNames.column(table, name).place()).toList();
-    return table.constraints().stream()
-        .filter(one -> old.flatMap(was -> was.constraint(one.name())).isEmpty())
-        .filter(one -> !one.timing().isDeferrable())
+    List<String> parents = change.names().path().in(catalog).candidates(defer.parent());
+    return table.constraints(ForeignKey.class).stream()
+        .filter(key -> old.flatMap(was -> was.constraint(key.name())).isEmpty())
+        .filter(key -> !key.timing().isDeferrable() && key.places().equals(places))
         .filter(
-            one ->
-                switch (one) {
-                  case Unique key ->
-                      defer.parent().isEmpty() && !key.isPrimary() && key.places().equals(places);
-                  case ForeignKey key ->
-                      key.places().equals(places)
-                          && defer
-                              .parent()
-                              .filter(name -> isParent(name, key, catalog))
-                              .isPresent();
-                  case ConstraintDefinition.Check check -> false;
-                })
+            key ->
+                parents.stream()
+                    .anyMatch(catalog.table(key.parent()).orElseThrow().name()::equalsIgnoreCase))
         .findFirst();
-  }
-
-  private boolean isParent(List<String> name, ForeignKey key, Catalog catalog) {
-    String parent = catalog.table(key.parent()).orElseThrow().name();
-    return change.names().path().in(catalog).candidates(name).stream()
-        .anyMatch(parent::equalsIgnoreCase);
   }
 
   private ConstraintDefinition foreignKey(TableDefinition table, String name) {
@@ -61,25 +46,8 @@ record TimingEdits(DefinitionChange change) {
             .constraint(change.names().constraint(table.name(), name))
             .orElseThrow(() -> new SqlError("90057", "Constraint \"" + name + "\" not found"));
     if (!(found instanceof ForeignKey)) {
-      throw new SqlError(
-          "42809", "constraint " + name + " is not a foreign key: drop it, and add it again");
+      throw new SqlError("42809", "constraint " + name + " is not a foreign key");
     }
     return found;
-  }
-
-  /// A foreign key needs a single parent row at all times.
-  static void checkReferencedKeys(Catalog catalog) {
-    for (TableDefinition child : catalog.all(TableDefinition.class)) {
-      for (ForeignKey key : child.constraints(ForeignKey.class)) {
-        for (TableDefinition parent : catalog.table(key.parent()).stream().toList()) {
-          if (parent.constraint(key.key()).orElse(null) instanceof Unique referenced
-              && !parent.deferrableKeys(referenced.index()).isEmpty()) {
-            throw new SqlError(
-                "55000",
-                "cannot use a deferrable unique constraint for referenced table " + parent.name());
-          }
-        }
-      }
-    }
   }
 }

@@ -300,8 +300,7 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
               name,
               places(table, unique.getColumns()),
               ((KvIndex) unique.getIndex()).number(),
-              unique.getConstraintType() == Constraint.Type.PRIMARY_KEY,
-              ConstraintTiming.NOT_DEFERRABLE);
+              unique.getConstraintType() == Constraint.Type.PRIMARY_KEY);
       case ConstraintCheck check ->
           new ConstraintDefinition.Check(
               name,

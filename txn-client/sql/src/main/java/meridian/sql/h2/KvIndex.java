@@ -170,8 +170,7 @@ public final class KvIndex extends Index {
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
     if (isUniqueFor(row) && kv.isTaken(this, key)) {
-      kv.deferred().addDuplicate(this, key, row);
-      key = spare(key, suffix);
+      throw duplicate(row);
     }
     kv.willWrite(key, Optional::empty);
     kv.copies().put(key, Value.wrap(suffix));
@@ -184,21 +183,12 @@ public final class KvIndex extends Index {
     }
     byte[] suffix = kv.format().suffix(row);
     Key key = entry(row, suffix);
-    if (kv.deferred().mayHaveSpares(key)
-        && !kv.run().own(Wanted.key(spare(key, suffix))).rows().isEmpty()) {
-      key = spare(key, suffix);
-    }
     // Until a unique index is filled, duplicates may exist, and the entry may belong to another
     // row.
     if (isFilled || !isUniqueFor(row) || isEntryOf(key, suffix)) {
       kv.willWrite(key, () -> Optional.of(Value.wrap(suffix)));
       kv.copies().delete(key);
     }
-  }
-
-  /// Returns the key of a row's [spare entry][Violation#duplicate].
-  private static Key spare(Key taken, byte[] rowSuffix) {
-    return Key.wrap(new TupleWriter().raw(taken.unsafeBytes()).raw(rowSuffix).toBytes());
   }
 
   private boolean isEntryOf(Key key, byte[] rowSuffix) {
@@ -283,9 +273,7 @@ public final class KvIndex extends Index {
             && highs == lows
             && Arrays.equals(first, last)
             && needsUniqueCheck(from);
-    return isOneEntry
-            && first.length <= Limits.KEY_BYTES_MAX
-            && stored(Key.wrap(first)).filter(kv.deferred()::mayHaveSpares).isEmpty()
+    return isOneEntry && first.length <= Limits.KEY_BYTES_MAX
         ? KeyRange.point(Key.wrap(first))
         : between(first, last);
   }

@@ -15,9 +15,8 @@ final class TriggerQueue {
   private Optional<ClassifiedStatement> plan = Optional.empty();
 
   /// The work for the end of the statement, in the order in which it runs.
-  final List<Runnable> checks = new ArrayList<>();
-
   final List<Runnable> ofRows = new ArrayList<>();
+
   final List<Runnable> ofCascades = new ArrayList<>();
 
   /// The values of the rows that a BEFORE trigger has skipped, each with its count.
@@ -34,7 +33,7 @@ final class TriggerQueue {
 
   void fireAll() throws SQLException {
     try {
-      for (List<Runnable> queue : List.of(checks, ofRows, ofCascades)) {
+      for (List<Runnable> queue : List.of(ofRows, ofCascades)) {
         queue.forEach(Runnable::run);
         queue.clear();
       }

@@ -72,11 +72,6 @@ final class Upsert extends WriteStrategy {
                     target,
                     IndexTerms.stored(target, conflict.expressions().get(), engine.searchPath())))
             : arbiters(target, conflict.columns(), constraint);
-    if (arbiters.stream().anyMatch(index -> !engine.deferred().deferrableKeys(index).isEmpty())) {
-      throw new SQLException(
-          "ON CONFLICT does not support deferrable unique constraints as arbiters: name another key",
-          "55000");
-    }
     this.update = conflict.update().map(byKey -> byKey.apply(identifyingColumns()));
     this.prepared = update.map(text -> (DataChangeStatement) target.session().prepare(text.sql()));
   }

@@ -6,12 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import meridian.client.Wanted;
-import meridian.model.Key;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.h2.internals.H2Field;
-import meridian.txn.Entry;
-import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintActionType;
 import org.h2.constraint.ConstraintReferential;
 import org.h2.index.Cursor;
@@ -23,52 +18,26 @@ import org.h2.table.Table;
 import org.h2.value.ValueNull;
 import org.jspecify.annotations.Nullable;
 
-/// A key that a statement has left in violation of a deferred constraint. Checking it again looks
+/// A key that a statement has left in violation of a deferred foreign key. Checking it again looks
 /// only at the present rows, so it passes if that statement has been undone.
 ///
 /// @param name the constraint's stored name. H2's objects do not outlive a reload of the catalog
 /// @param tables the numbers of the tables that the constraint concerns
 /// @param check returns the error, unless the violation has been repaired
 record Violation(
-    String name, List<Long> tables, Function<Constraint, Optional<DbException>> check) {
+    String name, List<Long> tables, Function<ConstraintReferential, Optional<DbException>> check) {
   private static final H2Field<ConstraintActionType> ON_DELETE =
       H2Field.of(ConstraintReferential.class, "deleteAction");
   private static final H2Field<ConstraintActionType> ON_UPDATE =
       H2Field.of(ConstraintReferential.class, "updateAction");
 
-  Constraint constraint(Engine engine) {
-    Constraint found =
-        engine.database().getSchema(Engine.SCHEMA).findConstraint(engine.session(), name);
-    if (found == null) {
-      throw DbException.fromUser(
-          "40001", "another session has changed constraint " + name + ": try again");
+  ConstraintReferential constraint(Engine engine) {
+    if (engine.database().getSchema(Engine.SCHEMA).findConstraint(engine.session(), name)
+        instanceof ConstraintReferential key) {
+      return key;
     }
-    return found;
-  }
-
-  /// A row's key in a unique index was taken. The row has a *spare entry* instead, under that key
-  /// followed by its own. Spare entries are never committed: the last one moves to the freed key.
-  static Violation duplicate(String name, KvTable table, Key key, Row written) {
-    Row row = copy(written);
-    return new Violation(
-        name,
-        List.of(table.layout().number()),
-        now -> moveSpare((KvIndex) now.getIndex(), key, row));
-  }
-
-  private static Optional<DbException> moveSpare(KvIndex index, Key key, Row row) {
-    var table = (KvTable) index.getTable();
-    var all = new Wanted(SqlKeyLayout.under(key.unsafeBytes()), 0, false);
-    List<Entry> spares =
-        table.run().own(all).rows().stream().filter(entry -> !entry.key().equals(key)).toList();
-    if (spares.size() > 1 || (spares.size() == 1 && table.isTaken(index, key))) {
-      return Optional.of(index.duplicate(row));
-    }
-    for (Entry spare : spares) {
-      table.copies().delete(spare.key());
-      table.copies().put(key, spare.value());
-    }
-    return Optional.empty();
+    throw DbException.fromUser(
+        "40001", "another session has changed constraint " + name + ": try again");
   }
 
   /// Checks a deferred foreign key after a row has changed, and returns its violations. As in
@@ -112,7 +81,7 @@ record Violation(
         Stream.of(key.getTable(), key.getRefTable())
             .map(one -> ((KvTable) one).layout().number())
             .toList(),
-        now -> check.apply((ConstraintReferential) now));
+        check);
   }
 
   private static boolean isGone(ConstraintReferential key, Row parent) {

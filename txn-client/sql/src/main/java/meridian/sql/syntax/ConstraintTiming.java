@@ -1,6 +1,6 @@
 package meridian.sql.syntax;
 
-/// When a foreign key or a unique constraint is checked. The names are stored.
+/// When a foreign key is checked. The names are stored.
 public enum ConstraintTiming {
   NOT_DEFERRABLE(""),
 

@@ -134,8 +134,8 @@ public sealed interface SchemaAction {
     ConstraintTiming timing();
   }
 
-  /// DEFERRABLE, of a new foreign key or, without a parent, of a new unique constraint.
-  record Defer(List<String> columns, Optional<List<String>> parent, ConstraintTiming timing)
+  /// DEFERRABLE, of a new foreign key.
+  record Defer(List<String> columns, List<String> parent, ConstraintTiming timing)
       implements OnTiming {}
 
   /// ALTER CONSTRAINT.

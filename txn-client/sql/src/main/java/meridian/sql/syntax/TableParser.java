@@ -276,16 +276,15 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
   private void timing(int constraint, List<String> columns) {
     int at = in.index();
     in.seek(constraint);
-    boolean isUnique = in.is("UNIQUE");
     Optional<List<String>> parent = in.after("REFERENCES", in::qualifiedName);
     in.seek(at);
     out.omit(
         () -> {
           ConstraintTiming timing = ConstraintTiming.parse(in);
-          if (timing.isDeferrable() && (isUnique || parent.isPresent())) {
-            out.act(new SchemaAction.Defer(columns, parent, timing));
+          if (timing.isDeferrable() && parent.isPresent()) {
+            out.act(new SchemaAction.Defer(columns, parent.get(), timing));
           } else if (timing.isDeferrable() && in.isJdbc()) {
-            throw SqlError.unsupported("DEFERRABLE here", "use it with UNIQUE or a foreign key");
+            throw SqlError.unsupported("DEFERRABLE here", "use it with a foreign key");
           } else if (timing.isDeferrable()) {
             out.warn("DEFERRABLE has no effect: every statement checks the constraint");
           }

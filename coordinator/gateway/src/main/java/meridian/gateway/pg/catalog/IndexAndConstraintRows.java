@@ -170,7 +170,6 @@ record IndexAndConstraintRows(
             .set("indnatts", keys.size())
             .set("indnkeyatts", keys.size())
             .set("indisunique", isUnique)
-            .set("indimmediate", table.deferrableKeys(index.number()).isEmpty())
             .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
             .set("indnullsnotdistinct", !nulls(index).isEmpty())
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
@@ -260,7 +259,7 @@ record IndexAndConstraintRows(
             row,
             key.isPrimary() ? "p" : "u",
             key.places(),
-            kind + " (" + columnList(table, key.places()) + ")" + key.timing().clause())
+            kind + " (" + columnList(table, key.places()) + ")")
         .set("conindid", keyIndex(table, key));
     rows.dependency(
         new Row("pg_class").set("oid", keyIndex(table, key)), 'i', "pg_constraint", row.oid());
