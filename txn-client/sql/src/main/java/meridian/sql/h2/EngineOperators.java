@@ -121,13 +121,7 @@ final class EngineOperators implements OperatorHost {
 
   @Override
   public <T> T singleRow(Supplier<T> query) {
-    return engine
-        .order()
-        .compute(
-            () -> {
-              engine.order().locate();
-              return query.get();
-            });
+    return engine.order().compute(query);
   }
 
   @Override

@@ -10,12 +10,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.IntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
 import meridian.sql.bind.SessionFacts;
-import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.internals.H2Field;
 import meridian.sql.h2.internals.PassThroughException;
@@ -40,8 +38,6 @@ import org.h2.value.Value;
 final class NestedStatements implements Host {
   private static final H2Field<Object> CACHE_ID =
       H2Field.of(SessionLocal.class, "statementModificationDataId");
-  private static final Pattern USES_TABLE =
-      Pattern.compile("FROM|INTO|UPDATE|TABLE|" + RoutineCatalog.CALL);
   private static final int CACHED_MAX = 256;
 
   /// How many rounds of loops may pass on unconfirmed reads, which might keep a loop from ending.
@@ -58,7 +54,7 @@ final class NestedStatements implements Host {
 
   private record Key(String sql, List<String> schemas, Optional<SessionFacts> facts) {}
 
-  private record Compiled(ClassifiedStatement plan, Prepared h2, boolean mayUseTable) {}
+  private record Compiled(ClassifiedStatement plan, Prepared h2) {}
 
   NestedStatements(Engine engine, Routines routines) {
     this.engine = engine;
@@ -146,9 +142,7 @@ final class NestedStatements implements Host {
       if (plan.asOf().isPresent()) {
         throw new SQLException("AS OF SYSTEM TIME is not allowed within a function", "25001");
       }
-      boolean mayUseTable =
-          !plan.translation().operators().isEmpty() || USES_TABLE.matcher(plan.h2Sql()).find();
-      return new Compiled(plan, session.prepare(plan.h2Sql()), mayUseTable);
+      return new Compiled(plan, session.prepare(plan.h2Sql()));
     } finally {
       session.clearViewIndexCache();
     }
@@ -162,9 +156,6 @@ final class NestedStatements implements Host {
           "a function cannot change rows "
               + (isVolatile ? "during a schema change" : "unless it is VOLATILE"),
           "0A000");
-    }
-    if (statement.mayUseTable) {
-      engine.order().locateCaller();
     }
     engine.willExecute(plan, values);
     // H2 reuses the results of subqueries only if they are older than its statement.

@@ -58,8 +58,6 @@ final class RowOrder {
   /// Present while a value is being computed.
   private Optional<CallSite> site = Optional.empty();
 
-  private boolean isLocated;
-
   RowOrder(BeforeImages images, Optional<RowOrder> outer, boolean seesOuterWrites) {
     this.images = images;
     this.outer = outer;
@@ -87,32 +85,15 @@ final class RowOrder {
     }
   }
 
-  /// Computes a function's value, or the only row of a query, for H2. Until it is
-  /// [located][#locate], its work counts as early.
+  /// Computes a function's value, or the only row of a query, for H2.
   <T> T compute(Supplier<T> value) {
-    if (parts.isEmpty() || site.isPresent()) {
-      return value.get();
-    }
-    site = Optional.of(CallSite.BUFFER);
-    isLocated = false;
+    Optional<CallSite> was = site;
+    site = parts.isEmpty() ? was : was.or(() -> Optional.of(CallSite.current(writesEachRow)));
     try {
       return value.get();
     } finally {
-      site = Optional.empty();
+      site = was;
     }
-  }
-
-  /// Finds the site of the present computation, before that enters H2 to use a table. The search is
-  /// slow, and many functions use none.
-  void locate() {
-    if (!isLocated && site.isPresent()) {
-      site = Optional.of(CallSite.current(writesEachRow));
-      isLocated = true;
-    }
-  }
-
-  void locateCaller() {
-    outer.ifPresent(RowOrder::locate);
   }
 
   /// Notes that an INSERT has received a row, which shows whether its query has run ahead.
