@@ -155,8 +155,7 @@ final class SessionSettings {
     return new TextStyle(
         zone,
         get(Setting.INTERVALSTYLE).equals("iso_8601"),
-        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)),
-        get(Setting.BYTEA_OUTPUT).equals("escape"));
+        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)));
   }
 
   Duration duration(Setting setting) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /// The run-time parameters, with their defaults and their valid values.
 enum Setting {
   APPLICATION_NAME("", text -> text),
-  BYTEA_OUTPUT("hex", oneOf("hex", "escape")),
+  BYTEA_OUTPUT("hex", oneOf("hex")),
   CLIENT_ENCODING("UTF8", Setting::encoding),
   DATESTYLE("ISO, MDY", Setting::dateStyle),
   DEFAULT_TABLESPACE("", text -> text),

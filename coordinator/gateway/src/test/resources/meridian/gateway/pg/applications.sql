@@ -132,9 +132,6 @@ select id from zone where md5(spec::text) = md5('{"a": 1, "b": [2]}')
 select name from zone where name ~>~ 'a' and name ~<=~ 'c'
 select name from zone order by name using ~>~ limit 1
 select timestamptz '2024-01-01 00:00:00 +0000' = '2024-01-01 01:00:00 +0100' as same
-set bytea_output = 'escape'
-select '\x005c41ff7f'::bytea as a, '\x0a'::bytea::text as b
-reset bytea_output
 create unique index zone_id on zone(id)
 create table record(zone int references zone(id))
 drop index zone_id

@@ -44,9 +44,7 @@ final class TextOutput {
     return switch (value.getValueType()) {
       case Value.BOOLEAN -> value.getBoolean() ? "t" : "f";
       case Value.BINARY, Value.VARBINARY, Value.BLOB ->
-          style.escapesBytes()
-              ? escaped(value.getBytesNoCopy())
-              : "\\x" + HexFormat.of().formatHex(value.getBytesNoCopy());
+          "\\x" + HexFormat.of().formatHex(value.getBytesNoCopy());
       case Value.REAL -> floating(value, 6, style.extraFloatDigits());
       case Value.DOUBLE -> floating(value, 15, style.extraFloatDigits());
       case Value.NUMERIC, Value.DECFLOAT ->
@@ -74,19 +72,6 @@ final class TextOutput {
                   : Interval.of(interval).format())
               : value.getString();
     };
-  }
-
-  /// Formats bytes for `bytea_output = escape`.
-  private static String escaped(byte[] bytes) {
-    var text = new StringBuilder();
-    for (byte one : bytes) {
-      if (one < ' ' || one > '~') {
-        text.append('\\').append((one >> 6) & 3).append((one >> 3) & 7).append(one & 7);
-      } else {
-        text.repeat((char) one, one == '\\' ? 2 : 1);
-      }
-    }
-    return text.toString();
   }
 
   static String plain(BigDecimal number) {
