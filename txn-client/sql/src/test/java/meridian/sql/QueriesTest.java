@@ -194,7 +194,7 @@ class QueriesTest extends Cases {
     run("create table parent(id int primary key)");
     run("create table child(id int constraint up references parent deferrable)");
     assertEquals(List.of(3L, 3L), List.of(storedFormat(1), storedFormat(2)));
-    run("alter table child alter constraint up not deferrable");
+    run("alter table child drop constraint up");
     assertEquals(List.of(1L, 1L), List.of(storedFormat(1), storedFormat(2)));
   }
 

@@ -108,9 +108,9 @@ alter table person alter team type bigint
 alter table person rename to member
 alter table team rename constraint led to headed
 alter table member add mentor int constraint mentored references member deferrable initially deferred
-alter table member alter constraint person_boss_fkey deferrable initially deferred
-alter table badge alter constraint badge_team_fkey not deferrable
-alter table team alter constraint team_pkey deferrable
+alter table member drop constraint person_boss_fkey
+alter table member add constraint bossed foreign key (boss) references member deferrable initially deferred
+alter table badge drop constraint badge_team_fkey
 select conname, condeferrable, condeferred from pg_constraint where contype = 'f'
 begin
 insert into member(id, team, boss, mentor) values (30, 30, 31, 31)

@@ -123,7 +123,7 @@ public record DefinitionChange(
         catalog = relations.rename(rename, catalog);
       } else if (action instanceof SchemaAction.RenameColumn rename) {
         catalog = relations.renameColumn(rename, catalog);
-      } else if (action instanceof SchemaAction.OnTiming edit) {
+      } else if (action instanceof SchemaAction.Defer edit) {
         catalog = new TimingEdits(this).apply(edit, catalog);
       }
     }

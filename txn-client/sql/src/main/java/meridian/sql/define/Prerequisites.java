@@ -80,7 +80,7 @@ final class Prerequisites {
       case SchemaAction.OnAuxiliary other -> Stream.empty();
       case SchemaAction.OnRoutine other -> Stream.empty();
       case SchemaAction.OnSequence other -> Stream.empty();
-      case SchemaAction.OnTiming other -> Stream.empty();
+      case SchemaAction.Defer other -> Stream.empty();
       case SchemaAction.OnPlacement other -> Stream.empty();
       case SchemaAction.PlaceIndex other -> Stream.empty();
       case SchemaAction.RenameColumn other -> Stream.empty();

@@ -3,21 +3,15 @@ package meridian.sql.define;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.SchemaAction;
-import meridian.sql.syntax.SqlError;
 
 /// Records which foreign keys are deferrable, which H2 does not know.
 record TimingEdits(DefinitionChange change) {
-  Catalog apply(SchemaAction.OnTiming action, Catalog catalog) {
+  Catalog apply(SchemaAction.Defer action, Catalog catalog) {
     TableDefinition table = CatalogNames.table(catalog, change.subject());
-    Optional<? extends ConstraintDefinition> target =
-        switch (action) {
-          case SchemaAction.Defer defer -> added(defer, table, catalog);
-          case SchemaAction.AlterTiming alter -> Optional.of(foreignKey(table, alter.constraint()));
-        };
+    Optional<ForeignKey> target = added(action, table, catalog);
     return catalog.with(
         table.mapConstraints(
             one -> target.equals(Optional.of(one)) ? one.timed(action.timing()) : one));
@@ -38,16 +32,5 @@ record TimingEdits(DefinitionChange change) {
                 parents.stream()
                     .anyMatch(catalog.table(key.parent()).orElseThrow().name()::equalsIgnoreCase))
         .findFirst();
-  }
-
-  private ConstraintDefinition foreignKey(TableDefinition table, String name) {
-    ConstraintDefinition found =
-        table
-            .constraint(change.names().constraint(table.name(), name))
-            .orElseThrow(() -> new SqlError("90057", "Constraint \"" + name + "\" not found"));
-    if (!(found instanceof ForeignKey)) {
-      throw new SqlError("42809", "constraint " + name + " is not a foreign key");
-    }
-    return found;
   }
 }

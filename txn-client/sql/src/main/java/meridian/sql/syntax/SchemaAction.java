@@ -129,17 +129,9 @@ public sealed interface SchemaAction {
   /// ADD UNIQUE or PRIMARY KEY with USING INDEX.
   record KeyFromIndex(String constraint, boolean isPrimary, String index) implements SchemaAction {}
 
-  /// An action that sets when a constraint is checked.
-  sealed interface OnTiming extends SchemaAction {
-    ConstraintTiming timing();
-  }
-
   /// DEFERRABLE, of a new foreign key.
   record Defer(List<String> columns, List<String> parent, ConstraintTiming timing)
-      implements OnTiming {}
-
-  /// ALTER CONSTRAINT.
-  record AlterTiming(String constraint, ConstraintTiming timing) implements OnTiming {}
+      implements SchemaAction {}
 
   /// A clause that places a new table.
   sealed interface OnPlacement extends SchemaAction {}

@@ -64,11 +64,11 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
     if (in.is("SET", "TABLESPACE")) {
       throw PlacementParser.alone().at(in.offset());
     }
+    in.refuse("ALTER CONSTRAINT", "drop it, and add it again");
     in.refuse("ENABLE REPLICA", "there is no logical replication");
     in.refuse("ENABLE ALWAYS", "write ENABLE TRIGGER");
     switch (in.takeAny(
         "ADD",
-        "ALTER CONSTRAINT",
         "ALTER",
         "DROP",
         "RENAME",
@@ -76,8 +76,6 @@ record TableParser(Tokens in, ExpressionParser expressions, UtilityBuilder out) 
         "ENABLE TRIGGER",
         "DISABLE TRIGGER")) {
       case "ADD" -> add();
-      case "ALTER CONSTRAINT" ->
-          own(new SchemaAction.AlterTiming(in.name(), ConstraintTiming.parse(in)));
       case "ALTER" -> {
         in.take("COLUMN");
         in.take("IF", "EXISTS");
