@@ -20,7 +20,6 @@ import meridian.sql.catalog.SearchPath;
 import meridian.sql.h2.H2Types;
 import meridian.sql.h2.Routines;
 import meridian.sql.routine.Report;
-import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Fragment;
 import meridian.sql.syntax.Node;
@@ -43,11 +42,6 @@ record PgPrograms(
     sql.refresh(); // a declaration may name any table
     sql.routines().stack().block(this, ((Control.Do) statement.text().parsed().statement()).body());
     return Result.of("DO");
-  }
-
-  Result call(SessionCall call) throws SQLException {
-    Value value = call.run(sql.routines().stack(), this);
-    return session.run(command(call.result()), List.of(value), false);
   }
 
   /// Without the client's text, an error gets no position, which would be wrong there.

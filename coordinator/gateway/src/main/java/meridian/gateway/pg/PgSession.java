@@ -25,7 +25,6 @@ import meridian.sql.SqlSession;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.h2.internals.QueryCaches;
-import meridian.sql.routine.SessionCall;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.SqlTree;
@@ -207,12 +206,7 @@ final class PgSession implements AutoCloseable {
         yield programs.block(statement);
       }
       case Command.Sql(var statement) -> {
-        Result result;
-        try {
-          result = transaction.run(planner.job(statement, binding), isLast);
-        } catch (SessionCall call) {
-          result = programs.call(call);
-        }
+        Result result = transaction.run(planner.job(statement, binding), isLast);
         if (statement.startsWith("ALTER")) {
           foreignKeys.observe(statement.nodes());
         }

@@ -109,9 +109,7 @@ create function factorial_of(int) returns bigint returns null on null input lang
 alter function factorial_of(int) owner to current_user
 comment on function factorial_of is 'n!'
 select factorial_of(null)
-create function add_column(t text, c text) returns text language plpgsql as $$ begin execute format('alter table %I add %I int', t, c); return c; end $$
-select add_column('pair', 'w') -- gateway
-do $$ begin perform add_column('pair', 'x'); end $$
+do $$ begin execute format('alter table %I add w int, add x int', 'pair'); end $$
 select * from pair order by k
 create function has_column(t text, c text) returns boolean language sql as 'select exists (select from information_schema.columns where table_name = t and column_name = c)' -- gateway
 select has_column('pair', 'x'), not has_column('pair', 'y') -- gateway

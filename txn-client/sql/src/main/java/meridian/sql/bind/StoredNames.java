@@ -61,7 +61,7 @@ public interface StoredNames {
 
   /// A user's function.
   ///
-  /// @param mayWrite whether a call may change rows or the schema
+  /// @param mayWrite whether a call may change rows
   record Function(String signature, FunctionSource source, boolean mayWrite) {}
 
   /// Whether a view, or a default or a check of a table, calls a user's function that is, or is

@@ -129,9 +129,7 @@ final class NestedStatements implements Host {
     StatementText text = StatementText.of(key.sql, Profile.GATEWAY);
     if (!new Fragment(key.sql).isData() && !text.verb().equals("TRUNCATE")) {
       throw new SQLException(
-          text.verb()
-              + " is not supported within another statement: on a gateway, select the function by itself, or use DO",
-          "0A000");
+          text.verb() + " is not supported within another statement: use DO", "0A000");
     }
     engine.useEnvironment(
         new H2Environment(session, Profile.GATEWAY, key.facts, engine::searchPath));

@@ -14,13 +14,8 @@ import meridian.sql.h2.internals.PassThroughException;
 import meridian.sql.routine.CallStack;
 import meridian.sql.routine.Firing;
 import meridian.sql.routine.Host;
-import meridian.sql.routine.Program;
 import meridian.sql.routine.Report;
-import meridian.sql.routine.SessionCall;
-import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Statement;
 import org.h2.value.Value;
 import org.h2.value.ValueInteger;
 
@@ -128,30 +123,7 @@ public final class Routines {
     if (function == null) {
       throw new SQLException("function " + signature + " does not exist", "42883");
     }
-    List<Value> arguments = List.of(values);
-    Optional<ClassifiedStatement> plan = engine.triggers().plan();
-    if (gateway.isPresent()
-        && !isNested()
-        && plan.isPresent()
-        && isSoleCall(plan.get())
-        && Program.needsSession(function, engine.catalog())) {
-      throw new SessionCall(
-          function, arguments, plan.get().translation().columns().orElseThrow().getFirst().name());
-    }
-    return stack.call(statements.begin(), function, arguments);
-  }
-
-  private static boolean isSoleCall(ClassifiedStatement plan) throws SQLException {
-    String sql = plan.h2Sql();
-    return plan.translation().changesRows()
-        && plan.text().verb().equals("SELECT")
-        && plan.text().parsed().statement() instanceof Statement.Read(Query.Select select)
-        && select.from().isEmpty()
-        && select.where().isEmpty()
-        && select.items().size() == 1
-        && select.items().getFirst().value() instanceof Expr.Call
-        && sql.matches("(?s)SELECT (CAST\\()?" + RoutineCatalog.CALL + ".*")
-        && sql.indexOf(RoutineCatalog.CALL) == sql.lastIndexOf(RoutineCatalog.CALL);
+    return stack.call(statements.begin(), function, List.of(values));
   }
 
   boolean holds(Firing firing) {

@@ -14,7 +14,6 @@ import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 
 /// The compiled body of a function or of DO.
@@ -23,8 +22,7 @@ import meridian.sql.syntax.Token;
 public record Program(Step body, List<Fragment> fragments) {
   static final String MANUAL = "see docs/sql/triggers.md";
   private static final Set<String> WRITES =
-      Token.words("INSERT UPDATE DELETE MERGE EXECUTE NOTIFY PG_NOTIFY");
-  private static final Set<String> OF_SESSION = Token.words("EXECUTE SETVAL SET_CONFIG PG_SLEEP");
+      Token.words("INSERT UPDATE DELETE MERGE TRUNCATE EXECUTE NOTIFY PG_NOTIFY");
 
   /// @throws SqlError if the body is not valid
   static Program of(FunctionSource function) {
@@ -76,11 +74,10 @@ public record Program(Step body, List<Fragment> fragments) {
       try {
         if (fragment.isData()) {
           fragment.references();
-        } else if (function.isTrigger()) {
+        } else if (function.isTrigger() || !fragment.verb().equals("TRUNCATE")) {
           throw SqlError.unsupported(
-              fragment.verb() + " in a trigger function", "it may only read and change rows");
-        } else if (!fragment.sql().matches("(?is)ALTER\\s+TABLE.*,.*")) { // that is split first
-          StatementParser.parse(fragment.sql(), Profile.GATEWAY);
+              fragment.verb() + " in a " + (function.isTrigger() ? "trigger " : "") + "function",
+              "use DO");
         }
       } catch (SqlError invalid) {
         throw new SqlError(invalid.state(), invalid.getMessage() + ", in the function's body");
@@ -89,20 +86,12 @@ public record Program(Step body, List<Fragment> fragments) {
     return program;
   }
 
-  /// Whether a call may change rows or the schema.
+  /// Whether a call may change rows, itself or through a function that it names.
   public static boolean mayWrite(Definition.Routine function, Catalog catalog) {
-    return reaches(function, catalog, WRITES, new HashSet<>());
+    return mayWrite(function, catalog, new HashSet<>());
   }
 
-  /// Whether a call may run a statement that only a session can, such as a schema change.
-  public static boolean needsSession(Definition.Routine function, Catalog catalog) {
-    return reaches(function, catalog, OF_SESSION, new HashSet<>());
-  }
-
-  /// Whether a volatile function, or one that it names, has a utility statement or one of some
-  /// words.
-  private static boolean reaches(
-      Definition.Routine function, Catalog catalog, Set<String> words, Set<Long> visited) {
+  private static boolean mayWrite(Definition.Routine function, Catalog catalog, Set<Long> visited) {
     if (!function.source().isVolatile() || !visited.add(function.number())) {
       return false;
     }
@@ -111,11 +100,10 @@ public record Program(Step body, List<Fragment> fragments) {
             .filter(Token::isName)
             .map(token -> token.value().toUpperCase(Locale.ROOT))
             .collect(Collectors.toSet());
-    return !Collections.disjoint(own, words)
-        || !of(function.source()).fragments.stream().allMatch(Fragment::isData)
+    return !Collections.disjoint(own, WRITES)
         || catalog.all(Definition.Routine.class).stream()
             .filter(
                 one -> own.contains(catalog.qualified(one.name()).name().toUpperCase(Locale.ROOT)))
-            .anyMatch(one -> reaches(one, catalog, words, visited));
+            .anyMatch(one -> mayWrite(one, catalog, visited));
   }
 }
