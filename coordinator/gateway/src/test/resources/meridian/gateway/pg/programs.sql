@@ -351,14 +351,6 @@ select counting() between symmetric 1000 and 0, 5 between symmetric counting() a
 select counting()
 select g / 4, counting() from generate_series(1, 9) g order by 1 offset 1 fetch first 3 rows with ties -- gateway
 
--- A subquery reads a sequence
-select (select last_value from drawn) > 0, (select is_called from public.drawn) -- gateway
-create sequence untouched
-do $$ begin if (select last_value from untouched) > 1 or not (select is_called from untouched) then raise notice 'at %', (select last_value from untouched); end if; end $$
-
--- JSON paths in lax mode
-select jsonb_path_exists(j, '$'), jsonb_path_exists(j, '$.a'), jsonb_path_exists(j, 'lax $.a.b'), jsonb_path_exists(j, '$.a.c'), jsonb_path_exists(j, '$."x y"'), jsonb_path_exists(j, '$."*"'), jsonb_path_exists(j, '$.*.b'), jsonb_path_exists(j, '$.l.k'), jsonb_path_exists(j, '$.l[2].k'), jsonb_path_exists(j, '$.l[*][*].deep'), jsonb_path_exists(j, '$.l[3]'), jsonb_path_exists(j, '$.a[0].b'), jsonb_path_exists(j, '$.a[1]'), jsonb_path_exists(j, '$.e[last]'), jsonb_path_exists(j, '$.l [ last ] . k'), jsonb_path_exists(j, '$.n.b'), jsonb_path_exists(j, '$.n'), jsonb_path_exists(j, '$.l.deep'), jsonb_path_exists(j, null) from (values ('{"a":{"b":1},"x y":2,"l":[1,{"k":3},[{"k":4,"deep":5}]],"e":[],"n":null}'::jsonb), ('[{"a":1}]'), ('7'), (null)) v(j)
-
 -- Scopes, jumps and bounds
 do $$ declare i int := 7; s text := ''; begin for i in reverse 10..1 by 3 loop s := s || i; end loop; raise notice '% % %', s, i, found; for i in 2147483646..2147483647 loop raise notice '%', i; end loop; for i in 3..1 loop end loop; raise notice '%', found; for k in i-5 .. (select max(id) from t)+1 loop i := k; k := 50; raise notice '%', i; end loop; end $$
 do $$ declare i int := 0; begin while i < 5 loop i := i+1; continue when i = 2; begin exit when i = 4; exception when others then null; end; raise notice 'w%', i; end loop; raise notice '% %', i, found; loop loop exit; end loop; i := i + 1; exit when i > 6; end loop; raise notice '%', i; end $$

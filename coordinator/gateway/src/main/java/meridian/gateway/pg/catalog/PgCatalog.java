@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.SqlSession;
@@ -35,31 +34,12 @@ public record PgCatalog(SqlSession session, Supplier<SessionFacts> values, Class
 
   /// Whether a statement names a system table, function or type.
   public boolean isQueried(List<Node> statement) throws SQLException {
-    for (List<Node> subquery : ofSequenceColumns(statement).toList()) {
-      if (readsSequence(subquery)) {
-        return true;
-      }
-    }
     return hasSystemName(statement) || readsSequence(statement);
-  }
-
-  /// Returns the subqueries that select a column of a sequence, or of a table with such a column.
-  private static Stream<List<Node>> ofSequenceColumns(List<Node> level) {
-    return level.stream()
-        .map(Node::children)
-        .filter(inner -> !inner.isEmpty())
-        .flatMap(
-            inner ->
-                readsOneRelation(inner)
-                        && inner.stream().anyMatch(one -> one.isAny(SEQUENCE_COLUMNS))
-                    ? Stream.of(inner)
-                    : ofSequenceColumns(inner));
   }
 
   /// Whether [#isQueried] can be true under any schema, or a name is that of a system function.
   public static boolean mayBeQueried(List<Node> statement) {
     return readsOneRelation(statement)
-        || ofSequenceColumns(statement).findAny().isPresent()
         || SqlTree.any(
             statement,
             (level, i) -> {

@@ -84,7 +84,6 @@ final class JsonLibrary {
     strict(
         "json_insert",
         in -> edit(in, in.has(3) && in.get(3).isTrue() ? Edit.INSERT_AFTER : Edit.INSERT_BEFORE));
-    strict("json_path_exists", in -> !JsonPath.items(json(in), in.text(1)).isEmpty());
     strict("json_strip_nulls", in -> value(withoutNulls(json(in))));
     strict(
         "json_enclose_scalar",
