@@ -31,7 +31,6 @@ import meridian.backup.Stores;
 import meridian.backup.TimestampText;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.RestoreCommand;
-import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.TableFinder;
 import meridian.backup.job.TableRestore;
 import meridian.backup.store.BackupLocation;
@@ -47,7 +46,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Databases;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -144,36 +142,15 @@ class BackupServiceTest {
   }
 
   @Test
-  void aTableComesBackInItsOwnDatabase() throws Exception {
-    sql("create table orders(id int)", "insert into orders values (1)");
-    try (var service = service("1d", "7d")) {
-      service.awaitMatch("(following)");
-      sql("create database shop");
-      try (var connection = MeridianDriver.connect(db, Databases.open(db, "shop", false));
-          var shop = connection.createStatement()) {
-        shop.execute(
-            "create table orders(id serial); insert into orders values (default), (default)");
-        shop.execute("drop table orders");
-        assertHas(
-            "check --database", restore(ExitCode.USAGE, "--table=orders", "--database=shops"));
-        assertHas("2 rows", restore(0, "--table=orders", "--database=shop"));
-        assertEquals(2, shop.executeUpdate("delete from orders"));
-      }
-      assertEquals("1", sql("select * from orders"));
-    }
-  }
-
-  @Test
   void aRepeatedRestoreAddsWhatAnInterruptedOneHasLeft() throws Exception {
     sql(
         "create table city(name text primary key)",
         "create table orders(id int primary key, city text references city)");
     start(new BackupCommand(), List.of("--to", location)).awaitExit(0);
     sql("drop table orders", "drop table city");
-    var shop = SqlDatabase.DEFAULT;
     var quiet = new PrintWriter(Writer.nullWriter());
     var found =
-        new TableFinder(BackupLocation.of(Path.of(location)), shop, "orders", quiet)
+        new TableFinder(BackupLocation.of(Path.of(location)), "orders", quiet)
             .newest(db.put(COUNTER, Value.EMPTY), Catalog.EMPTY);
     // The missing parent causes a warning after the table has appeared.
     var dying =
@@ -185,7 +162,7 @@ class BackupServiceTest {
             }
           }
         };
-    var interrupted = new TableRestore(db, shop.id(), "orders", dying);
+    var interrupted = new TableRestore(db, "orders", dying);
     assertThrows(
         CancellationException.class,
         () -> interrupted.run(found.backup(), found.sighting(), Optional.empty()));
@@ -374,10 +351,7 @@ class BackupServiceTest {
         "drop table orders");
     var finder =
         new TableFinder(
-            BackupLocation.of(Path.of(location)),
-            SqlDatabase.DEFAULT,
-            "orders",
-            new PrintWriter(Writer.nullWriter()));
+            BackupLocation.of(Path.of(location)), "orders", new PrintWriter(Writer.nullWriter()));
     Stores.assertExit(
         ExitCode.GONE, () -> finder.newest(db.now().plusMillis(3_600_000), Catalog.EMPTY));
     try (var _ = service("1d", "7d")) {

@@ -386,33 +386,6 @@ class ResidencyTest {
             "create index on p(email)",
             "insert into p values ('eu', '" + MARKER + "'), ('pg_default', '')");
         run(0, new BackupCommand(), "-c", cluster.endpoints(), "--to", backup);
-        run(
-            0,
-            new RestoreCommand(),
-            "-c",
-            cluster.endpoints(),
-            "--from",
-            backup,
-            "--database=shop",
-            "--table=p",
-            "--as=q");
-        run(
-            0,
-            new RestoreCommand(),
-            "-c",
-            cluster.endpoints(),
-            "--from",
-            backup,
-            "--database",
-            "shop",
-            "--table",
-            "r",
-            "--as",
-            "s");
-        assertEquals(List.of("1"), sql(c, "set meridian.home = eu", "select a from s"));
-        assertEquals(List.of("s"), sql(c, "check table s"));
-        assertEquals(List.of("eu", "pg_default"), sql(c, "select home from q order by home"));
-        assertEquals(List.of("q"), sql(c, "check table q"));
       }
       assertEquals("42704", refusal(first, "create table t(a int) tablespace eu").getSQLState());
       assertEquals("2BP01", refusal(first, "drop database shop").getSQLState());

@@ -23,7 +23,6 @@ import meridian.backup.feed.OutputProgress;
 import meridian.backup.feed.SyncPoints;
 import meridian.backup.feed.TableEventWriter;
 import meridian.backup.feed.TruncationMarker;
-import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.client.Database;
 import meridian.client.From;
@@ -84,12 +83,6 @@ public final class ChangesCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "The rows of this SQL table, in Debezium's envelope. Repeatable.")
   private List<String> tables = new ArrayList<>();
-
-  @Option(
-      names = "--database",
-      paramLabel = "NAME",
-      description = "The SQL database of the --table, if not the default one.")
-  private Optional<String> databaseName = Optional.empty();
 
   @Option(
       names = "--feed",
@@ -171,7 +164,6 @@ public final class ChangesCommand implements Callable<Integer> {
     refuseIf(
         !follows && !hasSnapshot && after.isEmpty() && feedName.isEmpty(),
         "specify --follow, or a start: --feed, --after or --snapshot");
-    refuseIf(databaseName.isPresent() && tables.isEmpty(), "--database requires --table");
     refuseIf(expandsTruncation && tables.isEmpty(), "--no-truncate requires --table");
     refuseIf(
         rotateMegabytes
@@ -196,8 +188,7 @@ public final class ChangesCommand implements Callable<Integer> {
       Optional<WatchToken> first =
           start.or(() -> feed.map(named -> WatchToken.after(named.position())));
       if (file.isPresent()) {
-        String source =
-            feedName.orElse("keys " + prefix.orElse("") + tables + databaseName.orElse(""));
+        String source = feedName.orElse("keys " + prefix.orElse("") + tables);
         progress = Optional.of(new OutputProgress(file.get(), source, err));
       }
       while (true) {
@@ -360,12 +351,7 @@ public final class ChangesCommand implements Callable<Integer> {
     try (EventFormat format =
         tables.isEmpty()
             ? new KeyEventWriter(out)
-            : new TableEventWriter(
-                database,
-                SqlDatabase.of(database, databaseName).id(),
-                tables,
-                expandsTruncation,
-                out)) {
+            : new TableEventWriter(database, tables, expandsTruncation, out)) {
       if (format instanceof TableEventWriter rows) {
         rows.start(watch.start(), writesSnapshot);
         out.endRevision(watch::token);

@@ -19,7 +19,6 @@ import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
 import meridian.backup.format.LogReplay;
-import meridian.backup.format.SqlDatabase;
 import meridian.backup.job.MetadataRestore;
 import meridian.backup.job.PinnedSnapshot;
 import meridian.backup.job.RestoreRun;
@@ -34,6 +33,7 @@ import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.terminal.FormatOption;
@@ -100,12 +100,6 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "Restore only this SQL table. Without --at, a dropped table returns as it was just before the drop.")
   private Optional<String> table = Optional.empty();
-
-  @Option(
-      names = "--database",
-      paramLabel = "NAME",
-      description = "The SQL database of the --table, if not the default one.")
-  private Optional<String> databaseName = Optional.empty();
 
   @Option(
       names = "--prefix",
@@ -219,9 +213,6 @@ public final class RestoreCommand implements Callable<Integer> {
     refuseTogether("--as", "--under");
     refuseTogether("--shards", "--table", "--prefix", "--no-keys", "--check", "--list");
     refuseTogether("--no-expiry", "--table", "--no-keys", "--check", "--list");
-    if (databaseName.isPresent() && table.isEmpty()) {
-      throw new BackupException(ExitCode.USAGE, "--database requires --table");
-    }
     if (shards < 1) {
       throw new BackupException(ExitCode.USAGE, "--shards must be at least 1");
     }
@@ -283,22 +274,19 @@ public final class RestoreCommand implements Callable<Integer> {
       BackupLocation from, Optional<Timestamp> at, PrintWriter out, PrintWriter err)
       throws IOException {
     try (Database database = connection.open(err)) {
-      SqlDatabase sql = SqlDatabase.of(database, databaseName);
       String asked = newName.orElse(table.orElseThrow());
-      if (new TableCompletion(database, sql.id(), asked, at, err).run()) {
+      if (new TableCompletion(database, asked, at, err).run()) {
         out.printf("the interrupted restore of table %s is complete%n", asked);
         return;
       }
-      var finder = new TableFinder(from, sql, table.orElseThrow(), err);
+      var finder = new TableFinder(from, table.orElseThrow(), err);
       TableFinder.Found found =
           at.isPresent()
               ? finder.at(at.get())
               : finder.newest(
-                  PinnedSnapshot.next(database),
-                  database.read(ReadOptions.STRICT, sql.id()::catalog));
+                  PinnedSnapshot.next(database), database.read(ReadOptions.STRICT, Catalog::read));
       String name = newName.orElse(found.sighting().table().name());
-      long rows =
-          new TableRestore(database, sql.id(), name, err).run(found.backup(), found.sighting(), at);
+      long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting(), at);
       if (rows == 0) {
         err.println(
             "warning: the table was empty at that time: for an earlier state, use --at and --as");

@@ -25,7 +25,6 @@ import meridian.model.Change;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -49,10 +48,9 @@ public final class TableEventWriter implements EventFormat {
   private static final long CAUGHT_UP_MILLIS = 10_000;
 
   private final Database database;
-  private final DatabaseId id;
 
   /// Table definitions sort before all rows, so they come first in a revision.
-  private final KeyRange definitions;
+  private final KeyRange definitions = SqlKeyLayout.definitions();
 
   private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final boolean expandsTruncation;
@@ -73,13 +71,7 @@ public final class TableEventWriter implements EventFormat {
 
   /// @param expandsTruncation whether to write a deletion for each row instead of a truncation
   public TableEventWriter(
-      Database database,
-      DatabaseId id,
-      List<String> names,
-      boolean expandsTruncation,
-      EventOutput out) {
-    this.id = id;
-    this.definitions = SqlKeyLayout.definitions(id);
+      Database database, List<String> names, boolean expandsTruncation, EventOutput out) {
     this.expandsTruncation = expandsTruncation;
     this.database = database;
     this.names.addAll(names);
@@ -95,7 +87,7 @@ public final class TableEventWriter implements EventFormat {
   /// Reads the definitions as of the start of the watch, and optionally writes all rows.
   public void start(Timestamp at, boolean withRows) throws IOException {
     readDefinitions(at);
-    Catalog present = database.read(ReadOptions.STRICT, id::catalog);
+    Catalog present = database.read(ReadOptions.STRICT, Catalog::read);
     for (String name : names) {
       if (find(current.catalog(), name).or(() -> find(present, name)).isEmpty()) {
         throw new BackupException(ExitCode.USAGE, "there is no table " + name + ": check --table");
@@ -177,7 +169,7 @@ public final class TableEventWriter implements EventFormat {
 
   private void readDefinitions(Timestamp at) {
     Catalog catalog =
-        new RequestRetrier().retry(() -> database.read(ReadOptions.at(at), id::catalog));
+        new RequestRetrier().retry(() -> database.read(ReadOptions.at(at), Catalog::read));
     RowDecoder next = previous;
     try {
       next.install(catalog);
@@ -193,7 +185,7 @@ public final class TableEventWriter implements EventFormat {
   }
 
   private static Optional<TableDefinition> find(Catalog catalog, String name) {
-    Optional<Definition.Named> named = catalog.named(name).filter(any -> !catalog.isDropped());
+    Optional<Definition.Named> named = catalog.named(name);
     if (named.filter(Definition.Unknown.class::isInstance).isPresent()) {
       throw new BackupException(
           ExitCode.DATA, name + " was defined by a later release: use that release");

@@ -19,7 +19,7 @@ import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 
@@ -30,11 +30,7 @@ public final class TableHistory {
 
   private static final int REPLACED_MAX = 20;
 
-  private final SqlDatabase database;
   private final String name;
-
-  /// Whether the backup's cluster had this database under the same name and number.
-  private boolean isSameDatabase;
 
   private final Map<Key, Value> definitions = new TreeMap<>();
   private final SortedSet<String> names = new TreeSet<>();
@@ -44,25 +40,16 @@ public final class TableHistory {
   private boolean wasRecreated;
 
   /// @param end where the history ends; not beyond the backup's log
-  public TableHistory(Backup backup, SqlDatabase database, String name, Timestamp end)
-      throws IOException {
-    this.database = database;
+  public TableHistory(Backup backup, String name, Timestamp end) throws IOException {
     this.name = name;
-    this.isSameDatabase = database.id().isDefault();
-    KeyRange definitionKeys = SqlKeyLayout.definitions(database.id());
-    List<KeyRange> ranges =
-        isSameDatabase
-            ? List.of(definitionKeys)
-            : List.of(definitionKeys, KeyRange.point(Databases.key(database.name())));
-    Backup schema = backup.only(ranges);
+    KeyRange keys = SqlKeyLayout.definitions();
+    Backup schema = backup.only(List.of(keys));
     schema.verify(ProgressReporter.silent());
-    for (KeyRange keys : ranges) {
-      try (RowIterator rows = schema.rows(keys.start())) {
-        for (var row = rows.next();
-            row.isPresent() && keys.contains(row.get().key());
-            row = rows.next()) {
-          apply(row.get());
-        }
+    try (RowIterator rows = schema.rows(keys.start())) {
+      for (var row = rows.next();
+          row.isPresent() && keys.contains(row.get().key());
+          row = rows.next()) {
+        apply(row.get());
       }
     }
     look(backup.timestamp());
@@ -74,8 +61,7 @@ public final class TableHistory {
       for (long number = 1; reached.isBefore(end); number++) {
         ChangeLogSegment segment = log.read(number, files.next());
         for (ChangeLogSegment.Version version : segment.versions()) {
-          if (ranges.stream().anyMatch(keys -> keys.contains(version.row().key()))
-              && !version.at().isAfter(end)) {
+          if (keys.contains(version.row().key()) && !version.at().isAfter(end)) {
             if (version.at().isAfter(changed)) {
               changed = version.at();
               look(new Timestamp(changed.packed() - 1));
@@ -90,17 +76,13 @@ public final class TableHistory {
   }
 
   private void apply(Row row) {
-    if (row.key().startsWith(SqlKeyLayout.databases())) {
-      isSameDatabase = row.value().equals(Optional.of(Value.number(database.id().number())));
-      return;
-    }
     row.value()
         .ifPresentOrElse(
             value -> definitions.put(row.key(), value), () -> definitions.remove(row.key()));
   }
 
   private void look(Timestamp at) {
-    Catalog catalog = Catalog.decodeOf(database.id(), isSameDatabase ? definitions : Map.of());
+    Catalog catalog = Catalog.decodeOf(DatabaseId.DEFAULT, definitions);
     catalog.all(TableDefinition.class).forEach(table -> names.add(table.name()));
     Optional<Sighting> next =
         catalog

@@ -19,6 +19,7 @@ import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
@@ -28,7 +29,6 @@ import meridian.sql.catalog.TableDefinition;
 /// interrupted one has left.
 public final class TableCompletion {
   private final Database database;
-  private final DatabaseId id;
   private final String name;
   private final Optional<Timestamp> at;
   private final PrintWriter err;
@@ -36,19 +36,17 @@ public final class TableCompletion {
 
   /// @param name the table's name in the cluster
   /// @param at the time that the command asks for. Another time is another restore
-  public TableCompletion(
-      Database database, DatabaseId id, String name, Optional<Timestamp> at, PrintWriter err) {
+  public TableCompletion(Database database, String name, Optional<Timestamp> at, PrintWriter err) {
     this.database = database;
-    this.id = id;
     this.name = name;
     this.at = at;
     this.err = err;
-    this.note = SqlKeyLayout.note(id, "restored " + name.toLowerCase(Locale.ROOT));
+    this.note = SqlKeyLayout.note(DatabaseId.DEFAULT, "restored " + name.toLowerCase(Locale.ROOT));
   }
 
   /// Runs the stored statements of this restore, and returns whether there were any.
   public boolean run() {
-    Optional<TableDefinition> table = database.read(ReadOptions.STRICT, id::catalog).table(name);
+    Optional<TableDefinition> table = database.read(ReadOptions.STRICT, Catalog::read).table(name);
     if (table.isEmpty()) {
       return false;
     }
@@ -89,7 +87,7 @@ public final class TableCompletion {
   }
 
   private void execute(String sql) {
-    try (Connection connection = MeridianDriver.connect(database, id);
+    try (Connection connection = MeridianDriver.connect(database);
         var statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException failure) {

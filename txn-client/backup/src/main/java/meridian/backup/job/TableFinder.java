@@ -15,7 +15,6 @@ import meridian.backup.Ticker;
 import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
-import meridian.backup.format.SqlDatabase;
 import meridian.backup.format.TableHistory;
 import meridian.backup.format.TableHistory.Sighting;
 import meridian.backup.store.BackupLocation;
@@ -26,8 +25,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 
 /// Chooses the backup and the time from which a table is restored.
-public record TableFinder(
-    BackupLocation location, SqlDatabase database, String name, PrintWriter err) {
+public record TableFinder(BackupLocation location, String name, PrintWriter err) {
   /// A log that ends this recently is probably still growing.
   private static final Duration LIVE = Duration.ofMinutes(15);
 
@@ -181,6 +179,6 @@ public record TableFinder(
           backup.folder()
               + " was made with a --prefix that excludes SQL tables: use another backup");
     }
-    return new TableHistory(backup, database, name, end);
+    return new TableHistory(backup, name, end);
   }
 }

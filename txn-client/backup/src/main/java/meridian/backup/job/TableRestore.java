@@ -46,7 +46,6 @@ import meridian.sql.syntax.Token;
 /// under it, and then adds the definition, so the table appears whole or not at all.
 public final class TableRestore {
   private final Database database;
-  private final DatabaseId id;
   private final String name;
   private final PrintWriter err;
 
@@ -54,12 +53,11 @@ public final class TableRestore {
   private final Key claim;
 
   /// @param name the table's name in the cluster
-  public TableRestore(Database database, DatabaseId id, String name, PrintWriter err) {
-    this.id = id;
+  public TableRestore(Database database, String name, PrintWriter err) {
     this.database = database;
     this.name = name;
     this.err = err;
-    this.claim = SqlKeyLayout.note(id, "restore " + name.toLowerCase(Locale.ROOT));
+    this.claim = SqlKeyLayout.note(DatabaseId.DEFAULT, "restore " + name.toLowerCase(Locale.ROOT));
   }
 
   /// @param at the time that the command asks for
@@ -70,7 +68,7 @@ public final class TableRestore {
     table
         .sequences()
         .forEach(one -> ranges.add(KeyRange.point(SqlKeyLayout.counter(one.number()))));
-    Catalog before = database.read(ReadOptions.STRICT, id::catalog);
+    Catalog before = database.read(ReadOptions.STRICT, Catalog::read);
     checkFormats(
         before,
         withTable(before, table, before.numberLast() + 1),
@@ -97,7 +95,7 @@ public final class TableRestore {
         copied.add(keys);
       }
       boolean isCopy = !name.equalsIgnoreCase(source.table().name());
-      Catalog current = database.read(ReadOptions.STRICT, id::catalog);
+      Catalog current = database.read(ReadOptions.STRICT, Catalog::read);
       List<String> foreignKeys = table.foreignKeyStatements(withTable(current, table, number));
       for (int i = 0; i < counters.size(); i++) {
         Definition.Sequence saved = table.sequences().get(i);
@@ -123,7 +121,7 @@ public final class TableRestore {
         later.addAll(triggers);
         later.addAll(foreignKeys);
       }
-      var completion = new TableCompletion(database, id, name, at, err);
+      var completion = new TableCompletion(database, name, at, err);
       database.transact(
           tx -> {
             publish(tx, table, target, counters);
@@ -182,8 +180,8 @@ public final class TableRestore {
 
   /// An earlier run's copy is dropped rather than resumed: that run may still be writing to it.
   private long reserve(Transaction tx, int count, EpochCheck epoch) {
-    CatalogFence.raiseIfEmpty(database, tx, id);
-    Catalog stored = id.catalog(tx);
+    CatalogFence.raiseIfEmpty(database, tx, DatabaseId.DEFAULT);
+    Catalog stored = Catalog.read(tx);
     var definitions = new TreeMap<>(stored.definitions());
     List<Long> everywhere = new Tablespaces(stored).replicated().holders();
     tx.get(claim)
@@ -226,7 +224,7 @@ public final class TableRestore {
     }
     tx.delete(claim);
     tx.delete(reservation(number));
-    Catalog stored = id.catalog(tx);
+    Catalog stored = Catalog.read(tx);
     Catalog next = withTable(stored, table, number);
     if (!table.placementIn(stored).equals(written.placement())) {
       throw new BackupException(
