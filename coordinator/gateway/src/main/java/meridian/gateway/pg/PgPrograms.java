@@ -27,8 +27,8 @@ import meridian.sql.types.Type;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;
 
-/// Runs DO, and the functions that may change the schema, as commands of a connection. It also
-/// gives the engine's functions and triggers what only a gateway has.
+/// Runs the statements of DO as commands of a connection. It also gives the engine's functions and
+/// triggers what only a gateway has.
 record PgPrograms(
     PgSession session,
     SqlSession sql,
