@@ -14,7 +14,6 @@ import meridian.sql.h2.correct.ArrayElementTypeCorrector;
 import meridian.sql.h2.correct.ComputedColumnScaleGuard;
 import meridian.sql.h2.correct.ConstraintOrder;
 import meridian.sql.h2.correct.CorrelatedColumnsCondition;
-import meridian.sql.h2.correct.DateArithmeticChecks;
 import meridian.sql.h2.correct.DecimalChecks;
 import meridian.sql.h2.correct.FilteredAggregates;
 import meridian.sql.h2.correct.LoopBreaker;
@@ -46,7 +45,6 @@ import org.h2.command.query.SelectUnion;
 import org.h2.command.query.TableValueConstructor;
 import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
-import org.h2.expression.IntervalOperation;
 import org.h2.expression.Operation1_2;
 import org.h2.expression.OperationN;
 import org.h2.expression.Parameter;
@@ -66,7 +64,6 @@ import org.h2.table.CTE;
 import org.h2.table.DataChangeDeltaTable;
 import org.h2.table.RangeTable;
 import org.h2.table.TableFilter;
-import org.h2.table.TableView;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
 import org.h2.value.ValueJson;
@@ -194,7 +191,6 @@ final class PlanCorrector implements DatabaseEventListener {
         statement.getParameters() != null && !statement.getParameters().isEmpty();
     var recursive = new HashSet<String>();
     var sources = new HashSet<Query>();
-    var dateSums = new HashSet<IntervalOperation>();
     var searches = new ArrayList<ConditionInQuery>();
     List<Object> parts = PlanTree.parts(statement, table -> source(table, recursive));
     SortingAggregate.installAll(parts);
@@ -232,8 +228,6 @@ final class PlanCorrector implements DatabaseEventListener {
           TextCoercion.checkOperand(cast, engine.isConverting());
           DecimalChecks.install(cast);
         }
-        case IntervalOperation sum when DateArithmeticChecks.dropsFraction(sum) ->
-            dateSums.add(sum);
         case OperationN join
             when ConcatOperandFormatter.isConcatenation(join) && corrected.add(join) ->
             ConcatOperandFormatter.correct(join, engine);
@@ -251,19 +245,6 @@ final class PlanCorrector implements DatabaseEventListener {
     searches.forEach(this::searchJsonValues);
     refineSearches(parts);
     parts.forEach(loops::add);
-    if (!dateSums.isEmpty()) {
-      // Reject date arithmetic that H2 would truncate, except inside views. A view created by an
-      // earlier release may contain such arithmetic, and must stay readable.
-      for (Object part :
-          PlanTree.parts(
-              statement,
-              table ->
-                  table.getTable() instanceof TableView ? List.of() : source(table, recursive))) {
-        if (part instanceof IntervalOperation sum && dateSums.contains(sum) && corrected.add(sum)) {
-          DateArithmeticChecks.refuseFraction(sum);
-        }
-      }
-    }
     statements.add(statement);
   }
 
