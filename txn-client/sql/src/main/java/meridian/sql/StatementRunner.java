@@ -68,11 +68,25 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
   /// @param isFinal whether it is about to commit. Otherwise only immediate constraints fail
   void checkDeferred(Transaction tx, boolean isFinal) throws SQLException {
     if (engine.deferred().hasViolations()) {
-      StatementText anyQuery = StatementText.of("SELECT 1", engine.environment().profile());
-      ClassifiedStatement plan = engine.plan(anyQuery, number -> ValueNull.INSTANCE);
-      SqlSession.Work<Runnable> recheck = () -> engine.deferred().recheck(isFinal);
-      run(tx, Optional.of(tx), new Job<>(plan, recheck, new StatementStats())).run();
+      run(tx, Optional.of(tx), recheck(isFinal)).run();
     }
+  }
+
+  /// Checks them as a statement of a READ COMMITTED transaction. Otherwise the gaps that conceal
+  /// its searches would answer later reads, and any change in them would fail the commit.
+  void checkDeferred(Transaction tx, boolean isFinal, LockPolicy policy) throws SQLException {
+    if (engine.deferred().hasViolations()) {
+      Job<Runnable> job = recheck(isFinal);
+      try (var locks = new RowLocks(engine, tx, policy)) {
+        run(tx, Optional.of(tx), job, Optional.of(locks)).run();
+      }
+    }
+  }
+
+  private Job<Runnable> recheck(boolean isFinal) throws SQLException {
+    StatementText anyQuery = StatementText.of("SELECT 1", engine.environment().profile());
+    ClassifiedStatement plan = engine.plan(anyQuery, number -> ValueNull.INSTANCE);
+    return new Job<>(plan, () -> engine.deferred().recheck(isFinal), new StatementStats());
   }
 
   private <T> T run(

@@ -331,9 +331,17 @@ final class UserTransaction implements AutoCloseable {
   }
 
   private void checkDeferred(boolean isFinal) throws SQLException {
+    var runner = new StatementRunner(kv, engine, known);
+    Optional<LockPolicy> policy = lockPolicy().filter(LockPolicy::isReadCommitted);
     try {
       waits.run(
-          () -> new StatementRunner(kv, engine, known).checkDeferred(open.orElseThrow(), isFinal));
+          () -> {
+            if (policy.isPresent()) {
+              runner.checkDeferred(open.orElseThrow(), isFinal, policy.get());
+            } else {
+              runner.checkDeferred(open.orElseThrow(), isFinal);
+            }
+          });
     } catch (MeridianException failed) {
       throw translated(failed);
     } catch (SQLException violated) {

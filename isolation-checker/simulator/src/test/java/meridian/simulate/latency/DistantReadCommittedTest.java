@@ -179,6 +179,49 @@ class DistantReadCommittedTest {
         assertThrows(SQLException.class, () -> regions.run("belgium", "commit")).getSQLState());
   }
 
+  /// Deletes parent 1 and then its child, which leaves a deferred check.
+  private void deleteParentBeforeChild() throws SQLException {
+    regions.run("oregon", SqlRegions.TABLESPACES.toArray(String[]::new));
+    regions.run(
+        "belgium",
+        "create table parent(id int primary key) tablespace eu",
+        """
+        create table child(home text, id int, p int references parent deferrable initially deferred,
+          primary key (home, id)) with (tablespace_column = 'home')""",
+        "insert into parent values (1), (2)",
+        "insert into child values ('asia', 0, 1)");
+    regions.run(
+        "belgium", "begin", "delete from parent where id = 1", "delete from child where id = 0");
+  }
+
+  @Test
+  void theGapOfADeferredCheckAnswersNoLaterRead() throws SQLException {
+    deleteParentBeforeChild();
+    regions.run("belgium", "set constraints all immediate");
+    regions.run("taiwan", "insert into child values ('asia', 1, 2)");
+    assertEquals(
+        List.of("1"), regions.run("belgium", "select id from child where p = 2", "commit").rows());
+  }
+
+  @Test
+  void aChildOfAnotherParentDuringADeferredCheckCausesNoConflict() throws SQLException {
+    deleteParentBeforeChild();
+    regions.start("belgium", "commit");
+    regions.run("taiwan", "insert into child values ('asia', 1, 2)");
+    regions.await("belgium");
+    assertEquals(List.of("2"), regions.run("oregon", "select id from parent").rows());
+  }
+
+  @Test
+  void aChildOfTheDeletedParentAfterADeferredCheckFailsTheCommit() throws SQLException {
+    deleteParentBeforeChild();
+    regions.run("belgium", "set constraints all immediate");
+    regions.run("taiwan", "insert into child values ('asia', 1, 1)");
+    assertEquals(
+        "40001",
+        assertThrows(SQLException.class, () -> regions.run("belgium", "commit")).getSQLState());
+  }
+
   @Test
   void aRollbackToASavepointDropsTheCheckOfAGap() throws SQLException {
     deleteParent("restrict");

@@ -324,7 +324,7 @@ public final class RowLocks implements AutoCloseable {
   }
 
   private boolean isPlainQuery() {
-    return footprint.written.isEmpty() && needed.isEmpty();
+    return footprint.written.isEmpty() && needed.isEmpty() && !footprint.hasChecks();
   }
 
   private boolean validatesAllReads() {

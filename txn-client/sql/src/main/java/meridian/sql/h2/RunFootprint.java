@@ -120,6 +120,11 @@ final class RunFootprint {
     return !changedRows.isEmpty() || !selections.isEmpty() || !viewRows.isEmpty();
   }
 
+  /// Whether the run has checked a constraint. The check of a deferred one may write nothing.
+  boolean hasChecks() {
+    return !checkedKeys.isEmpty() || !checkedRanges.isEmpty() || !checkedGaps.isEmpty();
+  }
+
   List<Key> inserted() {
     return uniqueKeys.stream().filter(written::contains).toList();
   }
