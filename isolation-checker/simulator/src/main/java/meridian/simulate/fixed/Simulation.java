@@ -482,7 +482,9 @@ public final class Simulation {
             load.backup()
                 .createFeed(cluster, new AdminCommandSender(cluster, world.chance("feed"))));
     // With distant regions and short client timeouts, the setup may need several attempts.
-    await(SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
+    // The limit applies to each of its steps, since SQL creates tablespaces before its tables.
+    awaitInSteps(
+        SETUP_AT_MOST, () -> Optional.of("the store was not set up").filter(any -> !isSetUp()));
     phases.workingSince(world.nowMicros());
     mixed.ifPresent(load -> load.checkSweeps(cluster));
     if (options.missesDeletions()) {
@@ -616,9 +618,13 @@ public final class Simulation {
   /// two changes. The loop still ends, because a run has finitely many changes and a watcher may
   /// not receive any of them twice. It also restarts with each step of a schema change.
   private void awaitClients() {
-    while (pendingWork().isPresent()) {
+    awaitInSteps(RECOVERY, this::pendingWork);
+  }
+
+  private void awaitInSteps(long stepMicrosMax, Supplier<Optional<String>> amiss) {
+    while (amiss.get().isPresent()) {
       long before = progress();
-      await(RECOVERY, () -> pendingWork().filter(_ -> progress() == before));
+      await(stepMicrosMax, () -> amiss.get().filter(_ -> progress() == before));
     }
   }
 
