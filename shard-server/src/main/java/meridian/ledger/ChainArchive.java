@@ -143,6 +143,13 @@ final class ChainArchive implements ChainReader {
     tip = block.header().hash();
   }
 
+  void keepUnlinked(ArchivedBlock block) {
+    // The earlier blocks are later shown together, without a check of each hash.
+    if (!earlier.contains(block.header().height())) {
+      put(block);
+    }
+  }
+
   void certify(Head newest) {
     head = Optional.of(newest);
   }

@@ -73,6 +73,11 @@ public final class ChainArchives implements LedgerArchive {
     open(block.header().shard()).append(block);
   }
 
+  /// Stores a block beyond the tip, which only a request by hash can get.
+  public void keepUnlinked(ArchivedBlock block) {
+    open(block.header().shard()).keepUnlinked(block);
+  }
+
   public Optional<ChainExtent> extent(ShardId shard) {
     return find(shard).flatMap(ChainArchive::extent);
   }

@@ -16,6 +16,7 @@ import meridian.paxos.Replica;
 import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.SnapshotSender;
 import meridian.state.ShardState;
+import meridian.state.UnappliedBlocks;
 import meridian.state.VersionStore;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateFlush;
@@ -218,6 +219,16 @@ final class StateFlusher {
         : IDLE_FLUSH_FACTOR * tuning.flushMicros();
   }
 
+  /// Adds the ledger blocks of the whole log to the last flush of a transfer, which discards that
+  /// log. The sender may have the only other copy of them (rule T11).
+  StateFlush withBlocksOfLog(StateFlush last) {
+    if (last.tables().chain().isPresent()) {
+      UnappliedBlocks.of(owner.id(), shardState().tables(), owner.unapplied())
+          .forEach(chains::keepUnlinked);
+    }
+    return chains.addTo(last);
+  }
+
   /// Starts a repair's flush. Its metadata applies at once, because reads may see the repaired rows
   /// before the flush is reported as durable.
   void beginRepair(StateFlush flush, Effects out) {
@@ -241,13 +252,13 @@ final class StateFlusher {
     Flush done = flushing.get();
     flushing = Optional.empty();
     flushedMetadata = done.metadata();
+    chains.flushed(owner.id());
     return done.kind();
   }
 
   /// Frees the memory and the log entries that a completed flush of the state covers.
   void stateStored(Now now, Effects out) {
     versions().flushed();
-    chains.flushed(owner.id());
     flushingEntryBytes = 0;
     cutLog(now, out);
   }

@@ -109,14 +109,10 @@ final class StateSynchronizer {
   /// refused the rows (rules H18, M33).
   ///
   /// A replica whose log reaches the bound of a gap first stores the state of that slot, since the
-  /// transfer discards the log, and the gap could then never be filled (rule M32). Likewise, it
-  /// first stores the ledger blocks of its log, of which the sender may have the only copy (T11).
+  /// transfer discards the log, and the gap could then never be filled (rule M32).
   private void onOffer(StateMessage.SnapshotOffer m, NodeId from, Now now, Effects out) {
     if (!receiver.isReceiving()) {
       m.gaps().forEach(gap -> replica().applyThrough(gap.slot(), gap.origin(), now, out));
-      if (m.tables().chain().isPresent()) {
-        applyIncluded(m.tables(), now, out);
-      }
     }
     // A transfer that refusals have started must be able to turn to a new leader.
     boolean isRefused =
@@ -124,25 +120,12 @@ final class StateSynchronizer {
     long chosen = isRefused ? replica().applied() : replica().acceptor().chosenThrough();
     long stored = flusher.flushedMetadata().slot();
     boolean mayFillGap = Loops.any(m.gaps(), gap -> gap.slot() > stored && gap.slot() <= chosen);
-    // Blocks are worth waiting for a repair, but not for a silent peer: the shard may need this
-    // replica for a majority.
-    boolean keepsBlocks = m.tables().chain().isPresent() && !receiver.isReceiving();
-    boolean forgoesBlocks = keepsBlocks && !mayFillGap && repairer.isBlockedByUnrepairable();
-    boolean mayHaveBlocks = keepsBlocks && stored < (forgoesBlocks ? replica().applied() : chosen);
-    boolean isStuck = (isRefused || forgoesBlocks) && flusher.mayBeStalledBeforeBarrier();
-    if ((flusher.bufferedBytes() == 0 && !mayFillGap && !mayHaveBlocks) || isStuck) {
+    boolean isStuck = isRefused && flusher.mayBeStalledBeforeBarrier();
+    if ((flusher.bufferedBytes() == 0 && !mayFillGap) || isStuck) {
       receiver.onOffer(m, from, replica().applied(), now, out);
     } else if (flusher.mayFlush()) {
       flusher.flush(now, out);
     }
-  }
-
-  /// Applies the entries of this replica's log that an offered state includes, unless the replica
-  /// has missed an election. Only the later ballot may then have chosen them, and a rebuild could
-  /// prefer the log of a ballot in between, which lacks them (rule N13).
-  private void applyIncluded(ShardMetadata offered, Now now, Effects out) {
-    long slot = Math.min(offered.slot(), owner.group().log().slotLast());
-    replica().applyThrough(slot, offered.origin(), now, out);
   }
 
   /// Serves a request for a snapshot chunk. A leader also takes the request as evidence that the
@@ -266,7 +249,10 @@ final class StateSynchronizer {
         .ifPresent(
             flush -> {
               replica().markPartialUntil(shardState().wholeFromSlot());
-              flusher.begin(FlushKind.CHUNK, flush, out);
+              flusher.begin(
+                  FlushKind.CHUNK,
+                  m.next().isEmpty() ? flusher.withBlocksOfLog(flush) : flush,
+                  out);
             });
   }
 

@@ -173,6 +173,23 @@ class LedgerTest {
   }
 
   @Test
+  void anUnlinkedBlockReplacesNoEarlierOne() {
+    fixture.down.add(second.id);
+    fixture.seal("lost");
+    ArchivedBlock lost = first.chain().block(1).orElseThrow();
+    fixture.down.clear();
+    fixture.configuration = fixture.configuration.next(ids(2));
+    List.of("a", "b").forEach(fixture::seal);
+    ArchivedBlock chosen = second.chain().block(1).orElseThrow();
+    second.chain().moveTip(9, lost.header().hash());
+
+    second.chain().keepUnlinked(lost);
+
+    var request = new LedgerMessage.BlocksRequest(SHARD, 1, chosen.header().hash());
+    assertEquals(Optional.of(chosen), second.chain().ancestors(request).stream().findFirst());
+  }
+
+  @Test
   void anUnreadableBlockIsFetchedAgain() {
     List.of("a", "b").forEach(fixture::seal);
     fixture.run(1);

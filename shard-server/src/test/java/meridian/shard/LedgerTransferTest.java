@@ -60,18 +60,23 @@ class LedgerTransferTest {
     fixture.run(10_000_000, A, C);
     fixture.write(A, "later", 100_000, A, C);
     fixture.run(1_000_000, A, C);
-    // A's stored state stays in B's ballot, but its new ballot tells B nothing about chosen slots.
-    fixture.machines.get(A).isStuck = true;
     fixture.restart(A); // This ends its archive of the log.
     elect(fixture, A, C, C);
+    fixture.run(10_000_000, A, C); // The stored state moves to a ballot that B has missed.
     assertTrue(fixture.machines.get(B).state.chains().block(SHARD, height).isEmpty());
     fixture.delivered.clear();
-    // The block must be durable before the transfer can end.
+    // The block must be durable as soon as the transferred state is, so B never flushes again.
+    long stored = fixture.machines.get(B).state.tables(SHARD).orElseThrow().slot();
     fixture.lost =
-        fixture.lost.or(letter -> letter.message() instanceof StateMessage.SnapshotChunk);
-
+        fixture.lost.or(
+            letter -> {
+              var b = fixture.machines.get(B);
+              b.isStuck |= b.state.tables(SHARD).orElseThrow().slot() > stored;
+              return false;
+            });
     fixture.run(3_000_000, A, B, C);
 
+    assertTrue(fixture.machines.get(B).isStuck);
     assertFalse(fixture.fetches().isEmpty());
     assertEquals(
         fixture.machines.get(A).state.chains().block(SHARD, height).orElseThrow(),

@@ -151,11 +151,6 @@ public final class StateRepairer {
     }
   }
 
-  /// Whether the next entry has met damage that no reachable peer has repaired.
-  public boolean isBlockedByUnrepairable() {
-    return blocking.filter(this::isUnrepairable).isPresent();
-  }
-
   /// Whether the next entry waits for rows that only a snapshot may be able to pass.
   public boolean mayNeedSnapshot() {
     return fetch.isPresent() || isBlockedByLoss;

@@ -90,6 +90,10 @@ public final class LedgerChecks implements Observer {
             _ -> certified.computeIfAbsent(flush.shard(), _ -> new TreeSet<>()).add(machine));
     for (ArchivedBlock block : flush.chain().get().blocks()) {
       Header header = block.header();
+      // A block beyond the tip may be of entries that were never chosen (rule T11).
+      if (header.height() >= flush.chain().get().index().current().to()) {
+        continue;
+      }
       Hash first =
           hashes
               .computeIfAbsent(flush.shard(), _ -> new TreeMap<>())
