@@ -72,6 +72,7 @@ class ImportTargetTest {
     try (Database db = Meridian.connect(transport, Options.defaults())) {
       ImportTarget target = claim(db.withTimeout(Duration.ofMillis(600)), "a/");
       // Replies are lost from a writing commit until the read that begins the next transaction.
+      // The client may reopen its silent stream meanwhile, and reads only after a welcome.
       var isDeaf = new AtomicBoolean();
       transport.lose(
           0,
@@ -83,7 +84,7 @@ class ImportTargetTest {
             }
             return false;
           },
-          _ -> isDeaf.get());
+          reply -> isDeaf.get() && !(reply instanceof ClientMessage.Welcome));
       apply(target, 2);
       assertEquals(1, target.stored().orElseThrow().commits());
       assertEquals(Optional.of(Value.number(2)), db.get(KEY));
