@@ -6,7 +6,7 @@
 
   <groupId>dev.meridian</groupId>
   <artifactId>meridian</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
 
   <name>Meridian</name>

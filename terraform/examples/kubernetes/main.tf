@@ -12,7 +12,7 @@ terraform {
 variable "image" {
   description = "The container image, in a registry that the cluster can pull from; terraform/image/build builds it."
   type        = string
-  default     = "meridian:0.4.0"
+  default     = "meridian:0.5.0"
 }
 
 variable "namespace" {
