@@ -9,19 +9,9 @@ import meridian.sql.syntax.SchemaAction.ObjectKind;
 
 /// Parses schema changes and settings as far as needed to find their names, expressions and
 /// queries, and the clauses that H2 lacks.
-final class DefinitionParser {
+record DefinitionParser(Tokens in, QueryParser queries, UtilityBuilder out) {
   private static final Set<String> MODIFIERS =
       Token.words("OR REPLACE FORCE CACHED MEMORY LOCAL GLOBAL");
-
-  private final Tokens in;
-  private final QueryParser queries;
-  private final UtilityBuilder out;
-
-  DefinitionParser(Tokens in, QueryParser queries) {
-    this.in = in;
-    this.queries = queries;
-    this.out = new UtilityBuilder(in);
-  }
 
   Statement statement() {
     if (in.take("DO")) {

@@ -37,7 +37,7 @@ final class ExpressionParser {
 
   ExpressionParser(Tokens in, QueryParser queries) {
     this.in = in;
-    this.operands = new OperandParser(in, this, queries);
+    this.operands = new OperandParser(in, this, queries, new CallParser(in, this, queries));
   }
 
   Expr expression() {

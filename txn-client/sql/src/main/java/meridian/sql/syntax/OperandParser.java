@@ -8,7 +8,8 @@ import java.util.Set;
 import meridian.sql.syntax.Token.Category;
 
 /// Parses the operands of operators: constants, names, constructors, CASE, casts and subscripts.
-final class OperandParser {
+record OperandParser(
+    Tokens in, ExpressionParser expressions, QueryParser queries, CallParser calls) {
   private static final Set<String> KEYWORD_VALUES =
       Token.words(
           """
@@ -20,22 +21,6 @@ final class OperandParser {
   private static final Set<String> RESERVED_FUNCTIONS = Token.words("LEFT RIGHT ANY SOME TABLE");
   private static final Set<String> SIZED_TYPES =
       Token.words("TIME TIMESTAMP TIMESTAMPTZ CHAR VARCHAR NUMERIC");
-
-  private final Tokens in;
-  private final ExpressionParser expressions;
-  private final QueryParser queries;
-  private final CallParser calls;
-
-  OperandParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
-    this.in = in;
-    this.expressions = expressions;
-    this.queries = queries;
-    this.calls = new CallParser(in, expressions, queries);
-  }
-
-  CallParser calls() {
-    return calls;
-  }
 
   Expr operand() {
     int start = in.index();

@@ -128,7 +128,7 @@ public final class StatementParser {
         ? data()
         : new ControlParser(in)
             .statement()
-            .orElseGet(() -> new DefinitionParser(in, queries).statement());
+            .orElseGet(() -> new DefinitionParser(in, queries, new UtilityBuilder(in)).statement());
   }
 
   private Statement data() {
