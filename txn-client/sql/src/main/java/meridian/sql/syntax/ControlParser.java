@@ -171,22 +171,16 @@ record ControlParser(Tokens in) {
   private Statement analyze() {
     Stream.of("FULL", "FREEZE", "VERBOSE", "ANALYZE", "ANALYSE", "VERBOSE", "TABLE")
         .forEach(in::take);
-    skipList();
+    in.skipGroup();
     return new Control.Analyze(
         in.isAtEnd()
             ? List.of()
             : in.list(
                 () -> {
                   List<String> table = in.relation();
-                  skipList();
+                  in.skipGroup();
                   return table;
                 }));
-  }
-
-  private void skipList() {
-    if (in.is("(")) {
-      in.skip();
-    }
   }
 
   private Statement reindex() {

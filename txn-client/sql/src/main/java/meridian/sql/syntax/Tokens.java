@@ -303,6 +303,15 @@ public final class Tokens {
     next();
   }
 
+  /// Skips a pair of parentheses with their content, and returns whether one came next.
+  boolean skipGroup() {
+    boolean isNext = is("(");
+    if (isNext) {
+      skip();
+    }
+    return isNext;
+  }
+
   /// Returns the tokens that were read since an [#index], without comments.
   public String textSince(int first) {
     var text = new StringBuilder();

@@ -62,7 +62,7 @@ public record TypeName(String name, String element, int dimensions, List<String>
       in.expectAny("CHARACTER", "CHAR");
     }
     in.takeAny("VARYING", "PRECISION", "LARGE OBJECT", "RAW");
-    boolean hasSize = skipSize(in);
+    boolean hasSize = in.skipGroup();
     in.takeAny("WITH TIME ZONE", "WITHOUT TIME ZONE", "FOR BIT DATA");
     String rest = (in.index() == start ? "" : " " + in.textSince(start)).replaceFirst("^ \\(", "(");
     return switch (name) {
@@ -80,19 +80,11 @@ public record TypeName(String name, String element, int dimensions, List<String>
     if (in.takeAny(FIELDS).isEmpty()) {
       return "";
     }
-    skipSize(in);
+    in.skipGroup();
     if (in.take("TO")) {
       in.expectAny(FIELDS);
-      skipSize(in);
+      in.skipGroup();
     }
     return " " + in.textSince(start).toUpperCase(Locale.ROOT);
-  }
-
-  private static boolean skipSize(Tokens in) {
-    boolean hasSize = in.is("(");
-    if (hasSize) {
-      in.skip();
-    }
-    return hasSize;
   }
 }
