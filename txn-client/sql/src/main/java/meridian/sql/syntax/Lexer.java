@@ -164,8 +164,7 @@ public final class Lexer {
     return switch (peek(0) == '\'' ? key : "") {
       case "E" -> {
         String body = string(true);
-        yield token(
-            Category.STRING, isVerbatim ? body : SqlError.unchecked(() -> Literals.escaped(body)));
+        yield token(Category.STRING, isVerbatim ? body : Literals.escaped(body));
       }
       case "N" -> token(Category.STRING, string(false).replace("''", "'"));
       case "X" -> token(Category.BYTES, string(false));

@@ -111,7 +111,7 @@ public final class Literals {
   }
 
   /// Decodes the text between the quotes of an escape string, `E'...'`.
-  static String escaped(String body) throws SQLException {
+  static String escaped(String body) {
     var text = new StringBuilder();
     // Octal and hexadecimal escapes are bytes, and several in a row may be one character.
     var bytes = new ByteArrayOutputStream();
@@ -132,14 +132,14 @@ public final class Literals {
     return text.append(drain(bytes)).append(body, at, body.length()).toString();
   }
 
-  private static String character(Matcher escape) throws SQLException {
+  private static String character(Matcher escape) {
     String digits = escape.group(3) != null ? escape.group(3) : escape.group(4);
     if (digits != null && Long.parseLong(digits, 16) <= Character.MAX_CODE_POINT) {
       return Character.toString(Integer.parseInt(digits, 16));
     }
     String plain = escape.group(5);
     if (digits != null || "u".equalsIgnoreCase(plain)) {
-      throw new SQLDataException("invalid Unicode escape: write \\uXXXX or \\UXXXXXXXX", "22025");
+      throw new SqlError("22025", "invalid Unicode escape: write \\uXXXX or \\UXXXXXXXX");
     }
 
     return switch (plain) {
@@ -153,11 +153,11 @@ public final class Literals {
     };
   }
 
-  private static CharSequence drain(ByteArrayOutputStream bytes) throws SQLException {
+  private static CharSequence drain(ByteArrayOutputStream bytes) {
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes.toByteArray()));
     } catch (CharacterCodingException invalid) {
-      throw new SQLDataException("the byte escapes in E'...' are not UTF-8", "22021", invalid);
+      throw new SqlError("22021", "the byte escapes in E'...' are not UTF-8");
     } finally {
       bytes.reset();
     }
