@@ -50,8 +50,7 @@ public final class AlterTableSplitter {
     while (SqlTree.at(nodes, start).is(".")) {
       start += 2;
     }
-    var actions =
-        new ArrayList<>(SqlTree.split(SqlTree.tail(nodes, Math.min(start, nodes.size())), ","));
+    var actions = new ArrayList<>(SqlTree.split(SqlTree.tail(nodes, start), ","));
     if (actions.size() < 2 || !actions.stream().allMatch(AlterTableSplitter::isCombinable)) {
       return List.of();
     }
@@ -193,8 +192,7 @@ public final class AlterTableSplitter {
       Node column = action.get(columnAt(action));
       var read = new ArrayList<>(action.stream().dropWhile(node -> !node.is("USING")).toList());
       read.add(column);
-      if (SqlTree.any(
-          read, (level, i) -> level.get(i).isName() && changed.contains(level.get(i).key()))) {
+      if (SqlTree.anyNode(read, node -> node.isName() && changed.contains(node.key()))) {
         throw SqlError.unsupported(
                 "a change of type that reads a column which the same ALTER TABLE converts",
                 "write one statement for each, in one transaction")

@@ -70,13 +70,11 @@ final class CteRenamer {
     return SqlTree.at(level, at).is("(") ? at : -1;
   }
 
-  /// If a renamed WITH query has its body at a position, the position of its name; otherwise -1.
-  static int nameOfBody(List<Node> level, int body) {
-    if (!SqlTree.has(level, body - 1, "AS", "(")) {
-      return -1;
-    }
+  /// Whether a renamed WITH query has its body at a position.
+  static boolean isBody(List<Node> level, int body) {
     int name = body - (SqlTree.at(level, body - 2).is("(") ? 3 : 2);
-    return SqlTree.at(level, name).text().endsWith(SUFFIX) ? name : -1;
+    return SqlTree.has(level, body - 1, "AS", "(")
+        && SqlTree.at(level, name).text().endsWith(SUFFIX);
   }
 
   /// Writes a WITH clause, and adds its queries to the scope.

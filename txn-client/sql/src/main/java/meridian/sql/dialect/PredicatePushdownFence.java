@@ -97,7 +97,7 @@ final class PredicatePushdownFence {
   private static int afterWith(List<Node> level) {
     int start = 0;
     for (int i = 0; i < level.size() && level.getFirst().is("WITH"); i++) {
-      start = CteRenamer.nameOfBody(level, i) >= 0 ? i + 1 : start;
+      start = CteRenamer.isBody(level, i) ? i + 1 : start;
     }
     return start;
   }
