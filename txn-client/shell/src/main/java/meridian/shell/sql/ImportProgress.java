@@ -34,12 +34,6 @@ final class ImportProgress {
   /// omit the options.
   private Optional<String> storedProgress;
 
-  /// The body of one import transaction.
-  interface Work {
-    /// @return the number of rows processed
-    int run() throws SQLException;
-  }
-
   ImportProgress(SqlSession session, TableDefinition table, Path file, ImportOptions options)
       throws IOException, SQLException {
     this.session = session;
@@ -98,7 +92,9 @@ final class ImportProgress {
   }
 
   /// Runs `work` and updates the progress in one transaction, which is retried after a conflict.
-  void advance(Work work) throws SQLException {
+  ///
+  /// @param work returns the number of rows processed
+  void advance(SqlSession.Work<Integer> work) throws SQLException {
     commit(
         () -> {
           long done = rowsDone() + work.run();

@@ -5,6 +5,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.TableDefinition;
@@ -21,12 +22,6 @@ final class RowLoader {
 
   /// The rows of one INSERT or one line of COPY, which succeed or fail together.
   private record Unit(String where, List<List<Optional<String>>> rows) {}
-
-  /// Receives the error of a failed INSERT or COPY line.
-  interface Failures {
-    /// @return whether to continue
-    boolean report(SQLException error, String where);
-  }
 
   RowLoader(Connection connection, TableDefinition table, List<ColumnDefinition> columns) {
     this.connection = connection;
@@ -51,7 +46,9 @@ final class RowLoader {
     return rows >= BulkInsert.ROWS_MAX || chars > BulkInsert.CHARS_MAX;
   }
 
-  void flush(Failures failures) throws SQLException {
+  /// @param failures receives the error and the place of a failed INSERT or COPY line, and returns
+  ///   whether to continue
+  void flush(BiPredicate<SQLException, String> failures) throws SQLException {
     if (pending.isEmpty()) {
       return;
     }
@@ -71,7 +68,8 @@ final class RowLoader {
   /// Inserts a batch. If it fails, bisects it until the failing unit is isolated.
   ///
   /// @return whether to continue
-  private boolean insert(BulkInsert insert, List<Unit> units, Failures failures) {
+  private boolean insert(
+      BulkInsert insert, List<Unit> units, BiPredicate<SQLException, String> failures) {
     List<List<Optional<String>>> all =
         units.stream().flatMap(unit -> unit.rows().stream()).toList();
     try {
@@ -80,11 +78,11 @@ final class RowLoader {
       return true;
     } catch (SQLException error) {
       if (units.size() == 1) {
-        return failures.report(error, units.getFirst().where());
+        return failures.test(error, units.getFirst().where());
       }
       if (BulkInsert.isUnrelatedToRows(error)) {
         String where = units.getFirst().where() + "the " + all.size() + " rows from here: ";
-        return failures.report(error, where);
+        return failures.test(error, where);
       }
       int half = units.size() / 2;
       return insert(insert, units.subList(0, half), failures)

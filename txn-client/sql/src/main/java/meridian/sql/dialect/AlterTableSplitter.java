@@ -66,16 +66,13 @@ public final class AlterTableSplitter {
         : List.of();
   }
 
-  /// Supplies the columns with ON UPDATE of the table that a statement alters, unless it is
-  /// missing.
-  public interface SelfUpdatingColumns {
-    Optional<List<String>> get() throws SQLException;
-  }
-
   /// Splits ADD COLUMN into the plain column and one statement for each of its checks, unique keys
   /// and foreign keys. A default that differs by row becomes an UPDATE. Returns an empty list if
   /// there is nothing to split.
-  public static List<String> ofNewColumn(StatementText text, SelfUpdatingColumns selfUpdating)
+  ///
+  /// @param selfUpdating supplies the table's columns with ON UPDATE, unless the table is missing
+  public static List<String> ofNewColumn(
+      StatementText text, SqlError.Checked<Optional<List<String>>> selfUpdating)
       throws SQLException {
     List<Node> nodes = ifAlter(text);
     List<Node> action = nodes.stream().dropWhile(node -> !node.is("ADD")).toList();
