@@ -55,9 +55,7 @@ final class CopyTextParser {
         connection,
         table,
         copy.group(3) == null
-            ? table.columns().stream()
-                .filter(column -> !CsvColumnMapping.isGenerated(column))
-                .toList()
+            ? CsvColumnMapping.writable(table.columns())
             : MetaCommands.columns(table, statement, copy.group(3)));
   }
 

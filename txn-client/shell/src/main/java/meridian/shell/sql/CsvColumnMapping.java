@@ -27,8 +27,7 @@ record CsvColumnMapping(
     var ignored = new ArrayList<String>();
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
-      Optional<ColumnDefinition> column =
-          table.columns().stream().filter(one -> one.name().equalsIgnoreCase(name)).findFirst();
+      Optional<ColumnDefinition> column = table.columnNamed(name);
       if (column.isEmpty() || isGenerated(column.get())) {
         (column.isEmpty() ? unknown : ignored).add(RowPrinter.escapeControls(name));
       } else if (columns.contains(column.get())) {
@@ -39,8 +38,7 @@ record CsvColumnMapping(
         positions.add(i);
       }
     }
-    boolean isComplete =
-        table.columns().stream().allMatch(one -> isGenerated(one) || columns.contains(one));
+    boolean isComplete = columns.containsAll(writable(table.columns()));
     if (!unknown.isEmpty() && !isComplete) {
       throw new ShellError(
           ExitCode.FAILED,
@@ -71,6 +69,10 @@ record CsvColumnMapping(
 
   static boolean isGenerated(ColumnDefinition column) {
     return column.filling() instanceof Filling.Generated;
+  }
+
+  static List<ColumnDefinition> writable(List<ColumnDefinition> columns) {
+    return columns.stream().filter(column -> !isGenerated(column)).toList();
   }
 
   /// Whether a record without values can be a valid row. If not, such records are treated as a

@@ -50,8 +50,7 @@ record LiteralInsert(
       }
       rows.add(fields.get());
     }
-    List<ColumnDefinition> written =
-        named.stream().filter(one -> !CsvColumnMapping.isGenerated(one)).toList();
+    List<ColumnDefinition> written = CsvColumnMapping.writable(named);
     return Optional.of(new LiteralInsert(table.get(), written, rows))
         .filter(any -> !written.isEmpty());
   }
@@ -59,9 +58,8 @@ record LiteralInsert(
   /// Returns the columns of an INSERT without a column list. For a generated column, PostgreSQL
   /// dumps DEFAULT and SQLite omits the value.
   private static List<ColumnDefinition> implied(TableDefinition table, int values) {
-    return table.columns().stream()
-        .filter(column -> values == table.columns().size() || !CsvColumnMapping.isGenerated(column))
-        .toList();
+    List<ColumnDefinition> all = table.columns();
+    return values == all.size() ? all : CsvColumnMapping.writable(all);
   }
 
   private static Optional<List<Optional<String>>> fields(

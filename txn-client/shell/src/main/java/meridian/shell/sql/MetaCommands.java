@@ -213,9 +213,8 @@ final class MetaCommands {
   }
 
   static ColumnDefinition column(TableDefinition table, String name) {
-    return table.columns().stream()
-        .filter(column -> column.name().equalsIgnoreCase(name))
-        .findFirst()
+    return table
+        .columnNamed(name)
         .orElseThrow(
             () -> new ShellError(ExitCode.FAILED, table.name() + " has no column " + name));
   }

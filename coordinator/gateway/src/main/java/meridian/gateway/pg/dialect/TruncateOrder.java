@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
@@ -114,11 +113,7 @@ public final class TruncateOrder {
       return;
     }
     for (TableDefinition other : catalog.all(TableDefinition.class)) {
-      if (other.constraints().stream()
-          .anyMatch(
-              one ->
-                  one instanceof ConstraintDefinition.ForeignKey key
-                      && key.parent() == table.number())) {
+      if (other.parents().contains(table.number())) {
         visit(other);
       }
     }
