@@ -5,8 +5,6 @@ import java.util.Optional;
 
 /// Translates the statements of a dump from the dialect of the database that wrote it.
 sealed interface DumpDialect permits PostgresDump, SqliteDump {
-  MaskedStatement mask(String sql);
-
   /// Returns the text of a [MaskedStatement] with schema qualifiers removed from names.
   String unqualified(MaskedStatement statement);
 

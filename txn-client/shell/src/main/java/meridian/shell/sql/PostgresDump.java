@@ -118,11 +118,6 @@ final class PostgresDump implements DumpDialect {
   }
 
   @Override
-  public MaskedStatement mask(String sql) {
-    return new MaskedStatement(sql, false);
-  }
-
-  @Override
   public String unqualified(MaskedStatement statement) {
     return SCHEMA
         .matcher(statement.text())

@@ -130,8 +130,7 @@ final class SqlScriptRunner {
     if (!shouldContinue()) {
       return;
     }
-    MaskedStatement masked =
-        source.map(one -> one.mask(text)).orElseGet(() -> new MaskedStatement(text, false));
+    var masked = new MaskedStatement(text, source.orElse(null) instanceof SqliteDump);
     if (CopyTextParser.hasData(masked)) {
       copy(masked, where);
       return;

@@ -112,11 +112,6 @@ final class SqliteDump implements DumpDialect {
   }
 
   @Override
-  public MaskedStatement mask(String sql) {
-    return new MaskedStatement(sql, true);
-  }
-
-  @Override
   public String unqualified(MaskedStatement statement) {
     return statement.text();
   }
