@@ -136,6 +136,7 @@ final class PostgresDump implements DumpDialect {
   @Override
   public TranslatedStatement translate(MaskedStatement statement) throws SQLException {
     String text = unqualified(statement);
+    String sql = statement.restore(text);
     Matcher setting = SETTING.matcher(text);
     if (setting.matches() && setting.group(1).equalsIgnoreCase("default_tablespace")) {
       // Without tablespaces of its own, a database is taken to need none of PostgreSQL's.
@@ -143,38 +144,34 @@ final class PostgresDump implements DumpDialect {
           statement.value(setting.group(2)).equals(Definition.Tablespace.DEFAULT_NAME)
               || !session.catalog().all(Definition.Tablespace.class).isEmpty();
       if (placesTables) {
-        return TranslatedStatement.run(statement.restore(text));
+        return TranslatedStatement.run(sql);
       }
     }
     if (recognizes(text) || isMeaningless(text)) {
-      checkSetting(statement, text);
+      checkSetting(statement, setting);
       isOfPgDump |= EMPTY_SEARCH_PATH.matcher(text).matches();
-      return TranslatedStatement.skip(statement.restore(text), NO_MEANING);
+      return TranslatedStatement.skip(sql, NO_MEANING);
     }
     if (isOfPgDump && RIGHTS.matcher(text).matches()) {
-      return TranslatedStatement.skip(
-          statement.restore(text), "grant rights to this cluster's users");
+      return TranslatedStatement.skip(sql, "grant rights to this cluster's users");
     }
     if (SEARCH_PATH.matcher(text).matches()) {
       // The translation drops `public.`, so such a name would then denote another table.
       if (Stream.of(text.split("[ ,=]+")).map(statement::value).noneMatch(QualifiedName::isDefault)
           || !session.catalog().all(Definition.Schema.class).isEmpty()) {
-        throw TranslatedStatement.unsupported(
-            "a search path with other schemas in a script", statement.restore(text));
+        throw TranslatedStatement.unsupported("a search path with other schemas in a script", sql);
       }
       hasSearchPath = true;
-      return TranslatedStatement.skip(statement.restore(text), NO_MEANING);
+      return TranslatedStatement.skip(sql, NO_MEANING);
     }
     if (hasSearchPath && text.matches("(?is)CREATE SCHEMA .*")) {
-      throw TranslatedStatement.unsupported(
-          "a schema in a script that sets a search path", statement.restore(text));
+      throw TranslatedStatement.unsupported("a schema in a script that sets a search path", sql);
     }
     Matcher comment = COLUMN_COMMENT.matcher(text);
     if (comment.matches()
         && session.catalog().named(statement.value(comment.group(1))).orElse(null)
             instanceof ViewDefinition) {
-      return TranslatedStatement.skip(
-          statement.restore(text), "the columns of a view have no comments");
+      return TranslatedStatement.skip(sql, "the columns of a view have no comments");
     }
     Matcher setval = SETVAL.matcher(text);
     if (setval.matches()) {
@@ -182,8 +179,8 @@ final class PostgresDump implements DumpDialect {
     }
     if (DEFINITION.matcher(text).matches()) {
       text = respelled(statement, isOfPgDump ? PgDumpExpressions.asWritten(statement, text) : text);
+      sql = statement.restore(text);
     }
-    String sql = statement.restore(text);
     return INDEX.matcher(text).matches() && canBind(sql)
         ? TranslatedStatement.run(sql)
         : TranslatedStatement.of(statement, text);
@@ -217,8 +214,7 @@ final class PostgresDump implements DumpDialect {
   }
 
   /// Refuses the settings that would change what the literals of the script mean.
-  private static void checkSetting(MaskedStatement statement, String text) throws SQLException {
-    Matcher setting = SETTING.matcher(text);
+  private static void checkSetting(MaskedStatement statement, Matcher setting) throws SQLException {
     if (!setting.matches()) {
       return;
     }
