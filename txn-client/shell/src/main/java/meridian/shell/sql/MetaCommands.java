@@ -3,7 +3,6 @@ package meridian.shell.sql;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -307,10 +306,5 @@ final class MetaCommands {
       return;
     }
     shell.mode().printer(shell.out(), RowPrinter.columns(table), true).print(table);
-  }
-
-  /// Returns the output format names, for completion.
-  static List<String> formats() {
-    return Arrays.stream(RowOutputMode.values()).map(RowOutputMode::toString).toList();
   }
 }

@@ -145,7 +145,7 @@ final class SqlConsole {
         line.wordIndex() == 0 && MetaCommands.isCommand(line.line())
             ? MetaCommands.names(shell.cluster())
             : line.wordIndex() > 0 && line.words().getFirst().equals(".mode")
-                ? MetaCommands.formats().stream()
+                ? Stream.of(RowOutputMode.values()).map(RowOutputMode::toString)
                 : Stream.concat(names(), keywords(line.word()));
     choices.distinct().forEach(choice -> candidates.add(new Candidate(choice)));
   }

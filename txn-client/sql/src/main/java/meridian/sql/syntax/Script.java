@@ -22,11 +22,7 @@ public record Script(String sql, List<StatementText> statements) {
     if (parts.size() == 1) {
       return of(new StatementText(sql, profile, 0, parts.getFirst()));
     }
-    var statements = new ArrayList<StatementText>();
-    for (List<Token> tokens : parts) {
-      statements.add(detached(sql, profile, tokens));
-    }
-    return new Script(sql, statements);
+    return new Script(sql, parts.stream().map(tokens -> detached(sql, profile, tokens)).toList());
   }
 
   /// Splits tokens at semicolons, and ends each statement with a token of its own.

@@ -28,7 +28,7 @@ public final class UnsupportedFeatures {
   public static void checkCommand(List<Node> statement) throws SQLException {
     Node verb = at(statement, 0);
     if (verb.isAny(OTHER_COMMANDS)) {
-      throw named(verb.text());
+      throw SqlStates.unsupported(verb.text().toUpperCase(Locale.ROOT), MANUAL);
     }
     if (!verb.isAny(COMMANDS)) {
       throw SqlStates.syntaxAt(verb.text());
@@ -36,9 +36,5 @@ public final class UnsupportedFeatures {
     if (has(statement, 0, "explain", "(") && statement.size() > 2) {
       throw SqlStates.unsupported("EXPLAIN with options", "write EXPLAIN or EXPLAIN ANALYZE");
     }
-  }
-
-  private static SQLException named(String command) {
-    return SqlStates.unsupported(command.toUpperCase(Locale.ROOT), MANUAL);
   }
 }
