@@ -19,35 +19,19 @@ import org.h2.constraint.ConstraintActionType;
 import org.h2.constraint.ConstraintReferential;
 import org.h2.constraint.ConstraintUnique;
 import org.h2.engine.NullsDistinct;
-import org.h2.engine.SessionLocal;
 import org.h2.index.IndexType;
 import org.h2.table.IndexColumn;
 import org.h2.table.TableView;
 
 /// Loads a catalog into H2 exactly as stored: indexes keep their numbers, and each constraint keeps
 /// its original index.
-final class CatalogInstaller {
-  private final Engine engine;
-  private final SessionLocal session;
-  private final KvSchema schema;
-  private final Catalog catalog;
-  private final Sequences sequences;
-  private final Set<Long> viewsDone = new HashSet<>();
-
-  CatalogInstaller(Engine engine, KvSchema schema, Catalog catalog, Sequences sequences) {
-    this.engine = engine;
-    this.session = engine.session();
-    this.schema = schema;
-    this.catalog = catalog;
-    this.sequences = sequences;
-  }
-
+record CatalogInstaller(Engine engine, KvSchema schema, Catalog catalog) {
   /// @return the error message of each expression that cannot be compiled, by its text
   SortedMap<String, String> install() throws SQLException {
     var late = new DeferredExpressions(engine);
     for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
       engine.execute(Ddl.create(sequence));
-      sequences.add(schema.findSequence(sequence.name()), sequence);
+      engine.sequences().add(schema.findSequence(sequence.name()), sequence);
     }
     List<TableDefinition> tables = catalog.all(TableDefinition.class);
     for (TableDefinition table : tables) {
@@ -70,8 +54,9 @@ final class CatalogInstaller {
       }
     }
     tables.forEach(this::addForeignKeys);
+    var viewsDone = new HashSet<Long>();
     for (ViewDefinition view : catalog.all(ViewDefinition.class)) {
-      addView(view);
+      addView(view, viewsDone);
     }
     return late.install();
   }
@@ -92,7 +77,7 @@ final class CatalogInstaller {
               Arrays.stream(columns).forEach(column -> column.column.setPrimaryKey(true));
             }
             table.adopt(
-                session,
+                engine.session(),
                 new KvIndex(
                     table,
                     index.number(),
@@ -152,7 +137,7 @@ final class CatalogInstaller {
   }
 
   private void add(KvTable table, Constraint constraint) {
-    engine.database().addSchemaObject(session, constraint);
+    engine.database().addSchemaObject(engine.session(), constraint);
     table.addConstraint(constraint);
   }
 
@@ -171,20 +156,20 @@ final class CatalogInstaller {
   }
 
   /// Creates a view, after the views that it reads.
-  private void addView(ViewDefinition view) throws SQLException {
+  private void addView(ViewDefinition view, Set<Long> viewsDone) throws SQLException {
     if (viewsDone.add(view.number())) {
       for (ViewDefinition other : catalog.viewsReadBy(view)) {
-        addView(other);
+        addView(other, viewsDone);
       }
       engine.execute(Ddl.create(view));
-      var made = (TableView) schema.getTableOrView(session, view.name());
+      var made = (TableView) schema.getTableOrView(engine.session(), view.name());
       made.setComment(view.comment());
       schema.number(made, view.number());
     }
   }
 
   private KvTable table(TableDefinition definition) {
-    return (KvTable) schema.getTableOrView(session, definition.name());
+    return (KvTable) schema.getTableOrView(engine.session(), definition.name());
   }
 
   private static IndexColumn[] columns(KvTable table, List<Integer> places) {

@@ -335,7 +335,7 @@ public final class Engine implements AutoCloseable {
     order.setEnabled(false); // ignore cancellation: a cancelled statement must restore its catalog
     installing = Optional.of(definitions);
     try {
-      errors = new CatalogInstaller(this, target, part, sequences).install();
+      errors = new CatalogInstaller(this, target, part).install();
     } finally {
       order.setEnabled(true);
       installing = Optional.empty();
