@@ -6,11 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDeclaration;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
@@ -28,6 +31,7 @@ import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.Token;
 import meridian.sql.types.Type;
 import org.h2.api.ErrorCode;
+import org.h2.constraint.Constraint;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.Table;
@@ -170,6 +174,31 @@ final class DefinitionRun {
             .orElseThrow()
             .keys();
     return IndexTerms.stored(table, keys, engine.searchPath());
+  }
+
+  /// Validates existing rows against the constraints that apply after an ALTER TABLE.
+  ///
+  /// H2 does so for ADD CONSTRAINT, but not when a constraint comes with a new column, nor when a
+  /// column is converted to another type.
+  ///
+  /// @throws DbException if a row violates a constraint
+  void checkExistingRows(KvSchema schema) {
+    Catalog before = engine.catalog();
+    Set<String> known =
+        before.all(TableDefinition.class).stream()
+            .flatMap(table -> table.constraints().stream().map(ConstraintDefinition::name))
+            .collect(Collectors.toSet());
+    for (Table table : schema.getAllTablesAndViews(engine.session())) {
+      if (table instanceof KvTable kv) {
+        // Converted rows are stored under a new table number.
+        boolean isRewritten = !before.definitions().containsKey(kv.layout().number());
+        for (Constraint constraint : kv.getConstraints()) {
+          if (isRewritten || !known.contains(constraint.getName())) {
+            constraint.checkExistingData(engine.session());
+          }
+        }
+      }
+    }
   }
 
   /// Whether two catalogs are the same to H2, which knows neither declarations nor auxiliary

@@ -377,7 +377,7 @@ public final class Engine implements AutoCloseable {
       }
       if (isAltering) {
         definition.orElseThrow().copyIndexes();
-        new AlterTableValidator(h2.session(), schema.orElseThrow(), catalog).check();
+        definition.orElseThrow().checkExistingRows(schema.orElseThrow());
       }
       List<Definition.Named> now =
           new CatalogExtractor(this, schema.orElseThrow(), catalog, sequences).describe();
