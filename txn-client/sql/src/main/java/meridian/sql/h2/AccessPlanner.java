@@ -39,8 +39,6 @@ final class AccessPlanner {
   private static final int SMALL_JOIN_TABLES = 4;
   private static final H2Field<Double> COST = H2Field.of(PlanItem.class, "cost");
 
-  private final Engine engine;
-
   /// The estimates for the join order that H2 is examining, up to each of its tables.
   private final Map<TableFilter, Prefix> prefixes = new WeakHashMap<>();
 
@@ -62,10 +60,6 @@ final class AccessPlanner {
   ///
   /// @param conditions the positions of the index conditions that the earlier tables make usable
   private record Situation(boolean isFirst, BitSet conditions, long searches) {}
-
-  AccessPlanner(Engine engine) {
-    this.engine = engine;
-  }
 
   PlanItem plan(TableFilter[] order, int position) {
     TableFilter filter = order[position];
@@ -181,7 +175,7 @@ final class AccessPlanner {
                 known.on(column), one -> Restrictions.isEquality(one) || Restrictions.isList(one))
             && (usable.isEmpty()
                 || Loops.any(usable, index -> known.searched(index).equals(List.of(column))))) {
-          var loaded = new MemoryIndex(table, column, engine.joinMemory());
+          var loaded = new MemoryIndex(table, column);
           paths.add(
               new Path(
                   loaded,

@@ -18,7 +18,6 @@ import meridian.client.ReadTransaction;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.sql.bind.BoundDefinition;
-import meridian.sql.bind.Environment;
 import meridian.sql.bind.SessionFacts;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
@@ -138,7 +137,7 @@ public final class Engine implements AutoCloseable {
   /// Updates dependent views; present only while a statement renames a table or column.
   private Optional<ViewRenameUpdater> views = Optional.empty();
 
-  private final AccessPlanner planner = new AccessPlanner(this);
+  private final AccessPlanner planner = new AccessPlanner();
 
   /// Present in the engine of a session.
   private Optional<Statistics> statistics = Optional.empty();
@@ -212,7 +211,7 @@ public final class Engine implements AutoCloseable {
     withMeta(() -> FunctionAliases.replaceTextCast(session(), textCast));
   }
 
-  public Environment environment() {
+  public H2Environment environment() {
     return environment;
   }
 
@@ -746,10 +745,6 @@ public final class Engine implements AutoCloseable {
 
   void noteCatalogRead() {
     hasReadCatalog = true;
-  }
-
-  Environment.Table described(KvTable table) {
-    return environment.described(table, "");
   }
 
   // --- support for tables ---

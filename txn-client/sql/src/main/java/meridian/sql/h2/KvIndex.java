@@ -365,8 +365,8 @@ public final class KvIndex extends Index {
 
   /// Returns a cursor over all rows that always waits for the store instead of speculating.
   Cursor all() {
-    if (kv.indexes().existingRows().isHidden()) {
-      kv.indexes().existingRows().scanned(kv.layout().number());
+    if (kv.engine().existingRows().isHidden()) {
+      kv.engine().existingRows().scanned(kv.layout().number());
     }
     return isHidden() ? new SingleRowCursor(null) : open(SqlKeyLayout.under(prefix), false, true);
   }
@@ -380,7 +380,7 @@ public final class KvIndex extends Index {
   }
 
   private boolean isHidden() {
-    return kv.isHidden() || kv.indexes().existingRows().isHidden();
+    return kv.isHidden() || kv.engine().existingRows().isHidden();
   }
 
   /// Appends the column values of a search bound, up to the first unconstrained column.
@@ -456,7 +456,7 @@ public final class KvIndex extends Index {
               : kv.copies().rows(wanted, waits || (isUnbounded && seen > 0));
       List<Entry> entries = known.rows();
       seen += entries.size();
-      kv.indexes().existingRows().charge(entries);
+      kv.engine().existingRows().charge(entries);
       KeyRange covered = NOTHING;
       if (known.isWhole() && (limit == 0 || entries.size() < limit || kv.isNew())) {
         covered = left;

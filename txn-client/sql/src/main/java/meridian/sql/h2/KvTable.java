@@ -81,6 +81,10 @@ public final class KvTable extends TableBase {
 
   // --- components ---
 
+  Engine engine() {
+    return engine;
+  }
+
   public TableStorageLayout layout() {
     return layout;
   }
@@ -206,10 +210,6 @@ public final class KvTable extends TableBase {
     return engine.rowLocks().map(RowLocks::firstPageRows).orElse(Limits.PAGE_ROWS_MAX);
   }
 
-  DeferredConstraints deferred() {
-    return engine.deferred();
-  }
-
   /// Whether changes of this table check and cascade along foreign keys at once.
   boolean checksForeignKeys() {
     return engine.checksForeignKeys(layout.number());
@@ -255,14 +255,6 @@ public final class KvTable extends TableBase {
 
   public SessionLocal session() {
     return engine.session();
-  }
-
-  void afterRun(Runnable release) {
-    engine.afterRun(release);
-  }
-
-  PlanCorrector corrections() {
-    return engine.corrections();
   }
 
   /// Called for every table that a statement uses, before it is read.
@@ -420,8 +412,8 @@ public final class KvTable extends TableBase {
         Runnable check =
             () -> {
               if (constraint instanceof ConstraintReferential key
-                  && (!checksForeignKeys() || deferred().isDeferred(key))) {
-                Violation.of(this, key, oldRow, newRow).forEach(deferred()::add);
+                  && (!checksForeignKeys() || engine.deferred().isDeferred(key))) {
+                Violation.of(this, key, oldRow, newRow).forEach(engine.deferred()::add);
               } else {
                 MixedTypeForeignKeys.checkRow(this, constraint, oldRow, newRow);
               }

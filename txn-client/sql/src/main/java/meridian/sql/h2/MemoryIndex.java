@@ -36,11 +36,11 @@ final class MemoryIndex extends TransientIndex {
   private final JoinMemoryBudget memory;
   private Optional<Loaded> loaded = Optional.empty();
 
-  MemoryIndex(KvTable table, Column column, JoinMemoryBudget memory) {
+  MemoryIndex(KvTable table, Column column) {
     super(table, "IN_MEMORY_BY_" + column.getName(), column);
     this.kv = table;
     this.column = column;
-    this.memory = memory;
+    this.memory = table.engine().joinMemory();
   }
 
   @Override
@@ -49,7 +49,7 @@ final class MemoryIndex extends TransientIndex {
     if (loaded.isEmpty() || loaded.get().isOutdated()) {
       unload();
       loaded = Optional.of(new Loaded());
-      kv.afterRun(this::unload); // H2's cached plans would retain the rows
+      kv.engine().afterRun(this::unload); // H2's cached plans would retain the rows
     }
     Loaded table = loaded.get();
     return table.loadMore()

@@ -22,7 +22,7 @@ final class ReferencingRowChecks {
 
   /// @throws DbException if another table that has rows references this one, or a check is pending
   static void checkEmpty(KvTable table) {
-    table.deferred().refuseChange(other -> other.number() == table.layout().number());
+    table.engine().deferred().refuseChange(other -> other.number() == table.layout().number());
     for (Constraint constraint : table.getConstraints()) {
       if (constraint.getTable() instanceof KvTable child
           && !child.equals(table)

@@ -67,10 +67,6 @@ final class TableIndexes {
     return primary;
   }
 
-  DdlScanLimiter existingRows() {
-    return engine.existingRows();
-  }
-
   int numberLast() {
     return numberLast;
   }
@@ -118,7 +114,7 @@ final class TableIndexes {
     boolean isRows = type.isPrimaryKey() && primary.isEmpty() && same.isEmpty() && isWithoutRows();
     int number =
         same.map(KvIndex::number).orElseGet(() -> isRows ? IndexDefinition.ROWS : ++numberLast);
-    boolean isFilled = same.map(KvIndex::isFilled).orElse(!existingRows().isHidden());
+    boolean isFilled = same.map(KvIndex::isFilled).orElse(!engine.existingRows().isHidden());
     var index = new KvIndex(table, number, id, name, columns, uniqueColumns, type, isFilled);
     if (!index.isRows() && same.isEmpty() && isFilled) {
       for (Cursor rows = scan.all(); rows.next(); ) {
@@ -151,7 +147,7 @@ final class TableIndexes {
             name,
             terms,
             CatalogInstaller.type(kind, expressions.keys().size()),
-            !existingRows().isHidden());
+            !engine.existingRows().isHidden());
     table.useDefinition();
     for (Cursor rows = scan.all(); expressions.hasEntries() && rows.next(); ) {
       index.add(engine.session(), rows.get());
@@ -192,7 +188,7 @@ final class TableIndexes {
   }
 
   private boolean isWithoutRows() {
-    return !existingRows().isHidden() && !scan.all().next();
+    return !engine.existingRows().isHidden() && !scan.all().next();
   }
 
   /// Returns the index whose entries can be reused by an index of ALTER TABLE's copy of this table.

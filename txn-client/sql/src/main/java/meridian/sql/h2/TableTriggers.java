@@ -61,7 +61,7 @@ final class TableTriggers {
       columns =
           enabled.isEmpty()
               ? List.of()
-              : engine.described(table).columns().stream()
+              : engine.environment().described(table, "").columns().stream()
                   .filter(Environment.Column::isVisible)
                   .map(column -> new Type.Member(column.name(), column.type()))
                   .toList();

@@ -198,7 +198,7 @@ final class Upsert extends WriteStrategy {
                 ? parameters.apply(n)
                 : -n <= width ? proposed.getValue(-1 - n) : sameKey.get().getValue(-1 - n - width);
     DataChangeStatement statement = prepared.orElseThrow();
-    target.corrections().apply(statement);
+    engine.corrections().apply(statement);
     for (Parameter parameter : statement.getParameters()) {
       parameter.setValue(values.apply(text.parameters().get(parameter.getIndex())));
     }
