@@ -309,32 +309,20 @@ public final class KvIndex extends Index {
     kv.useDefinition(); // H2 does not lock the source of a MERGE, or a nested join.
     boolean waits = kv.run().isFirst(this);
     int expected = rowsExpected;
-    return Loops.map(
-        ranges,
-        range -> {
-          expectRows(expected);
-          return open(range, reverse, waits);
-        });
+    return Loops.map(ranges, range -> open(range, reverse, waits, expected));
   }
 
-  private Cursor open(KeyRange range, boolean reverse, boolean waits) {
+  private Cursor open(KeyRange range, boolean reverse, boolean waits, int expected) {
+    rowsExpected = Limits.PAGE_ROWS_MAX;
     if (kv.format().homes().isEmpty()) {
-      return new Rows(range, reverse, waits);
+      return new Rows(range, reverse, waits, expected);
     }
     RowHomes homes = kv.format().homes().get();
-    int expected = rowsExpected;
     List<KeyRange> ranges = homes.parts(this, range, soughtHome());
     if (ranges.size() > 1) { // The searched values may belong to any of them.
       ranges.forEach(part -> kv.run().useValuesOf(SqlKeyLayout.tablespaceOf(part.start())));
     }
-    List<Cursor> parts =
-        Loops.map(
-            ranges,
-            part -> {
-              expectRows(expected);
-              return new Rows(part, reverse, waits);
-            });
-    expectRows(Limits.PAGE_ROWS_MAX);
+    List<Cursor> parts = Loops.map(ranges, part -> new Rows(part, reverse, waits, expected));
     return homes.merged(this, parts, reverse);
   }
 
@@ -368,15 +356,16 @@ public final class KvIndex extends Index {
     if (kv.engine().existingRows().isHidden()) {
       kv.engine().existingRows().scanned(kv.layout().number());
     }
-    return isHidden() ? new SingleRowCursor(null) : open(SqlKeyLayout.under(prefix), false, true);
+    return isHidden()
+        ? new SingleRowCursor(null)
+        : open(SqlKeyLayout.under(prefix), false, true, rowsExpected);
   }
 
   /// Returns a cursor over the rows from a key on, of which about `count` are needed.
   Cursor from(Key start, int count) {
-    expectRows(count);
     // The table may have moved since the key was chosen.
     Key first = start.isEmpty() ? start : kv.layout().keys().primary(start);
-    return open(SqlKeyLayout.under(prefix).intersect(KeyRange.from(first)), false, true);
+    return open(SqlKeyLayout.under(prefix).intersect(KeyRange.from(first)), false, true, count);
   }
 
   private boolean isHidden() {
@@ -417,10 +406,10 @@ public final class KvIndex extends Index {
     private List<Row> page = List.of();
     private int at = -1;
     private long seen;
-    private final int firstPageRows = Math.min(rowsExpected, kv.firstPageRows());
+    private final int firstPageRows;
 
-    Rows(KeyRange range, boolean reverse, boolean waits) {
-      rowsExpected = Limits.PAGE_ROWS_MAX;
+    Rows(KeyRange range, boolean reverse, boolean waits, int expected) {
+      this.firstPageRows = Math.min(expected, kv.firstPageRows());
       this.left = range;
       this.reverse = reverse;
       this.waits = waits;
