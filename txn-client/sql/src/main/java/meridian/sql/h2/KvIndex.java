@@ -42,8 +42,6 @@ public final class KvIndex extends Index {
   /// How much larger each page of a scan is than all before it.
   private static final int PAGE_GROWTH = 32;
 
-  private static final KeyRange NOTHING = KeyRange.of(Key.EMPTY, Key.EMPTY);
-
   private final KvTable kv;
   private final int number;
 
@@ -297,6 +295,13 @@ public final class KvIndex extends Index {
         Key.wrap(new TupleWriter().raw(storable(last)).beyond().toBytes()));
   }
 
+  /// Returns what is left of a scan after the last key of a page.
+  static KeyRange after(Key last, Wanted scanned) {
+    return scanned.reverse()
+        ? KeyRange.of(scanned.range().start(), last)
+        : new KeyRange(last.next(), scanned.range().end());
+  }
+
   Cursor scan(KeyRange range, boolean reverse) {
     return scan(List.of(range), reverse).getFirst();
   }
@@ -446,21 +451,15 @@ public final class KvIndex extends Index {
       List<Entry> entries = known.rows();
       seen += entries.size();
       kv.engine().existingRows().charge(entries);
-      KeyRange covered = NOTHING;
+      KeyRange covered = KeyRange.NONE;
       if (known.isWhole() && (limit == 0 || entries.size() < limit || kv.isNew())) {
         covered = left;
-        left = NOTHING;
+        left = KeyRange.NONE;
 
       } else if (!entries.isEmpty()) {
         Key last = entries.getLast().key();
-        covered =
-            reverse
-                ? new KeyRange(last, left.end())
-                : new KeyRange(left.start(), Optional.of(last.next()));
-        left =
-            reverse
-                ? new KeyRange(left.start(), Optional.of(last))
-                : new KeyRange(last.next(), left.end());
+        covered = reverse ? new KeyRange(last, left.end()) : KeyRange.of(left.start(), last.next());
+        left = after(last, wanted);
       }
       kv.order().read(kv, covered, true);
       kv.observe(seen, isUnbounded && waits && left.isEmpty());

@@ -63,18 +63,12 @@ final class SnapshotRun implements StatementRun {
       page = pages.hasNext() ? pages.next() : List.of();
     }
     if (page.size() >= LONG_SCAN_ROWS && wanted.limit() >= page.size()) {
-      KeyRange rest = after(page.getLast().key(), wanted);
+      KeyRange rest = KvIndex.after(page.getLast().key(), wanted);
       next =
           Optional.of(
               new NextPage(rest, wanted.reverse(), then.requestPage(rest, wanted.reverse())));
     }
     return new Known(page, page.isEmpty());
-  }
-
-  private static KeyRange after(Key last, Wanted scanned) {
-    return scanned.reverse()
-        ? new KeyRange(scanned.range().start(), Optional.of(last))
-        : new KeyRange(last.next(), scanned.range().end());
   }
 
   @Override
