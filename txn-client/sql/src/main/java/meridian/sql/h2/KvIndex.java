@@ -12,6 +12,7 @@ import meridian.model.Limits;
 import meridian.model.Loops;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexDefinition.Kind;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
@@ -79,8 +80,7 @@ public final class KvIndex extends Index {
     this.prefix = new TupleWriter().raw(table.format().prefix()).integer(number).toBytes();
   }
 
-  KvIndex(
-      KvTable table, int number, String name, IndexTerms terms, IndexType type, boolean isFilled) {
+  KvIndex(KvTable table, int number, String name, IndexTerms terms, Kind kind, boolean isFilled) {
     this(
         table,
         number,
@@ -88,7 +88,7 @@ public final class KvIndex extends Index {
         name,
         IndexColumn.wrap(terms.columnsRead()),
         0,
-        type,
+        CatalogInstaller.type(kind, terms.keys().size()),
         isFilled);
     this.terms = Optional.of(terms);
   }

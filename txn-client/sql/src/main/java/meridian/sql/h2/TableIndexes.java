@@ -14,6 +14,7 @@ import org.h2.index.IndexType;
 import org.h2.message.DbException;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
+import org.h2.value.TypeInfo;
 import org.h2.value.ValueNull;
 
 /// Manages the indexes of a table: readable indexes, and write-only indexes that are still being
@@ -133,21 +134,12 @@ final class TableIndexes {
   void add(String name, IndexExpressions expressions, IndexDefinition.Kind kind) {
     var terms = new IndexTerms(table, expressions);
     for (int key = 0; key < expressions.keys().size(); key++) {
-      if (expressions.hasEntries() && !RowCodec.isOrdered(terms.type(key))) {
-        throw DbException.getUnsupportedException(
-            "an index on "
-                + expressions.keys().get(key).source()
-                + ", whose type cannot be used in a key");
+      if (expressions.hasEntries()) {
+        requireOrdered(terms.type(key), expressions.keys().get(key).source());
       }
     }
-    var index =
-        new KvIndex(
-            table,
-            ++numberLast,
-            name,
-            terms,
-            CatalogInstaller.type(kind, expressions.keys().size()),
-            !engine.existingRows().isHidden());
+    boolean isFilled = !engine.existingRows().isHidden();
+    var index = new KvIndex(table, ++numberLast, name, terms, kind, isFilled);
     table.useDefinition();
     for (Cursor rows = scan.all(); expressions.hasEntries() && rows.next(); ) {
       index.add(engine.session(), rows.get());
@@ -157,23 +149,21 @@ final class TableIndexes {
 
   /// Registers a partial or expression index whose entries are stored.
   void load(IndexDefinition index) {
-    IndexExpressions expressions = index.computed().orElseThrow();
+    var terms = new IndexTerms(table, index.computed().orElseThrow());
     table.adopt(
         engine.session(),
-        new KvIndex(
-            table,
-            index.number(),
-            index.name(),
-            new IndexTerms(table, expressions),
-            CatalogInstaller.type(index.kind(), expressions.keys().size()),
-            index.isFilled()));
+        new KvIndex(table, index.number(), index.name(), terms, index.kind(), index.isFilled()));
+  }
+
+  private static void requireOrdered(TypeInfo type, String key) {
+    if (!RowCodec.isOrdered(type)) {
+      throw DbException.getUnsupportedException(
+          "an index on " + key + ", whose type cannot be used in a key");
+    }
   }
 
   private void prepare(IndexColumn one, IndexType type) {
-    if (!RowCodec.isOrdered(one.column.getType())) {
-      throw DbException.getUnsupportedException(
-          "an index on " + one.column.getName() + ", whose type cannot be used in a key");
-    }
+    requireOrdered(one.column.getType(), one.column.getName());
     if (type.isPrimaryKey()) {
       if (one.column.isNullable()) { // as in PostgreSQL, the key makes its columns NOT NULL
         for (Cursor rows = scan.all(); rows.next(); ) {
