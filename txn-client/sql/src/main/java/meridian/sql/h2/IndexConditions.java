@@ -110,7 +110,7 @@ final class IndexConditions {
       return condition;
     }
     TypeInfo type = condition.getColumn().getType();
-    if (type.getValueType() < Value.TINYINT || type.getValueType() > Value.BIGINT) {
+    if (!RowCodec.isInteger(type.getValueType())) {
       return condition;
     }
     Predicate<TypeInfo> isWider =

@@ -12,6 +12,7 @@ import org.h2.engine.CastDataProvider;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
 import org.h2.util.DateTimeUtils;
+import org.h2.util.StringUtils;
 import org.h2.value.DataType;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
@@ -121,7 +122,7 @@ public final class RowCodec {
     try {
       switch (type.getValueType()) {
         case Value.SMALLINT, Value.INTEGER, Value.BIGINT -> {
-          if (isWhole(value)) {
+          if (isInteger(value.getValueType())) {
             out.integer(value.getLong());
           } else {
             out.integer(rounded(value, 0));
@@ -134,7 +135,8 @@ public final class RowCodec {
         }
         case Value.DECFLOAT ->
             out.bytes(ordered((ValueDecfloat) value.convertTo(TypeInfo.TYPE_DECFLOAT, session)));
-        case Value.CHAR -> out.text(withoutSpacesAtEnd(value.getString()));
+        // Comparisons of CHAR values ignore trailing spaces.
+        case Value.CHAR -> out.text(StringUtils.trim(value.getString(), false, true, " "));
         case Value.VARCHAR -> out.text(value.getString());
         case Value.TIMESTAMP_TZ ->
             out.integer(instant((ValueTimestampTimeZone) value.convertTo(type, session)));
@@ -283,11 +285,8 @@ public final class RowCodec {
     };
   }
 
-  private static boolean isWhole(Value value) {
-    return switch (value.getValueType()) {
-      case Value.TINYINT, Value.SMALLINT, Value.INTEGER, Value.BIGINT -> true;
-      default -> false;
-    };
+  static boolean isInteger(int type) {
+    return type >= Value.TINYINT && type <= Value.BIGINT;
   }
 
   /// Rounds a number to a scale, and returns its unscaled value.
@@ -317,14 +316,5 @@ public final class RowCodec {
   private static BigInteger[] daysAndNanos(BigInteger nanos) {
     BigInteger ofDay = nanos.mod(NANOS_PER_DAY);
     return new BigInteger[] {nanos.subtract(ofDay).divide(NANOS_PER_DAY), ofDay};
-  }
-
-  /// Strips trailing spaces, which comparisons of CHAR values ignore.
-  private static String withoutSpacesAtEnd(String text) {
-    int end = text.length();
-    while (end > 0 && text.charAt(end - 1) == ' ') {
-      end--;
-    }
-    return text.substring(0, end);
   }
 }

@@ -100,10 +100,8 @@ record StoredOrder(Set<String> constants, List<Key> keys) {
     int type = stored.getValueType();
     int other = value.getType().getValueType();
     return value.isEverything(ExpressionVisitor.DETERMINISTIC_VISITOR)
-        && (other == type || other <= Value.NULL || (isInteger(type) && isInteger(other)));
-  }
-
-  private static boolean isInteger(int type) {
-    return type >= Value.TINYINT && type <= Value.BIGINT;
+        && (other == type
+            || other <= Value.NULL
+            || (RowCodec.isInteger(type) && RowCodec.isInteger(other)));
   }
 }
