@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -179,7 +180,7 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
         indexes,
         table.indexes().numberLast(),
         constraints,
-        orEmpty(table.getComment()),
+        Objects.requireNonNullElse(table.getComment(), ""),
         before
             .table(table.layout().number())
             .map(TableDefinition::contents)
@@ -196,7 +197,7 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
         column.isNullable(),
         filling(column),
         Optional.ofNullable(column.getOnUpdateSQL()).map(FunctionAliases::inTable),
-        orEmpty(column.getComment()),
+        Objects.requireNonNullElse(column.getComment(), ""),
         added.equals(ValueNull.INSTANCE) ? Optional.empty() : Optional.of(element(column, added)),
         declared(table, column));
   }
@@ -204,20 +205,13 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
   /// Returns a column's earlier declaration. A rename keeps the column's position, and a rewrite of
   /// the table keeps its name.
   private ColumnDeclaration declared(KvTable table, Column column) {
+    int place = table.place(column);
     Optional<TableDefinition> same = before.table(table.layout().number());
-    if (same.isEmpty()) {
-      return before
-          .table(table.getName())
-          .flatMap(one -> one.columnNamed(column.getName()))
-          .map(ColumnDefinition::declared)
-          .orElse(ColumnDeclaration.NONE);
-    }
-    for (ColumnDefinition old : same.get().columns()) {
-      if (old.place() == table.place(column)) {
-        return old.declared();
-      }
-    }
-    return ColumnDeclaration.NONE;
+    Optional<ColumnDefinition> old =
+        same.isPresent()
+            ? same.get().columns().stream().filter(one -> one.place() == place).findFirst()
+            : before.table(table.getName()).flatMap(one -> one.columnNamed(column.getName()));
+    return old.map(ColumnDefinition::declared).orElse(ColumnDeclaration.NONE);
   }
 
   /// Gives a constraint its earlier timing. A renamed one differs only in its name from one that is
@@ -349,7 +343,7 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
         Arrays.stream(view.getColumns()).map(Column::getName).toList(),
         FunctionAliases.inView(view.getQuerySQL()),
         List.copyOf(read(view)),
-        orEmpty(view.getComment()),
+        Objects.requireNonNullElse(view.getComment(), ""),
         old.map(ViewDefinition::declared)
             .filter(all -> all.size() == view.getColumns().length)
             .orElse(List.of()));
@@ -396,9 +390,5 @@ record CatalogExtractor(Engine engine, KvSchema schema, Catalog before, Sequence
     if (object.getComment() != null) {
       throw DbException.getUnsupportedException("a comment on " + object.getName());
     }
-  }
-
-  private static String orEmpty(@org.jspecify.annotations.Nullable String text) {
-    return text == null ? "" : text;
   }
 }
