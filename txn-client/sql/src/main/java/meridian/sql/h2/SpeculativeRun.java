@@ -183,7 +183,7 @@ public final class SpeculativeRun implements StatementRun {
       }
       fetch(List.of(Wanted.key(key)));
     }
-    return known(key).isPresent();
+    return !tx.known(Wanted.key(key)).rows().isEmpty();
   }
 
   @Override
@@ -207,8 +207,8 @@ public final class SpeculativeRun implements StatementRun {
       }
       return fetched;
     }
-    guess(wanted, isChecking ? Limits.TXN_KEYS_MAX : guessesMax);
-    return new Known(tx.own(wanted.range(), wanted.reverse()), true);
+    guess(wanted);
+    return own(wanted);
   }
 
   @Override
@@ -223,7 +223,7 @@ public final class SpeculativeRun implements StatementRun {
     if (!missing.isEmpty() && (waits || !mayGuess)) {
       fetch(missing);
     } else {
-      missing.forEach(one -> guess(one, isChecking ? Limits.TXN_KEYS_MAX : guessesMax));
+      missing.forEach(this::guess);
     }
     return keys.stream().flatMap(key -> knownOrOwn(key).stream()).toList();
   }
@@ -290,14 +290,10 @@ public final class SpeculativeRun implements StatementRun {
     return tx.known(Wanted.key(key)).isWhole();
   }
 
-  private Optional<Entry> known(Key key) {
-    return tx.known(Wanted.key(key)).rows().stream().findFirst();
-  }
-
-  private void guess(Wanted wanted, int most) {
+  private void guess(Wanted wanted) {
     guesses.add(wanted);
     timesGuessed++;
-    if (guesses.size() >= most) {
+    if (guesses.size() >= (isChecking ? Limits.TXN_KEYS_MAX : guessesMax)) {
       mustRerun = true;
       throw DbException.get(ErrorCode.STATEMENT_WAS_CANCELED);
     }
