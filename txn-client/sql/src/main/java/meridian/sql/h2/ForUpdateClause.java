@@ -31,9 +31,6 @@ import org.h2.value.ValueNull;
 /// Takes over the FOR UPDATE clause of a prepared query, and reports its rows to [RowLocks]. H2
 /// would lock every matching row before it sorts, so `LIMIT 1` could lock a whole table.
 final class ForUpdateClause {
-  /// The end of the alias of a table that the clause's `OF` list leaves out.
-  static final String UNLOCKED = Source.UNLOCKED;
-
   private static final H2Field<Expression> CONDITION = H2Field.of(Select.class, "condition");
 
   private final Engine engine;
@@ -91,8 +88,8 @@ final class ForUpdateClause {
   }
 
   private void addTable(TableFilter table) {
-    if (table.getTableAlias().endsWith(UNLOCKED)) {
-      return;
+    if (table.getTableAlias().endsWith(Source.UNLOCKED)) {
+      return; // the clause's OF list leaves it out
     }
     if (table.getTable() instanceof KvTable) {
       tables.add(table);

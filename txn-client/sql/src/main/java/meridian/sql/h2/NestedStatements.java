@@ -86,10 +86,8 @@ final class NestedStatements implements Host {
     depth++;
     try {
       return run(new Key(sql, engine.searchPath().schemas(), facts), parameters);
-    } catch (DbException | PassThroughException failed) {
+    } catch (DbException | PassThroughException | SQLException failed) {
       throw PassThroughException.unwrap(DbException.toSQLException(failed));
-    } catch (SQLException failed) {
-      throw PassThroughException.unwrap(failed);
     } finally {
       depth--;
       engine.database().setDefaultNullOrdering(ordering);

@@ -295,7 +295,9 @@ final class PlanCorrector implements DatabaseEventListener {
     IndexConditions.postponeVolatile(table);
     if (table.getTable() instanceof DataChangeDeltaTable changed) {
       TableTriggers.hideSkippedRows(table, engine);
-      return List.of(prepared(PlanTree.change(changed)));
+      Prepared change = PlanTree.change(changed);
+      change.prepare();
+      return List.of(change);
     }
     if (table.getTable() instanceof RangeTable series) {
       IndexConditions.removeVolatile(table);
@@ -333,11 +335,6 @@ final class PlanCorrector implements DatabaseEventListener {
       case ExpressionLookup lookup -> lookup.search();
       case null, default -> table.getIndex();
     };
-  }
-
-  private static Prepared prepared(Prepared statement) {
-    statement.prepare();
-    return statement;
   }
 
   private void correct(Query query) {

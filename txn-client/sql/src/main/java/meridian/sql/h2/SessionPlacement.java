@@ -9,10 +9,9 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition.Tablespace;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.Tablespaces;
+import meridian.sql.h2.internals.H2Internals;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SqlError;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 
 /// A session's home tablespace, and the placement of the tables that it creates.
@@ -74,7 +73,7 @@ public final class SessionPlacement {
 
   /// The SQL function `meridian_home`.
   public static String nameOfHome(Connection h2) {
-    var session = (SessionLocal) ((JdbcConnection) h2).getSession();
+    var session = H2Internals.session(h2);
     if (!(session.getDatabase().findSchema(Engine.SCHEMA) instanceof KvSchema schema)) {
       throw DbException.fromUser(
           "0A000",
