@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -55,21 +54,23 @@ public final class SharedSequences {
       return nanos.getAsLong() - checkedNanos < TRUSTED_NANOS;
     }
 
-    synchronized OptionalLong take(long count) {
-      if (end - used < count || !isTrusted()) {
-        return OptionalLong.empty();
-      }
-      used += count;
-      return OptionalLong.of(used);
+    synchronized Optional<Taken> take(long count) {
+      return has(count) && isTrusted() ? Optional.of(next(count)) : Optional.empty();
     }
 
     /// Takes values that are valid only if a commit validates the read of the counter.
-    synchronized OptionalLong takeIfLast(long count, Entry counter) {
-      if (!has(count) || !isLastReservation(counter)) {
-        return OptionalLong.empty();
-      }
+    synchronized Optional<Taken> takeIfLast(long count, Entry counter) {
+      return has(count) && isLastReservation(counter) ? Optional.of(next(count)) : Optional.empty();
+    }
+
+    private synchronized Taken next(long count) {
       used += count;
-      return OptionalLong.of(used);
+      long last = used;
+      return new Taken(last, unused -> takeBack(last, unused));
+    }
+
+    private synchronized void takeBack(long last, long unused) {
+      used -= used == last ? unused : 0;
     }
 
     /// Discards the values of an idle block. A statement that follows soon reserves the next.
@@ -102,12 +103,12 @@ public final class SharedSequences {
       return size;
     }
 
-    synchronized long refillAndTake(long from, long to, long count, Timestamp at) {
+    synchronized Taken refillAndTake(long from, long to, long count, Timestamp at) {
       reservedAt = at;
-      used = (from == end && isTrusted() ? used : from) + count;
+      used = from == end && isTrusted() ? used : from;
       end = to;
       trust();
-      return used;
+      return next(count);
     }
   }
 
@@ -122,9 +123,7 @@ public final class SharedSequences {
 
   /// Takes values if that needs no request.
   public Optional<Taken> takeReserved(long sequence, long count) {
-    Block block = block(sequence);
-    OptionalLong end = block.take(count);
-    return end.isPresent() ? Optional.of(taken(block, end.getAsLong())) : Optional.empty();
+    return block(sequence).take(count);
   }
 
   /// Whether the next values need a request to check the block or to replace it.
@@ -136,13 +135,11 @@ public final class SharedSequences {
   /// them to nobody before it commits. Without a result, it must advance the counter itself.
   public Optional<Taken> takeIdle(long sequence, long count, Optional<Entry> counter) {
     Block block = block(sequence);
-    OptionalLong end =
-        counter.map(one -> block.takeIfLast(count, one)).orElse(OptionalLong.empty());
-    if (end.isEmpty()) {
+    Optional<Taken> taken = counter.flatMap(one -> block.takeIfLast(count, one));
+    if (taken.isEmpty()) {
       block.discardIfIdle();
-      return Optional.empty();
     }
-    return Optional.of(taken(block, end.getAsLong()));
+    return taken;
   }
 
   /// @param blockMax the most values to reserve in advance
@@ -156,23 +153,21 @@ public final class SharedSequences {
       throw new SQLException("the statement was cancelled", "57014", cancelled);
     }
     try {
-      OptionalLong end = block.take(count);
-      if (end.isEmpty()
+      Optional<Taken> taken = block.take(count);
+      if (taken.isEmpty()
           && block.has(count)
           && kv.<Boolean>reading(
               ReadOptions.STRICT,
               tx -> tx.getEntry(counter).filter(block::isLastReservation).isPresent())) {
         block.trust();
-        end = block.take(count);
+        taken = block.take(count);
       }
-      return taken(
-          block,
-          end.orElseGet(
-              () -> {
-                long size = Math.max(count, block.nextSize(blockMax));
-                long to = kv.add(counter, size);
-                return block.refillAndTake(to - size, to, count, kv.seen());
-              }));
+      return taken.orElseGet(
+          () -> {
+            long size = Math.max(count, block.nextSize(blockMax));
+            long to = kv.add(counter, size);
+            return block.refillAndTake(to - size, to, count, kv.seen());
+          });
     } finally {
       block.requesting.unlock();
     }
@@ -180,16 +175,6 @@ public final class SharedSequences {
 
   private Block block(long sequence) {
     return blocks.computeIfAbsent(sequence, any -> new Block());
-  }
-
-  private static Taken taken(Block block, long end) {
-    return new Taken(
-        end,
-        unused -> {
-          synchronized (block) {
-            block.used -= block.used == end ? unused : 0;
-          }
-        });
   }
 
   /// Forgets the values of a sequence that has restarted.
