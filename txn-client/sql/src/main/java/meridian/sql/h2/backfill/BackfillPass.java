@@ -40,13 +40,9 @@ final class BackfillPass {
   }
 
   /// The outcome of a step.
-  private sealed interface Step {
-    record Done(Key next, int rows) implements Step {}
-
-    record AtEnd(int rows) implements Step {}
-
-    record Redefined() implements Step {}
-  }
+  ///
+  /// @param next where the next step begins; empty after the last row
+  private record Step(int rows, Optional<Key> next) {}
 
   /// @param activity a description of the work, for progress reports
   BackfillPass(Database kv, Engine engine, long table, Key position, String activity) {
@@ -71,18 +67,16 @@ final class BackfillPass {
       if (work.isEmpty()) {
         return false;
       }
-      switch (step(table.orElseThrow(), from, work.get())) {
-        case Step.Done(Key next, int rows) -> {
-          from = Optional.of(next);
-          done += rows;
-          engine.steps().advance(activity, done);
-        }
-        case Step.AtEnd(int rows) -> {
-          engine.steps().advance(activity, done + rows);
-          return true;
-        }
-        case Step.Redefined() ->
-            engine.install(kv.read(ReadOptions.STRICT, engine.databaseId()::catalog));
+      Optional<Step> step = step(table.orElseThrow(), from, work.get());
+      if (step.isEmpty()) {
+        engine.install(kv.read(ReadOptions.STRICT, engine.databaseId()::catalog));
+        continue;
+      }
+      done += step.get().rows();
+      engine.steps().advance(activity, done);
+      from = step.get().next();
+      if (from.isEmpty()) {
+        return true;
       }
     }
   }
@@ -115,26 +109,27 @@ final class BackfillPass {
     return engine.catalog().table(tableNumber).flatMap(table -> engine.table(table.name()));
   }
 
-  private Step step(KvTable table, Optional<Key> from, PageWork work) throws SQLException {
+  /// Returns empty if the table has been redefined.
+  private Optional<Step> step(KvTable table, Optional<Key> from, PageWork work)
+      throws SQLException {
     TableKeys keys = table.layout().keys();
     List<KeyRange> left = left(keys, from);
     var isRetry = new AtomicBoolean();
-    Step step =
-        kv.<Step, SQLException>transact(
+    Optional<Step> step =
+        kv.<Optional<Step>, SQLException>transact(
             tx -> {
               stepRows = isRetry.getAndSet(true) ? Math.max(1, stepRows / 4) : stepRows;
               Optional<Value> stamp = tx.get(keys.stamp());
               return stamp.equals(Optional.of(Value.number(table.stamp())))
-                  ? write(tx, left.getFirst(), work)
-                  : new Step.Redefined();
+                  ? Optional.of(write(tx, left, work))
+                  : Optional.empty();
             });
     stepRows = (int) Math.min(engine.steps().rows(), 2L * stepRows);
-    return step instanceof Step.AtEnd(int rows) && left.size() > 1
-        ? new Step.Done(left.get(1).start(), rows)
-        : step;
+    return step;
   }
 
-  private Step write(Transaction tx, KeyRange range, PageWork work) throws SQLException {
+  private Step write(Transaction tx, List<KeyRange> left, PageWork work) throws SQLException {
+    KeyRange range = left.getFirst();
     // A position holds a row's key, so it stays in the row's tablespace.
     Key position = SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(range.start()), this.position);
     int rows = 0;
@@ -145,10 +140,10 @@ final class BackfillPass {
       if (rows >= stepRows || bytes >= DdlBatching.BYTES) {
         Key next = page.getLast().key().next();
         tx.put(position, Value.wrap(next.unsafeBytes()));
-        return new Step.Done(next, rows);
+        return new Step(rows, Optional.of(next));
       }
     }
     tx.delete(position);
-    return new Step.AtEnd(rows);
+    return new Step(rows, left.stream().skip(1).findFirst().map(KeyRange::start));
   }
 }

@@ -24,32 +24,21 @@ import org.h2.result.Row;
 
 /// Backfills an index in many transactions. All clients already maintain the index and none reads
 /// it, so each row gets the same entry from either the backfill or its next writer.
-public final class IndexBackfill {
+///
+/// @param activity a description of the work, for progress reports
+public record IndexBackfill(
+    Database kv, Engine engine, long tableNumber, int indexNumber, String activity) {
   /// The maximum number of backfill passes. A pass fails only if a duplicate row was deleted during
   /// it, so few are needed.
   private static final int PASSES_MAX = 5;
-
-  private final Database kv;
-  private final Engine engine;
-  private final int indexNumber;
-  private final String activity;
-  private final BackfillPass rows;
-
-  /// @param activity a description of the work, for progress reports
-  public IndexBackfill(Database kv, Engine engine, long table, int index, String activity) {
-    this.kv = kv;
-    this.engine = engine;
-    this.indexNumber = index;
-    this.activity = activity;
-    this.rows =
-        new BackfillPass(kv, engine, table, SqlKeyLayout.fillPosition(table, index), activity);
-  }
 
   /// Fills the index. The engine's definitions must contain it.
   ///
   /// @return false if the index was dropped meanwhile
   /// @throws SQLException if the index is unique and two rows have the same values
   public boolean fill() throws SQLException {
+    Key position = SqlKeyLayout.fillPosition(tableNumber, indexNumber);
+    var rows = new BackfillPass(kv, engine, tableNumber, position, activity);
     for (int pass = 1; pass <= PASSES_MAX; pass++) {
       boolean isThere =
           rows.run(
