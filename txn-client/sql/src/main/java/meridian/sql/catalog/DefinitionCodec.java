@@ -133,7 +133,7 @@ final class DefinitionCodec {
         table.indexes(),
         index -> {
           out.integer(index.number()).text(index.name()).integer(index.kind().code());
-          writePlaces(out, index.places());
+          writeAll(out, index.places(), out::integer);
           out.bool(index.isOfConstraint()).bool(index.isFilled());
           if (isSecondFormat) {
             index.computed().ifPresentOrElse(computed -> write(out, computed), out::nullValue);
@@ -236,22 +236,18 @@ final class DefinitionCodec {
     switch (constraint) {
       case ConstraintDefinition.Unique unique -> {
         out.integer(UNIQUE);
-        writePlaces(out, unique.places());
+        writeAll(out, unique.places(), out::integer);
         out.integer(unique.index()).bool(unique.isPrimary());
       }
       case ConstraintDefinition.Check check -> out.integer(CHECK).text(check.expression());
       case ConstraintDefinition.ForeignKey key -> {
         out.integer(FOREIGN_KEY);
-        writePlaces(out, key.places());
+        writeAll(out, key.places(), out::integer);
         out.integer(key.index()).integer(key.parent());
-        writePlaces(out, key.parentPlaces());
+        writeAll(out, key.parentPlaces(), out::integer);
         out.text(key.key()).integer(key.onDelete().code()).integer(key.onUpdate().code());
       }
     }
-  }
-
-  private static void writePlaces(TupleWriter out, List<Integer> places) {
-    writeAll(out, places, out::integer);
   }
 
   static <T> void writeAll(TupleWriter out, List<T> all, Consumer<T> write) {
@@ -289,7 +285,7 @@ final class DefinitionCodec {
                   in.text(),
                   in.text(),
                   in.bool(),
-                  in.skipIfNull() ? Optional.empty() : Optional.of(term(in)),
+                  optional(in, () -> term(in)),
                   readAll(in, () -> new Definition.Domain.Check(in.text(), term(in))));
           case FUNCTION -> RoutineCodec.function(number, in);
           case TRIGGER -> RoutineCodec.trigger(number, in);
@@ -333,31 +329,23 @@ final class DefinitionCodec {
     if (in.isAtEnd()) {
       return definition;
     }
-    Supplier<ColumnDeclaration> next =
-        () ->
-            new ColumnDeclaration(
-                in.text(),
-                in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
-                readAll(in, in::integer));
     if (definition instanceof ViewDefinition view) {
-      return view.with(view.columns().stream().map(column -> next.get()).toList());
+      return view.with(view.columns().stream().map(column -> declaration(in)).toList());
     }
-    return definition instanceof TableDefinition table
-        ? withIndexDeclarations(
-            withTimings(table.mapColumns(column -> column.with(next.get())), in), in)
-        : definition;
-  }
-
-  private static TableDefinition withIndexDeclarations(TableDefinition table, TupleReader in) {
+    if (!(definition instanceof TableDefinition plain)) {
+      return definition;
+    }
+    TableDefinition table = plain.mapColumns(column -> column.with(declaration(in)));
+    if (!in.isAtEnd()) {
+      table = table.mapConstraints(one -> one.timed(ConstraintTiming.valueOf(in.text())));
+    }
     return in.isAtEnd()
         ? table
         : table.mapIndexes(one -> one.with(new IndexDeclaration(in.text(), readAll(in, in::text))));
   }
 
-  private static TableDefinition withTimings(TableDefinition table, TupleReader in) {
-    return in.isAtEnd()
-        ? table
-        : table.mapConstraints(one -> one.timed(ConstraintTiming.valueOf(in.text())));
+  private static ColumnDeclaration declaration(TupleReader in) {
+    return new ColumnDeclaration(in.text(), optional(in, in::text), readAll(in, in::integer));
   }
 
   private static IndexExpressions.Term term(TupleReader in) {
@@ -391,9 +379,7 @@ final class DefinitionCodec {
                     places(in),
                     in.bool(),
                     in.bool(),
-                    !isSecondFormat || in.skipIfNull()
-                        ? Optional.empty()
-                        : Optional.of(expressions(in)),
+                    isSecondFormat ? optional(in, () -> expressions(in)) : Optional.empty(),
                     IndexDeclaration.NONE)),
         (int) in.integer(),
         readAll(in, () -> constraint(in)),
@@ -411,9 +397,9 @@ final class DefinitionCodec {
         in.text(),
         in.bool(),
         filling(in),
-        in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
+        optional(in, in::text),
         in.text(),
-        in.skipIfNull() ? Optional.empty() : Optional.of(Value.wrap(in.bytes())),
+        optional(in, in::bytes).map(Value::wrap),
         ColumnDeclaration.NONE);
   }
 
@@ -460,6 +446,10 @@ final class DefinitionCodec {
 
   private static List<Integer> places(TupleReader in) {
     return readAll(in, () -> (int) in.integer());
+  }
+
+  static <T> Optional<T> optional(TupleReader in, Supplier<T> read) {
+    return in.skipIfNull() ? Optional.empty() : Optional.of(read.get());
   }
 
   static <T> List<T> readAll(TupleReader in, Supplier<T> read) {

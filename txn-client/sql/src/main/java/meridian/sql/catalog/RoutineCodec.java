@@ -1,6 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.Optional;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.FunctionSource;
@@ -51,7 +50,7 @@ final class RoutineCodec {
         in.text(),
         in.bool(),
         DefinitionCodec.readAll(in, () -> TriggerSource.Event.valueOf(in.text())),
-        in.skipIfNull() ? Optional.empty() : Optional.of(in.text()),
+        DefinitionCodec.optional(in, in::text),
         DefinitionCodec.readAll(in, in::text));
   }
 }
