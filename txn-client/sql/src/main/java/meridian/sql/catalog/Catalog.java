@@ -134,6 +134,11 @@ public record Catalog(
     return find(Definition.UserType.class, name);
   }
 
+  /// Returns the enums and domains that a table uses.
+  public List<Definition.UserType> typesOf(TableDefinition table) {
+    return all(Definition.UserType.class).stream().filter(type -> type.isUsedBy(table)).toList();
+  }
+
   /// By itself, `equalsIgnoreCase` would let a type with a dotless i in its name hide `bigint`.
   private static boolean areSameName(String one, String other) {
     return one.equalsIgnoreCase(other)

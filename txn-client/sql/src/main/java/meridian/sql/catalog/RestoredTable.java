@@ -10,7 +10,6 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.syntax.Token;
@@ -74,10 +73,7 @@ public final class RestoredTable {
 
   /// The numbers of the indexes to copy, beginning with that of the rows.
   public List<Integer> indexes() {
-    return Stream.concat(
-            Stream.of(IndexDefinition.ROWS), table.indexes().stream().map(IndexDefinition::number))
-        .distinct()
-        .toList();
+    return table.indexNumbers();
   }
 
   /// Returns the next version of a catalog, with the table. An identity column gets its own
@@ -97,15 +93,10 @@ public final class RestoredTable {
     var numbers = new ArrayList<>(List.of(table.number()));
     for (Definition.Sequence one : sequences) {
       if (isIdentity(one) || target.named(one.name()).isEmpty()) {
+        String chosen = isIdentity(one) ? names.apply(moved.apply(one.name())) : one.name();
         all.add(
-            new Definition.Sequence(
-                number + numbers.size(),
-                isIdentity(one) ? names.apply(moved.apply(one.name())) : one.name(),
-                one.first(),
-                one.step(),
-                one.least(),
-                one.most(),
-                isIdentity(one) && one.isOfColumn()));
+            one.identified(number + numbers.size(), chosen)
+                .ofColumn(isIdentity(one) && one.isOfColumn()));
       }
       numbers.add(one.number());
     }
@@ -162,12 +153,6 @@ public final class RestoredTable {
     return parts;
   }
 
-  private List<Definition.UserType> types() {
-    return source.all(Definition.UserType.class).stream()
-        .filter(type -> type.isUsedBy(table))
-        .toList();
-  }
-
   /// An enum must have the saved labels in their order, and a domain must be the same.
   private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
     return (live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then)
@@ -177,7 +162,7 @@ public final class RestoredTable {
 
   /// Returns a type of the table that exists in `target`, but may not fit its rows.
   public Optional<Definition.UserType> conflictingType(Catalog target) {
-    return types().stream()
+    return source.typesOf(table).stream()
         .filter(
             saved ->
                 target.userType(saved.name()).filter(live -> !accepts(live, saved)).isPresent())
@@ -189,7 +174,7 @@ public final class RestoredTable {
     Catalog next = target;
     var names = new ArrayList<>(List.of(name));
     sequences.stream().filter(one -> !isIdentity(one)).forEach(one -> names.add(one.name()));
-    for (Definition.UserType type : types()) {
+    for (Definition.UserType type : source.typesOf(table)) {
       names.add(type.name());
       if (next.userType(type.name()).isEmpty()) {
         next = next.with(type.identified(next.numberLast() + 1, type.name()));

@@ -27,20 +27,15 @@ final class ShadowColumn {
         column.filling() instanceof Filling.Nothing || column.filling() instanceof Filling.Default;
     return isPlain
         && !isKey
-        && !isInForeignKey(stored, change)
+        && !isInForeignKey(stored, table, change.place())
         && (change.keepsValues() || !isInExpression(table, column));
   }
 
-  private static boolean isInForeignKey(Catalog stored, SchemaChangeRequirement.Converted change) {
-    for (TableDefinition table : stored.all(TableDefinition.class)) {
-      for (var key : table.constraints(ConstraintDefinition.ForeignKey.class)) {
-        if ((table.number() == change.table() && key.places().contains(change.place()))
-            || (key.parent() == change.table() && key.parentPlaces().contains(change.place()))) {
-          return true;
-        }
-      }
-    }
-    return false;
+  private static boolean isInForeignKey(Catalog stored, TableDefinition table, int place) {
+    return table.constraints(ConstraintDefinition.ForeignKey.class).stream()
+            .anyMatch(key -> key.places().contains(place))
+        || stored.all(TableDefinition.class).stream()
+            .anyMatch(child -> child.references(table.number(), place));
   }
 
   private static boolean isInExpression(TableDefinition table, ColumnDefinition column) {

@@ -82,6 +82,12 @@ public record TableDefinition(
     return indexes.stream().filter(index -> index.number() == indexNumber).findFirst();
   }
 
+  /// The numbers under which it has keys, beginning with that of the rows.
+  public List<Integer> indexNumbers() {
+    Stream<Integer> named = indexes.stream().map(IndexDefinition::number);
+    return Stream.concat(Stream.of(IndexDefinition.ROWS), named).distinct().toList();
+  }
+
   public Optional<IndexDefinition> indexNamed(String indexName) {
     return indexes.stream().filter(index -> index.name().equalsIgnoreCase(indexName)).findFirst();
   }
@@ -253,6 +259,12 @@ public record TableDefinition(
     return constraints(ConstraintDefinition.ForeignKey.class).stream()
         .map(ConstraintDefinition.ForeignKey::parent)
         .toList();
+  }
+
+  /// Whether one of its foreign keys references a column of a table.
+  public boolean references(long parent, int place) {
+    return constraints(ConstraintDefinition.ForeignKey.class).stream()
+        .anyMatch(key -> key.parent() == parent && key.parentPlaces().contains(place));
   }
 
   /// All its stored SQL.

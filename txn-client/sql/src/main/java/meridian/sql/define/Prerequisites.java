@@ -355,12 +355,7 @@ final class Prerequisites {
     AuxiliaryEdits.refuseUse(
         catalog,
         "a foreign key to column " + column.name() + ", whose rows would change",
-        child ->
-            child.constraints(ConstraintDefinition.ForeignKey.class).stream()
-                .anyMatch(
-                    key ->
-                        key.parent() == table.number()
-                            && key.parentPlaces().contains(column.place())),
+        child -> child.references(table.number(), column.place()),
         view -> false);
     // Assigning a column keeps its ON UPDATE expression from applying.
     String kept =

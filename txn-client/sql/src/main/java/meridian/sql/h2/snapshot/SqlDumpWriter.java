@@ -96,10 +96,7 @@ public final class SqlDumpWriter {
 
   /// Writes one table with its rows and indexes.
   public void one(TableDefinition table) throws SQLException {
-    List<Definition.UserType> types =
-        catalog.all(Definition.UserType.class).stream()
-            .filter(type -> type.isUsedBy(table))
-            .toList();
+    List<Definition.UserType> types = catalog.typesOf(table);
     Stream.concat(Stream.of(table.name()), types.stream().map(Definition.UserType::name))
         .flatMap(
             name ->

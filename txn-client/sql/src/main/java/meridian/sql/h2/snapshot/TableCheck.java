@@ -8,12 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
-import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -121,10 +119,7 @@ public final class TableCheck {
     }
     for (long replica : copies.replicas()) {
       String where = "copy in " + tablespaces.name(replica);
-      Stream.concat(
-              Stream.of(IndexDefinition.ROWS),
-              definition.indexes().stream().map(IndexDefinition::number))
-          .distinct()
+      definition.indexNumbers().stream()
           .flatMap(index -> definition.keys().entries(index).stream())
           .forEach(
               range -> {
