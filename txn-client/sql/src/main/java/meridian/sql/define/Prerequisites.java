@@ -123,16 +123,20 @@ final class Prerequisites {
 
   /// Drops the foreign keys that reference a unique index, with the constraint that they imply.
   private Stream<String> dropReferences(String index) {
-    return catalog.tableWithIndex(index).stream()
-        .flatMap(
-            table ->
-                table.constraints(ConstraintDefinition.Unique.class).stream()
-                    .filter(
-                        key ->
-                            key.isImplied()
-                                && key.index() == table.indexNamed(index).orElseThrow().number())
-                    .map(
-                        key -> alter(table, "DROP CONSTRAINT " + quoted(key.name()) + " CASCADE")));
+    Optional<TableDefinition> owner = catalog.tableWithIndex(index);
+    if (owner.isEmpty()) {
+      return Stream.empty();
+    }
+    int number = owner.get().indexNamed(index).orElseThrow().number();
+    return owner.get().constraints(ConstraintDefinition.Unique.class).stream()
+        .filter(key -> key.isImplied() && key.index() == number)
+        .map(key -> dropConstraint(owner.get(), key, true));
+  }
+
+  private static String dropConstraint(
+      TableDefinition table, ConstraintDefinition constraint, boolean cascades) {
+    String behavior = cascades ? " CASCADE" : " RESTRICT";
+    return alter(table, "DROP CONSTRAINT " + quoted(constraint.name()) + behavior);
   }
 
   private Stream<String> dropDefaults(String name) {
@@ -155,29 +159,23 @@ final class Prerequisites {
     if (drop.kind() != ObjectKind.SCHEMA) {
       return Stream.empty();
     }
+    Optional<String> schema = catalog.schema(drop.name().getLast());
     Predicate<String> isInside =
-        name ->
-            catalog
-                .schema(drop.name().getLast())
-                .equals(Optional.of(catalog.qualified(name).schema()));
-    List<Definition.Named> inside =
-        catalog.all(Definition.Named.class).stream()
-            .filter(one -> isInside.test(one.name()))
-            .toList();
+        name -> schema.equals(Optional.of(catalog.qualified(name).schema()));
     var statements = new ArrayList<String>();
     catalog.all(Definition.UserType.class).stream()
         .filter(type -> isInside.test(type.name()))
         .flatMap(this::dropViews)
         .forEach(statements::add);
-    inside.stream()
-        .filter(ViewDefinition.class::isInstance)
+    catalog.all(ViewDefinition.class).stream()
+        .filter(view -> isInside.test(view.name()))
         .map(Prerequisites::dropView)
         .forEach(statements::add);
-    inside.stream()
-        .filter(TableDefinition.class::isInstance)
+    catalog.all(TableDefinition.class).stream()
+        .filter(table -> isInside.test(table.name()))
         .forEach(table -> statements.add("DROP TABLE " + quoted(table.name()) + " CASCADE"));
-    inside.stream()
-        .filter(Definition.Sequence.class::isInstance)
+    catalog.all(Definition.Sequence.class).stream()
+        .filter(sequence -> isInside.test(sequence.name()))
         .forEach(sequence -> statements.add("DROP SEQUENCE IF EXISTS " + quoted(sequence.name())));
     return statements.stream();
   }
@@ -199,25 +197,17 @@ final class Prerequisites {
       TableDefinition table, ColumnDefinition column, boolean cascades) {
     Predicate<List<Integer>> isShared =
         places -> places.size() > 1 && places.contains(column.place());
-    Stream<String> constraints =
-        Stream.<Stream<? extends ConstraintDefinition>>of(
-                table.constraints(ConstraintDefinition.ForeignKey.class).stream()
-                    .filter(key -> isShared.test(key.places())),
-                table.constraints(ConstraintDefinition.Unique.class).stream()
-                    .filter(key -> isShared.test(key.places())),
-                table.constraints(ConstraintDefinition.Check.class).stream()
-                    .filter(check -> reads(check, column)))
-            .flatMap(
-                some ->
-                    some.map(
-                        one ->
-                            alter(
-                                table,
-                                "DROP CONSTRAINT "
-                                    + quoted(one.name())
-                                    + (cascades ? " CASCADE" : " RESTRICT"))));
+    Stream<ConstraintDefinition> keys =
+        Stream.concat(
+            table.constraints(ConstraintDefinition.ForeignKey.class).stream()
+                .filter(key -> isShared.test(key.places())),
+            table.constraints(ConstraintDefinition.Unique.class).stream()
+                .filter(key -> isShared.test(key.places())));
+    Stream<ConstraintDefinition.Check> checks =
+        table.constraints(ConstraintDefinition.Check.class).stream()
+            .filter(check -> reads(check, column));
     return Stream.concat(
-        constraints,
+        Stream.concat(keys, checks).map(one -> dropConstraint(table, one, cascades)),
         table.indexes().stream()
             .filter(index -> !index.isOfConstraint() && isShared.test(index.places()))
             .map(index -> "DROP INDEX " + quoted(index.name())));
@@ -241,21 +231,17 @@ final class Prerequisites {
             .flatMap(name -> parent.columnNamed(name).stream())
             .map(ColumnDefinition::place)
             .toList();
-    return parent.indexes().stream()
-        .filter(
-            index ->
-                canBeKey(index)
-                    && Set.copyOf(index.places()).equals(Set.copyOf(places))
-                    && parent.keyOn(places).isEmpty())
-        .limit(1)
-        .map(
-            index ->
-                addKey(
-                    parent,
-                    DistinctNames.forConstraint(
-                        ConstraintDefinition.Unique.IMPLIED_PREFIX + index.name(), catalog),
-                    "UNIQUE",
-                    index));
+    if (parent.keyOn(places).isPresent()) {
+      return Stream.empty();
+    }
+    for (IndexDefinition index : parent.indexes()) {
+      if (canBeKey(index) && Set.copyOf(index.places()).equals(Set.copyOf(places))) {
+        String name = ConstraintDefinition.Unique.IMPLIED_PREFIX + index.name();
+        return Stream.of(
+            addKey(parent, DistinctNames.forConstraint(name, catalog), "UNIQUE", index));
+      }
+    }
+    return Stream.empty();
   }
 
   private static String addKey(
@@ -309,17 +295,13 @@ final class Prerequisites {
     }
     if (rename.kind() == ObjectKind.SEQUENCE
         || (rename.kind() != ObjectKind.INDEX && catalog.named(from).isPresent())) {
+      boolean isMove = !catalog.qualified(from).schema().equals(catalog.qualified(to).schema());
       return catalog.table(from).stream()
           .flatMap(table -> table.indexes().stream())
-          .filter(
-              index ->
-                  !index.isOfConstraint()
-                      && !catalog.qualified(from).schema().equals(catalog.qualified(to).schema())
-                      && !SchemaChangeGuards.isGuard(index.name()))
-          .map(
-              index ->
-                  renameIndex(
-                      index.name(), catalog.sibling(to, catalog.qualified(index.name()).name())));
+          .filter(index -> isMove && !index.isOfConstraint())
+          .map(IndexDefinition::name)
+          .filter(name -> !SchemaChangeGuards.isGuard(name))
+          .map(name -> renameIndex(name, catalog.sibling(to, catalog.qualified(name).name())));
     }
     if (catalog.tableWithIndex(from).isPresent()) {
       return Stream.of(renameIndex(from, to));
