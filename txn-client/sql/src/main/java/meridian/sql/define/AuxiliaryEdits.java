@@ -118,15 +118,12 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
           "the extension " + name,
           "only btree_gin, btree_gist, and the UUID functions of uuid-ossp and pgcrypto are available");
     }
-    return catalog.find(Definition.Extension.class, name).isPresent()
-        ? unchanged(exists("42710", "extension", name))
-        : catalog.with(
-            new Definition.Extension(
-                number,
-                name,
-                catalog
-                    .schema(create.schema())
-                    .orElseThrow(() -> CatalogNames.noSchema(create.schema()))));
+    if (catalog.find(Definition.Extension.class, name).isPresent()) {
+      return unchanged(exists("42710", "extension", name));
+    }
+    String schema =
+        catalog.schema(create.schema()).orElseThrow(() -> CatalogNames.noSchema(create.schema()));
+    return catalog.with(new Definition.Extension(number, name, schema));
   }
 
   private String freeTypeName(String name) {
@@ -246,19 +243,14 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
         view -> type.isUsedIn(view.query()));
     UnaryOperator<ColumnDeclaration> renamed =
         column -> type.isTypeOf(column) ? column.typed(column.type(), Optional.of(name)) : column;
+    QualifiedName from = catalog.qualified(type.name());
+    QualifiedName to = catalog.qualified(name);
     Catalog next =
         plain
             .with(type.identified(type.number(), name))
+            .mapColumns(column -> column.with(renamed.apply(column.declared())))
             .mapTables(
-                table ->
-                    table
-                        .mapColumns(column -> column.with(renamed.apply(column.declared())))
-                        .mapTerms(
-                            term ->
-                                IndexTexts.withTypeRenamed(
-                                    term,
-                                    catalog.qualified(type.name()),
-                                    catalog.qualified(name))));
+                table -> table.mapTerms(term -> IndexTexts.withTypeRenamed(term, from, to)));
     for (ViewDefinition view : catalog.all(ViewDefinition.class)) {
       next = next.with(view.with(view.declared().stream().map(renamed).toList()));
     }
@@ -294,17 +286,10 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
         drop.kind() == SchemaAction.ObjectKind.TYPE
             ? change.names().path().userType(drop.name()).map(this::unused)
             : catalog.find(Definition.Extension.class, name).map(Definition::number);
-    return number
-        .map(found -> catalog.without(List.of(found)))
-        .orElseGet(
-            () ->
-                unchanged(
-                    new SqlError(
-                        "42704",
-                        drop.kind().name().toLowerCase(Locale.ROOT)
-                            + " \""
-                            + name
-                            + "\" does not exist")));
+    String kind = drop.kind().name().toLowerCase(Locale.ROOT);
+    return number.isPresent()
+        ? catalog.without(List.of(number.get()))
+        : unchanged(new SqlError("42704", kind + " \"" + name + "\" does not exist"));
   }
 
   /// Returns the number of a type, which nothing may use.

@@ -3,6 +3,7 @@ package meridian.sql.define;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.IndexDefinition;
@@ -44,15 +45,10 @@ record PlacementCheck(DefinitionChange change) {
   private void checkColumn(TableDefinition table) {
     Optional<ColumnDefinition> column =
         ByColumn.column(table).filter(one -> one.type().matches("CHARACTER VARYING(\\(\\d+\\))?"));
-    boolean isNamed =
-        earlier(table).isPresent()
-            || clauses(SchemaAction.PlaceRows.class).stream()
-                .allMatch(
-                    clause ->
-                        column
-                            .filter(one -> one.name().equalsIgnoreCase(clause.column()))
-                            .isPresent());
-    if (column.isEmpty() || !isNamed) {
+    Stream<String> named =
+        clauses(SchemaAction.PlaceRows.class).stream().map(SchemaAction.PlaceRows::column);
+    if (column.isEmpty()
+        || (earlier(table).isEmpty() && !named.allMatch(column.get().name()::equalsIgnoreCase))) {
       throw new SqlError("42P16", ByColumn.keyRequirement(table.name()));
     }
   }
@@ -110,10 +106,8 @@ record PlacementCheck(DefinitionChange change) {
 
   private boolean isOfGlobalIndex(SchemaAction.PlaceIndex clause, TableDefinition table) {
     if (!clause.columns().isEmpty()) {
-      return !clause
-          .columns()
-          .getFirst()
-          .equalsIgnoreCase(ByColumn.column(table).orElseThrow().name());
+      String placing = ByColumn.column(table).orElseThrow().name();
+      return !clause.columns().getFirst().equalsIgnoreCase(placing);
     }
     return table.indexes().stream()
         .filter(index -> earlier(table).flatMap(old -> old.index(index.number())).isEmpty())

@@ -3,6 +3,7 @@ package meridian.sql.define;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
@@ -258,15 +259,10 @@ record RelationEdits(DefinitionChange change) {
   }
 
   Catalog renameColumn(SchemaAction.RenameColumn rename, Catalog catalog) {
-    return withNamesKept(
-        catalog
-            .table(change.subject())
-            .map(
-                table ->
-                    table.mapTerms(
-                        term -> IndexTexts.withColumnRenamed(term, rename.from(), rename.to())))
-            .map(catalog::with)
-            .orElse(catalog));
+    UnaryOperator<IndexExpressions.Term> renamed =
+        term -> IndexTexts.withColumnRenamed(term, rename.from(), rename.to());
+    Optional<TableDefinition> table = catalog.table(change.subject());
+    return withNamesKept(table.map(one -> catalog.with(one.mapTerms(renamed))).orElse(catalog));
   }
 
   /// Stores the default names that a rename would otherwise change, such as `t_pkey`. Through JDBC,

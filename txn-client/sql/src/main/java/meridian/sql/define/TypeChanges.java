@@ -101,11 +101,8 @@ record TypeChanges(DefinitionChange change) {
     List<Token> tokens = Lexer.tokens("(" + sql + ")", Profile.JDBC);
     Set<String> qualifiers =
         positions(tokens, table.name())
-            .mapToObj(
-                i ->
-                    tokens
-                        .get(tokens.get(i + 1).category() == Token.Category.QUOTED ? i + 1 : i)
-                        .value())
+            .map(i -> tokens.get(i + 1).category() == Token.Category.QUOTED ? i + 1 : i)
+            .mapToObj(i -> tokens.get(i).value())
             .collect(Collectors.toSet());
     return positions(tokens, column.name())
         .anyMatch(
