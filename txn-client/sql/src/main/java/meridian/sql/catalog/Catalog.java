@@ -376,11 +376,7 @@ public record Catalog(
   private List<Long> referencedTables(Definition definition) {
     return switch (definition) {
       case TableDefinition table -> table.parents();
-      case Definition.UserType type ->
-          all(TableDefinition.class).stream()
-              .filter(type::isUsedBy)
-              .map(TableDefinition::number)
-              .toList();
+      case Definition.UserType type -> tablesWhere(type::isUsedBy);
       case Definition.Trigger trigger ->
           table(trigger.table()).stream().map(TableDefinition::number).toList();
       // Any trigger may call it, and a writer reads only the stamp of its table.
@@ -388,14 +384,14 @@ public record Catalog(
           List.copyOf(RoutineCatalog.tablesWithCode(definitions.values()));
       case Definition.Auxiliary other -> List.of();
       case ViewDefinition view -> view.tables();
-      case Definition.Sequence sequence ->
-          all(TableDefinition.class).stream()
-              .filter(table -> table.uses(sequence))
-              .map(TableDefinition::number)
-              .toList();
+      case Definition.Sequence sequence -> tablesWhere(table -> table.uses(sequence));
       case Definition.Unknown unknown -> List.of();
       case Definition.Dropped dropped -> List.of();
     };
+  }
+
+  private List<Long> tablesWhere(Predicate<TableDefinition> test) {
+    return all(TableDefinition.class).stream().filter(test).map(TableDefinition::number).toList();
   }
 
   /// Returns the views that a view reads. Its dependency list omits views inside a FROM subquery or
@@ -502,21 +498,15 @@ public record Catalog(
                 !table(number)
                     .map(one -> one.stamped(0))
                     .equals(before.table(number).map(one -> one.stamped(0))));
-    List<TableDefinition> kept =
-        tables.stream()
-            .filter(
-                table ->
-                    hasChanged.test(table.number())
-                        || table.parents().stream().anyMatch(isRedefined))
-            .toList();
+    Predicate<ConstraintDefinition> isKept =
+        one ->
+            !(one instanceof ConstraintDefinition.ForeignKey key) || hasChanged.test(key.parent());
     var part = new ArrayList<Definition.Named>(all(Definition.Sequence.class));
-    kept.forEach(
-        table ->
-            part.add(
-                table.keepConstraints(
-                    one ->
-                        !(one instanceof ConstraintDefinition.ForeignKey key)
-                            || hasChanged.test(key.parent()))));
+    for (TableDefinition table : tables) {
+      if (hasChanged.test(table.number()) || table.parents().stream().anyMatch(isRedefined)) {
+        part.add(table.keepConstraints(isKept));
+      }
+    }
     return withRelations(part, numberLast);
   }
 }

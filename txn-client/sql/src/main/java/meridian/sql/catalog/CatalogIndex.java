@@ -33,8 +33,6 @@ public final class CatalogIndex {
   /// The most entries that a schema change writes, so that the index never makes it too large.
   private static final int WRITES_MAX = Limits.TXN_KEYS_MAX / 2;
 
-  private static final Value PRESENT = Value.wrap(new byte[0]);
-
   private CatalogIndex() {}
 
   /// Reads a catalog that covers an extent.
@@ -175,7 +173,7 @@ public final class CatalogIndex {
     Set<Key> added = wasComplete ? without(now, old) : now;
     Set<Key> removed = without(old, now);
     if (added.size() + removed.size() <= WRITES_MAX) {
-      added.forEach(key -> tx.put(key, PRESENT));
+      added.forEach(key -> tx.put(key, Value.EMPTY));
       removed.forEach(tx::delete);
       tx.put(SqlKeyLayout.indexedVersion(after.database()), Value.number(after.version()));
     }

@@ -51,10 +51,7 @@ public final class DistinctNames {
       definitions.put(
           table.number(),
           table
-              .with(
-                  table.indexes().stream()
-                      .map(one -> one.named(claim(one.name(), indexes)))
-                      .toList())
+              .mapIndexes(one -> one.named(claim(one.name(), indexes)))
               .mapConstraints(one -> one.named(claim(one.name(), constraints))));
     }
     return relinked(new Catalog(stored.version(), stored.numberLast(), definitions));

@@ -2,7 +2,6 @@ package meridian.sql.catalog;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -45,11 +44,9 @@ public final class SchemaChangeGuards {
   /// A table without the named constraints, indexes and columns, and without the indexes that only
   /// those constraints used.
   public static TableDefinition without(TableDefinition table, Collection<String> names) {
-    List<ConstraintDefinition> kept =
-        table.constraints().stream().filter(one -> !names.contains(one.name())).toList();
     TableDefinition left =
         table
-            .constrained(kept)
+            .keepConstraints(one -> !names.contains(one.name()))
             .withColumns(
                 table.columns().stream()
                     .filter(column -> !(isGuard(column.name()) && names.contains(column.name())))

@@ -150,12 +150,8 @@ public sealed interface SchemaChangeStage {
         Catalog linked = stored.with(next.plus(restricting));
         var parent = (TableDefinition) linked.get(key.parent());
         if (parent.constraint(key.key()).isEmpty()) { // implied by a unique index
-          linked =
-              linked.with(
-                  parent.plus(
-                      ((TableDefinition) wanted.get(key.parent()))
-                          .constraint(key.key())
-                          .orElseThrow()));
+          var target = (TableDefinition) wanted.get(key.parent());
+          linked = linked.with(parent.plus(target.constraint(key.key()).orElseThrow()));
         }
         yield new Prove(stored.nextVersion(linked), requirement, guard, true);
       }
@@ -167,13 +163,12 @@ public sealed interface SchemaChangeStage {
   private static TableDefinition promoted(
       Catalog wanted, SchemaChangeRequirement requirement, String guard) {
     var table = (TableDefinition) wanted.get(requirement.table());
+    TableDefinition without = SchemaChangeGuards.without(table, List.of(guard));
     if (!(requirement instanceof SchemaChangeRequirement.Entries entries)) {
-      return SchemaChangeGuards.without(table, List.of(guard));
+      return without;
     }
     IndexDefinition index = entries.index();
-    int number = built(table, entries).number();
-    TableDefinition without = SchemaChangeGuards.without(table, List.of(guard));
-    return without.replacing(index, index.filledAs(number));
+    return without.replacing(index, index.filledAs(built(table, entries).number()));
   }
 
   private static IndexDefinition built(

@@ -53,9 +53,7 @@ public record SqlKeyNames(Catalog catalog) {
     if (!SqlKeyLayout.isReserved(key)) {
       return Optional.empty();
     }
-    var in =
-        new TupleReader(
-            Arrays.copyOfRange(key.unsafeBytes(), SqlKeyLayout.root().size(), key.size()));
+    var in = new TupleReader(key.unsafeBytes(), SqlKeyLayout.root().size());
     try {
       long number = in.integer();
       Optional<String> name;
@@ -98,29 +96,25 @@ public record SqlKeyNames(Catalog catalog) {
     if (index.isEmpty() && number != IndexDefinition.ROWS) {
       return Optional.empty();
     }
+    String head = table.name() + index.map(one -> "@" + one.name()).orElse("");
     if (index.flatMap(IndexDefinition::computed).isPresent()) {
-      return Optional.of(
-          table.name()
-              + "@"
-              + index.orElseThrow().name()
-              + "(...)"); // only H2 knows the types of its keys
+      return Optional.of(head + "(...)"); // only H2 knows the types of its keys
     }
     List<ColumnDefinition> columns =
         Stream.concat(index.stream(), table.index(IndexDefinition.ROWS).stream())
             .flatMap(one -> one.places().stream())
             .map(table::columnAt)
             .toList();
-    var parts =
-        new StringJoiner(
-            ", ", table.name() + index.map(one -> "@" + one.name()).orElse("") + "(", ")");
+    var parts = new StringJoiner(", ", head + "(", ")");
     for (int i = 0; !in.isAtEnd() && i <= columns.size(); i++) {
       boolean isColumn = i < columns.size();
       String name = isColumn ? columns.get(i).name() : "row";
+      String type = isColumn ? columns.get(i).type() : "BIGINT";
       byte[] rest = in.rest();
       try {
-        parts.add(name + "=" + value(in, isColumn ? columns.get(i).type() : "BIGINT"));
+        parts.add(name + "=" + value(in, type));
       } catch (IllegalArgumentException | ArithmeticException | DateTimeException partial) {
-        parts.add(name + "=" + lowest(rest, isColumn ? columns.get(i).type() : "BIGINT") + "...");
+        parts.add(name + "=" + lowest(rest, type) + "...");
         break;
       }
     }
