@@ -13,9 +13,9 @@ import meridian.client.Options;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
 import meridian.gateway.access.CallerConnectionPool;
-import meridian.gateway.access.ClusterConnector;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.access.NetworkConnector;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.GatewayActivity;
 import meridian.gateway.kv.KeyValueServer;
@@ -53,10 +53,7 @@ public final class Gateway implements AutoCloseable {
     this.certificates = config.openCertificates();
     this.callers =
         new CallerConnectionPool(
-            certificates
-                .<ClusterConnector>map(
-                    ours -> new TlsClusterConnector(cluster, options, config.tls(), ours))
-                .orElseGet(() -> ClusterConnector.plain(cluster, options)));
+            new NetworkConnector(cluster, options, config.tls(), certificates));
     this.heap = new HeapWatchdog(restart);
     this.link =
         ClusterLink.start(cluster, certificates, new GatewayActivity(config.slowStatementMicros()));

@@ -40,6 +40,7 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.Eventually;
 import meridian.gateway.access.LoginFailure;
+import meridian.gateway.access.NetworkConnector;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.kv.JsonClient;
 import meridian.model.ErrorReason;
@@ -193,11 +194,11 @@ class SecureGatewayTest {
 
   private static CallerConnectionPool vouchingPool() {
     return new CallerConnectionPool(
-        new TlsClusterConnector(
+        new NetworkConnector(
             Endpoint.parseAll(server.uri()),
             Options.defaults(),
             files("vouching"),
-            Certificates.open(files("vouching"))));
+            Optional.of(Certificates.open(files("vouching")))));
   }
 
   /// Uses a lease until an event loop has its own connection, and returns that.

@@ -1,11 +1,8 @@
 package meridian.gateway.access;
 
 import io.vertx.core.Context;
-import java.util.List;
 import java.util.Optional;
 import meridian.client.Database;
-import meridian.client.Endpoint;
-import meridian.client.Options;
 
 /// Opens a gateway's connections to its cluster.
 @FunctionalInterface
@@ -27,10 +24,5 @@ public interface ClusterConnector {
   /// Whether the gateway may log users in by their certificates.
   default boolean mayAuthenticateByCertificate() {
     return false;
-  }
-
-  /// Returns a connector for a cluster without TLS.
-  static ClusterConnector plain(List<Endpoint> endpoints, Options options) {
-    return new PlainClusterConnector(endpoints, options);
   }
 }

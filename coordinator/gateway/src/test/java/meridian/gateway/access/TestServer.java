@@ -18,6 +18,7 @@ import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.NodeStarter;
 import meridian.server.host.HostedNode;
+import meridian.tls.TlsFiles;
 
 /// A cluster of one real server in this process.
 public final class TestServer implements AutoCloseable {
@@ -58,8 +59,12 @@ public final class TestServer implements AutoCloseable {
 
   /// Returns a new pool of plaintext connections to this server. The test must close it.
   public CallerConnectionPool callers() {
+    return callers(Options.defaults());
+  }
+
+  public CallerConnectionPool callers(Options options) {
     return new CallerConnectionPool(
-        ClusterConnector.plain(Endpoint.parseAll(uri()), Options.defaults()));
+        new NetworkConnector(Endpoint.parseAll(uri()), options, TlsFiles.NONE, Optional.empty()));
   }
 
   @Override

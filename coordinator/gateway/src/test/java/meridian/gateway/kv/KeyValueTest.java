@@ -32,12 +32,9 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
-import meridian.client.Endpoint;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.Tokens;
-import meridian.gateway.access.CallerConnectionPool;
-import meridian.gateway.access.ClusterConnector;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TestServer;
 import meridian.model.Key;
@@ -294,10 +291,7 @@ class KeyValueTest {
 
   @Test
   void additionsWithIdsDoNotConflict() throws Exception {
-    var withoutRetries =
-        new CallerConnectionPool(
-            ClusterConnector.plain(
-                Endpoint.parseAll(server.uri()), Options.defaults().withAttemptsMax(1)));
+    var withoutRetries = server.callers(Options.defaults().withAttemptsMax(1));
     Map<String, JsonObject> responses = new ConcurrentHashMap<>();
     var ids = new AtomicInteger();
     try (var own = new TestPort(withoutRetries)) {

@@ -19,10 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Batch;
-import meridian.client.Endpoint;
 import meridian.client.Options;
-import meridian.gateway.access.CallerConnectionPool;
-import meridian.gateway.access.ClusterConnector;
 import meridian.model.ChangeCursor;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -121,10 +118,7 @@ class TransactionCallsTest extends TwoGateways {
 
   @Test
   void updatesWithIdsQueueAndHappenOnce() throws Exception {
-    var withoutRetries =
-        new CallerConnectionPool(
-            ClusterConnector.plain(
-                Endpoint.parseAll(server.uri()), Options.defaults().withAttemptsMax(1)));
+    var withoutRetries = server.callers(Options.defaults().withAttemptsMax(1));
     String epoch = api.ok("status", "{}").getString("epoch");
     try (var own = new TestPort(withoutRetries);
         var threads = Executors.newFixedThreadPool(4)) {

@@ -1,4 +1,4 @@
-package meridian.gateway;
+package meridian.gateway.access;
 
 import io.vertx.core.Context;
 import java.util.List;
@@ -9,16 +9,16 @@ import meridian.client.Endpoint;
 import meridian.client.EventLoopConnector;
 import meridian.client.Meridian;
 import meridian.client.Options;
-import meridian.gateway.access.CallerCredentials;
-import meridian.gateway.access.ClusterConnector;
 import meridian.tls.Certificates;
 import meridian.tls.Identity;
 import meridian.tls.TlsFiles;
 
-/// Connects a gateway to a cluster over TLS, and forwards the client certificates that the gateway
-/// has verified.
-record TlsClusterConnector(
-    List<Endpoint> endpoints, Options options, TlsFiles files, Certificates certificates)
+/// Connects a gateway to a cluster, and forwards the client certificates that the gateway has
+/// verified.
+///
+/// @param certificates those in `files`; empty for a cluster without TLS
+public record NetworkConnector(
+    List<Endpoint> endpoints, Options options, TlsFiles files, Optional<Certificates> certificates)
     implements ClusterConnector {
   @Override
   public Database connect(CallerCredentials claim, String address) {
@@ -38,21 +38,20 @@ record TlsClusterConnector(
 
   @Override
   public Optional<String> certificateProblem(CallerCredentials claim) {
-    if (claim.chain().isEmpty()) {
+    if (certificates.isEmpty() || claim.chain().isEmpty()) {
       return Optional.empty();
     }
-    certificates.look();
-    return certificates
-        .current()
+    Certificates ours = certificates.get();
+    ours.look();
+    return ours.current()
         .complaintAboutClient(claim.chain())
-        .or(() -> certificates.membership().complaintAboutClient(claim.chain().getFirst()));
+        .or(() -> ours.membership().complaintAboutClient(claim.chain().getFirst()));
   }
 
   @Override
   public boolean mayAuthenticateByCertificate() {
     return certificates
-        .current()
-        .identity()
+        .flatMap(ours -> ours.current().identity())
         .filter(own -> own instanceof Identity.OfGateway gateway && gateway.vouches())
         .isPresent();
   }
