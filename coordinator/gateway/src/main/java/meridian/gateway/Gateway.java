@@ -19,6 +19,7 @@ import meridian.gateway.access.NetworkConnector;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.GatewayActivity;
 import meridian.gateway.kv.KeyValueServer;
+import meridian.gateway.pg.PgLimits;
 import meridian.gateway.pg.PgServer;
 import meridian.net.HostPort;
 import meridian.server.host.HostedNode;
@@ -70,7 +71,7 @@ public final class Gateway implements AutoCloseable {
             config.isReadCommitted(),
             config.hasPostgresConventions());
     try {
-      postgres = Optional.of(PgServer.start(options, callers, heap, budget));
+      postgres = Optional.of(PgServer.start(options, callers, heap, budget, PgLimits.standard()));
     } catch (IOException failure) {
       throw HostedNode.cannotListen(address, failure);
     }
@@ -134,9 +135,7 @@ public final class Gateway implements AutoCloseable {
     announceShutdown();
     Thread calls =
         Thread.ofPlatform().daemon().start(() -> http.ifPresent(server -> server.drain(timeout)));
-    if (postgres.isPresent()) {
-      postgres.get().drain(timeout);
-    }
+    postgres.ifPresent(server -> server.drain(timeout));
     calls.join(timeout);
   }
 

@@ -98,7 +98,7 @@ public final class CallerConnectionPool implements AutoCloseable {
   /// Logs in for a long-lived connection. Unlike [#lease], this notices at once that the
   /// credentials of a shared connection have been revoked.
   public Lease login(CallerCredentials claim, String address) {
-    Optional<Lease> known = existing(new Attempt(claim, address));
+    Optional<Lease> known = leaseIfLoggedIn(claim, address);
     if (known.isPresent()) {
       if (!isRevoked(known.get().database())) {
         return known.get();
@@ -129,7 +129,7 @@ public final class CallerConnectionPool implements AutoCloseable {
       var own = new CompletableFuture<Optional<LoginFailure>>();
       CompletableFuture<Optional<LoginFailure>> running;
       synchronized (this) {
-        Optional<Lease> known = existing(attempt);
+        Optional<Lease> known = leaseIfLoggedIn(claim, address);
         if (known.isPresent()) {
           return known.get();
         }
@@ -149,13 +149,9 @@ public final class CallerConnectionPool implements AutoCloseable {
   }
 
   /// Returns the caller's connection, unless that requires a login.
-  public Optional<Lease> leaseIfLoggedIn(CallerCredentials claim, String address) {
-    return existing(new Attempt(claim, address));
-  }
-
-  private synchronized Optional<Lease> existing(Attempt attempt) {
-    return Optional.ofNullable(current.get(attempt.claim()))
-        .filter(shared -> shared.addresses.contains(attempt.address()))
+  public synchronized Optional<Lease> leaseIfLoggedIn(CallerCredentials claim, String address) {
+    return Optional.ofNullable(current.get(claim))
+        .filter(shared -> shared.addresses.contains(address))
         .map(Lease::new);
   }
 

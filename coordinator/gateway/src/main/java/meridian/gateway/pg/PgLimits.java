@@ -8,8 +8,8 @@ import meridian.gateway.access.MessageBudget;
 /// @param login the time for startup, TLS and authentication
 /// @param stall the time that a client may take to finish a message, or to accept one
 /// @param retained the memory for prepared statements, portals and cursors of all connections
-record PgLimits(Duration login, Duration stall, MessageBudget retained) {
-  static PgLimits standard() {
+public record PgLimits(Duration login, Duration stall, MessageBudget retained) {
+  public static PgLimits standard() {
     return new PgLimits(Duration.ofSeconds(10), Duration.ofSeconds(60), MessageBudget.ofHeap());
   }
 }

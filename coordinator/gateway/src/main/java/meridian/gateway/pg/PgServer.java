@@ -83,12 +83,6 @@ public final class PgServer implements AutoCloseable {
   }
 
   public static PgServer start(
-      Options options, CallerConnectionPool callers, HeapWatchdog heap, MessageBudget budget)
-      throws IOException {
-    return start(options, callers, heap, budget, PgLimits.standard());
-  }
-
-  static PgServer start(
       Options options,
       CallerConnectionPool callers,
       HeapWatchdog heap,
