@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import meridian.admin.SqlActivity;
+import meridian.sql.SqlSession.Action;
 
 /// What one SQL session is doing. Its own thread reports; any thread may look.
 
@@ -27,10 +28,6 @@ public final class SessionActivity implements AutoCloseable {
 
     /// The SQLSTATE that the client receives for a failure.
     String sqlState(SQLException failure);
-  }
-
-  public interface Work {
-    void run() throws SQLException;
   }
 
   private enum Phase {
@@ -79,17 +76,17 @@ public final class SessionActivity implements AutoCloseable {
   }
 
   /// Runs a statement, and records it.
-  public void execute(String sql, Fingerprint known, Work work) throws SQLException {
+  public void execute(String sql, Fingerprint known, Action work) throws SQLException {
     run(sql, known, Phase.EXECUTE, work);
   }
 
   /// Continues a suspended statement. That adds to its time and rows, but not to its calls.
-  public void fetch(String sql, Fingerprint known, Work work) throws SQLException {
+  public void fetch(String sql, Fingerprint known, Action work) throws SQLException {
     run(sql, known, Phase.FETCH, work);
   }
 
   /// Prepares a statement. That counts as an execution only if it fails.
-  public void prepare(String sql, Work work) throws SQLException {
+  public void prepare(String sql, Action work) throws SQLException {
     run(sql, Fingerprint.PENDING, Phase.PREPARE, work);
   }
 
@@ -108,9 +105,9 @@ public final class SessionActivity implements AutoCloseable {
     }
   }
 
-  private void run(String sql, Fingerprint known, Phase phase, Work work) throws SQLException {
+  private void run(String sql, Fingerprint known, Phase phase, Action work) throws SQLException {
     long startNanos = System.nanoTime();
-    begin(Fingerprint.PENDING);
+    begin();
     identify(known);
     rows = 0;
     Optional<String> error = Optional.of("08006"); // an unchecked exception ends the connection
@@ -143,8 +140,8 @@ public final class SessionActivity implements AutoCloseable {
     }
   }
 
-  private synchronized void begin(Fingerprint running) {
-    statement = running;
+  private synchronized void begin() {
+    statement = Fingerprint.PENDING;
     state = SqlActivity.Session.ACTIVE;
     stateChangedMillis = System.currentTimeMillis();
     queryStartedMillis = Optional.of(stateChangedMillis);

@@ -20,6 +20,7 @@ import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.FrontendMessage.Target;
 import meridian.gateway.pg.wire.TextStyle;
+import meridian.sql.SqlSession;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.StatementText;
 import org.h2.value.Value;
@@ -138,7 +139,7 @@ final class QueryProtocol {
   }
 
   private void sync() throws SQLException {
-    SessionActivity.Work commit = () -> session.cancellable(transaction::endImplicit);
+    SqlSession.Action commit = () -> session.cancellable(transaction::endImplicit);
     if (transaction.hasImplicitWork()) {
       activity.execute(
           "commit",
@@ -283,7 +284,7 @@ final class QueryProtocol {
     // or Flush.
     boolean awaitsData = command instanceof Command.CopyTable copy && copy.isIn();
     boolean isLast = !transaction.isExplicit() && !awaitsData && channel.peekType() == 'S';
-    SessionActivity.Work work =
+    SqlSession.Action work =
         () -> session.cancellable(() -> runPortal(portal, execute, describes, isLast));
     if (portal.result().isEmpty()) {
       activity.execute(portal.statement().text(), portal.statement().fingerprint(), work);
