@@ -15,6 +15,7 @@ import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.CopyOptions;
+import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Column;
@@ -157,7 +158,7 @@ record CopyProtocol(
   Result out(List<Node> query, CopyOptions options, ZoneId zone, boolean isLast)
       throws SQLException {
     transaction.prepareExport();
-    ExecutableStatement job = planner.job(query, List.of());
+    var job = planner.job(EngineStatement.of(query), new ParameterBinding.Fixed(List.of()));
     try (Result result =
         transaction.run(job, isLast && job.effect() == ExecutableStatement.Effect.READS)) {
       List<Column> columns = result.columns();

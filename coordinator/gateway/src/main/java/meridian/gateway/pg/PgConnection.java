@@ -114,10 +114,10 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       var protocol = new QueryProtocol(channel, session, settings, canceller, activity);
       protocol.ready();
       while (awaitMessage(protocol.isReady(), session.transaction(), settings)) {
-        session.requireLocks();
+        sql.requireAlive();
         protocol.answerNext();
       }
-      session.requireLocks();
+      sql.requireAlive();
     } finally {
       server.sessions().release();
     }

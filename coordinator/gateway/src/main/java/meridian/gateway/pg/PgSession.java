@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.activity.ActivityView;
@@ -48,7 +49,7 @@ final class PgSession implements AutoCloseable {
   private final Cursors cursors;
   private final CopyProtocol copy;
   private final PgPrograms programs;
-  private final ActivityView activity;
+  private final ScopedValue.Carrier functionContext;
   private final PlanCachePressure pressure = new PlanCachePressure();
   private final List<String> advancedPortals = new ArrayList<>();
 
@@ -71,7 +72,6 @@ final class PgSession implements AutoCloseable {
       ActivityView activity,
       Runnable whenAccepted)
       throws SQLException {
-    this.activity = activity;
     this.whenAccepted = whenAccepted;
     this.sql = jdbc.unwrap(SqlSession.class);
     this.settings = settings;
@@ -88,9 +88,8 @@ final class PgSession implements AutoCloseable {
     sql.advisoryLocks().onLoss(channel::endInput); // an idle holder must learn of it too
     this.names = new StatementRegistry(retained);
 
-    this.planner =
-        new Planner(
-            jdbc, settings, canceller, warning -> channel.warn(warning, "01000"), whenAccepted);
+    Consumer<String> warnings = warning -> channel.warn(warning, "01000");
+    this.planner = new Planner(jdbc, settings, canceller, warnings, whenAccepted);
     this.foreignKeys = new DeferredForeignKeys(sql);
     this.transaction = new TransactionBlock(sql, settings, names, channel, foreignKeys);
     this.describer = new StatementDescriber(sql, planner, names);
@@ -98,6 +97,9 @@ final class PgSession implements AutoCloseable {
     this.programs = new PgPrograms(this, sql, settings, channel, canceller);
     sql.routines().connect(programs);
     this.copy = new CopyProtocol(sql, planner, transaction, settings, channel, canceller);
+    var functions = new ActivityFunctions(activity, warnings, transaction::forbidReplay);
+    this.functionContext =
+        ScopedValue.where(TextCast.SETTINGS, settings).where(ActivityFunctions.CURRENT, functions);
   }
 
   StatementRegistry names() {
@@ -110,11 +112,6 @@ final class PgSession implements AutoCloseable {
 
   StatementDescriber describer() {
     return describer;
-  }
-
-  /// Throws if the session must end, because others may have taken its advisory locks.
-  void requireLocks() throws SQLException {
-    sql.requireAlive();
   }
 
   ZoneId zone() {
@@ -142,20 +139,15 @@ final class PgSession implements AutoCloseable {
   }
 
   private void runWithTimeout(SqlSession.Action action) throws SQLException {
-    ScopedValue.where(TextCast.SETTINGS, settings)
-        .where(
-            ActivityFunctions.CURRENT,
-            new ActivityFunctions(
-                activity, warning -> channel.warn(warning, "01000"), transaction::forbidReplay))
-        .call(
-            () -> {
-              try {
-                canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
-              } catch (SqlError invalid) { // the gateway also resolves names outside the binder
-                throw new SQLException(invalid.getMessage(), invalid.state(), invalid);
-              }
-              return true;
-            });
+    functionContext.call(
+        () -> {
+          try {
+            canceller.run(sql, settings.duration(Setting.STATEMENT_TIMEOUT), action);
+          } catch (SqlError invalid) { // the gateway also resolves names outside the binder
+            throw new SQLException(invalid.getMessage(), invalid.state(), invalid);
+          }
+          return true;
+        });
   }
 
   void trimCaches() {

@@ -204,10 +204,6 @@ final class Planner implements AutoCloseable {
     return values.subList(0, count);
   }
 
-  ExecutableStatement job(List<Node> nodes, List<Value> values) throws SQLException {
-    return job(EngineStatement.of(nodes), new ParameterBinding.Fixed(values));
-  }
-
   ExecutableStatement job(EngineStatement written, ParameterBinding binding) throws SQLException {
     EngineStatement statement = inlined(written);
     Optional<SetvalOrSleepCall> call = call(statement);
