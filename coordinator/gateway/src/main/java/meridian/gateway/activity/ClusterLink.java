@@ -67,13 +67,9 @@ public final class ClusterLink implements AutoCloseable {
 
   /// Why no node serves this gateway, if none does.
   public Optional<String> whyNotReady() {
-    return isServed()
-        ? Optional.empty()
-        : whyCutOff()
-            .or(
-                () ->
-                    Optional.of(
-                        "no node accepts this gateway: check --connect, the network and the certificates"));
+    String unreachable =
+        "no node accepts this gateway: check --connect, the network and the certificates";
+    return isServed() ? Optional.empty() : Optional.of(whyCutOff().orElse(unreachable));
   }
 
   /// Returns a node's report that it is cut off, unless another node serves (rule C22). A node that

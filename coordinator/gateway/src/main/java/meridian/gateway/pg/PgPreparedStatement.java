@@ -43,12 +43,10 @@ final class PgPreparedStatement {
             : WrittenStatement.text(source);
     this.fingerprint = Fingerprint.of(text);
     this.small =
-        Optional.of(command)
-            .filter(
-                one ->
-                    one instanceof Command.Sql
-                        || one instanceof Command.End
-                        || one instanceof Command.Begin);
+        switch (command) {
+          case Command.Sql _, Command.End _, Command.Begin _ -> Optional.of(command);
+          default -> Optional.empty();
+        };
     this.types = types;
     this.parsed = new WeakCache<>(command);
   }

@@ -367,7 +367,7 @@ final class QueryProtocol {
   }
 
   private List<List<Node>> statements(String text) throws SQLException {
-    return settings.get(Setting.STANDARD_CONFORMING_STRINGS).equals("on")
+    return settings.isOn(Setting.STANDARD_CONFORMING_STRINGS)
         ? WrittenStatement.parse(text)
         : WrittenStatement.parseWithEscapes(text);
   }

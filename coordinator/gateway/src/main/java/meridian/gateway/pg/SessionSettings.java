@@ -91,17 +91,16 @@ final class SessionSettings {
 
   private String canonical(String name, String value) throws SQLException {
     Optional<Setting> known = Setting.named(name);
+    if (known.isEmpty()) {
+      return value;
+    }
     boolean namesUser =
-        known
-            .filter(
-                one ->
-                    one == Setting.SESSION_AUTHORIZATION
-                        || (one == Setting.ROLE && !value.equals("none")))
-            .isPresent();
+        known.get() == Setting.SESSION_AUTHORIZATION
+            || (known.get() == Setting.ROLE && !value.equals("none"));
     if (namesUser && !value.equals(user)) {
       throw SqlStates.unsupported("changing the user of a session", "connect as that user");
     }
-    return known.isPresent() ? known.get().canonical(value) : value;
+    return known.get().canonical(value);
   }
 
   private static SQLException unknown(String name) {

@@ -128,21 +128,16 @@ public record PgCatalog(SqlSession session, Supplier<SessionFacts> values, Class
     if (!at(statement, 0).isAny(Set.of("select", "with", "values", "table", "("))) {
       throw CatalogQuery.notQuery();
     }
-    var context =
-        new CatalogContext(
-            CatalogDatabase.of(textCast),
-            CatalogContents.of(
-                session,
-                values.get(),
-                SqlTree.any(
-                    statement,
-                    (level, i) ->
-                        level.get(i).isName()
-                            && level.get(i).text().contains("database")
-                            && !level.get(i).isName("current_database"))),
-            session,
-            values.get(),
-            new HashMap<>());
+    boolean listsDatabases =
+        SqlTree.anyNode(
+            statement,
+            node ->
+                node.isName()
+                    && node.text().contains("database")
+                    && !node.isName("current_database"));
+    CatalogDatabase database = CatalogDatabase.of(textCast);
+    CatalogContents contents = CatalogContents.of(session, values.get(), listsDatabases);
+    var context = new CatalogContext(database, contents, session, values.get(), new HashMap<>());
     try {
       return CatalogQuery.prepare(context, WrittenStatement.text(statement), parameters);
     } catch (SQLException failed) {
