@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -101,9 +100,5 @@ final class CatalogContents {
     Rows rows = Objects.requireNonNullElseGet(relations.get(name), query);
     relations.put(name, rows);
     return rows;
-  }
-
-  Optional<Row> object(String table, long oid) {
-    return table(table).with("oid", oid).findFirst();
   }
 }

@@ -6,6 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import meridian.gateway.pg.catalog.ObjectNames.Category;
 import meridian.gateway.pg.dialect.SnapshotIds;
 import meridian.gateway.pg.dialect.SqlStates;
@@ -26,9 +27,8 @@ public final class CatalogFunctions {
   }
 
   public static @Nullable String pgGetConstraintdef(long oid, boolean... pretty) {
-    return current()
-        .contents()
-        .object("pg_constraint", oid)
+    return rows("pg_constraint", "oid", oid)
+        .findFirst()
         .flatMap(row -> row.definition(isSet(pretty) ? 1 : 0).or(() -> row.definition(0)))
         .orElse(null);
   }
@@ -46,10 +46,7 @@ public final class CatalogFunctions {
 
   public static @Nullable String pgGetIndexdef(long oid, int column, boolean pretty) {
     return column == 0 && pretty
-        ? current()
-            .contents()
-            .table("pg_index")
-            .with("indexrelid", oid)
+        ? rows("pg_index", "indexrelid", oid)
             .findFirst()
             .flatMap(row -> row.definition(0))
             .orElse(null)
@@ -93,12 +90,9 @@ public final class CatalogFunctions {
     }
     long oid = current().names().oid(Category.RELATION, table);
     long number = attribute(oid, column).number("attnum");
-    return current()
-        .contents()
-        .table("pg_depend")
-        .with("refobjid", oid)
+    return rows("pg_depend", "refobjid", oid)
         .filter(row -> row.number("refobjsubid") == number)
-        .flatMap(row -> current().contents().object("pg_class", row.number("objid")).stream())
+        .flatMap(row -> current().names().find(Category.RELATION, row.number("objid")).stream())
         .filter(row -> row.text("relkind").equals("S"))
         .findFirst()
         .map(row -> current().names().qualified(Category.RELATION, row))
@@ -106,10 +100,7 @@ public final class CatalogFunctions {
   }
 
   static Row attribute(long relation, String name) throws SQLException {
-    return current()
-        .contents()
-        .table("pg_attribute")
-        .with("attrelid", relation)
+    return rows("pg_attribute", "attrelid", relation)
         .filter(row -> row.text("attname").equals(name))
         .findFirst()
         .orElseThrow(
@@ -218,10 +209,7 @@ public final class CatalogFunctions {
   }
 
   private static @Nullable String description(long oid, int column, Predicate<Row> test) {
-    return current()
-        .contents()
-        .table("pg_description")
-        .with("objoid", oid)
+    return rows("pg_description", "objoid", oid)
         .filter(row -> row.number("objsubid") == column)
         .filter(test)
         .findFirst()
@@ -230,11 +218,11 @@ public final class CatalogFunctions {
   }
 
   private static @Nullable String definition(String table, long oid, int part) {
-    return current()
-        .contents()
-        .object(table, oid)
-        .flatMap(row -> row.definition(part))
-        .orElse(null);
+    return rows(table, "oid", oid).findFirst().flatMap(row -> row.definition(part)).orElse(null);
+  }
+
+  private static Stream<Row> rows(String table, String column, long value) {
+    return current().contents().table(table).with(column, value);
   }
 
   private static boolean isSet(boolean... option) {
