@@ -33,14 +33,6 @@ final class CatalogContents {
     public int hashCode() {
       return Long.hashCode(names.catalog().version());
     }
-
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Key key
-          && names.equals(key.names)
-          && databases.equals(key.databases)
-          && database.equals(key.database);
-    }
   }
 
   /// @param listsDatabases whether `pg_database` needs the other databases, which costs a request

@@ -19,24 +19,21 @@ import org.h2.jdbc.JdbcConnection;
 import org.h2.value.Value;
 
 /// A query of the system catalogs that is ready to run once.
-public final class CatalogQuery {
-  private final CatalogContext context;
-  private final Translation bound;
-  private final PreparedStatement statement;
-  private final List<Column> columns;
-
+///
+/// @param statement the statement by which another thread can cancel the query
+public record CatalogQuery(
+    CatalogContext context, Translation bound, PreparedStatement statement, List<Column> columns) {
   static CatalogQuery prepare(CatalogContext context, StatementText text, List<Value> parameters)
       throws SQLException {
-    return context.run(() -> new CatalogQuery(context, text, parameters));
+    return context.run(() -> plan(context, text, parameters));
   }
 
-  private CatalogQuery(CatalogContext context, StatementText text, List<Value> parameters)
-      throws SQLException {
-    this.context = context;
+  private static CatalogQuery plan(
+      CatalogContext context, StatementText text, List<Value> parameters) throws SQLException {
     JdbcConnection reader = context.database().connect();
     var h2 = (SessionLocal) reader.getSession();
     h2.setTimeZone(((JdbcConnection) context.session().h2()).currentTimeZone());
-    bound =
+    Translation bound =
         Binder.translate(
             text,
             new CatalogEnvironment(h2, context),
@@ -44,17 +41,14 @@ public final class CatalogQuery {
     if (bound.changesRows()) {
       throw notQuery();
     }
-    statement = PlainDatabase.prepare(reader, bound, parameters);
-    columns = Types.columns(bound.columns(), statement.getMetaData());
+    PreparedStatement statement = PlainDatabase.prepare(reader, bound, parameters);
+    return new CatalogQuery(
+        context, bound, statement, Types.columns(bound.columns(), statement.getMetaData()));
   }
 
   static SQLException notQuery() {
     return SqlStates.unsupported(
         "a system table or function outside a query", "run a separate SELECT");
-  }
-
-  public List<Column> columns() {
-    return columns;
   }
 
   public Optional<List<Type.Member>> types() {
@@ -64,11 +58,6 @@ public final class CatalogQuery {
   /// The types that the query expects of its parameters, by number.
   public Map<Integer, Type> parameters() {
     return bound.expected();
-  }
-
-  /// The statement by which another thread can cancel the query.
-  public PreparedStatement statement() {
-    return statement;
   }
 
   public ResultSet execute() throws SQLException {

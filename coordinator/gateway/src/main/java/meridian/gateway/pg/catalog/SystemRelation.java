@@ -23,8 +23,6 @@ import org.h2.value.ValueVarchar;
 /// @param columns the declared columns, and then `tableoid`
 record SystemRelation(
     String name, long oid, List<Attribute> columns, Map<String, Integer> positions) {
-  static final String INFORMATION_SCHEMA = "information_schema";
-
   /// PostgreSQL's system tables have fixed OIDs below this one.
   private static final int FIRST_VIEW_OID = 10_000;
 
