@@ -192,21 +192,14 @@ final class CatalogRows {
         .ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
     long oid = type.oid();
     for (Definition.Domain.Check check : domain.checks()) {
-      String condition = printer.term(check.condition());
       Row row =
           rows.add("pg_constraint")
               .set("oid", ++oid)
               .set("conname", check.name())
               .set("connamespace", type.get("typnamespace"))
-              .set("contype", "c")
               .set("contypid", type.oid())
               .set("convalidated", true)
-              .set("connoinherit", false)
-              .set("conbin", condition)
-              .definedAs(
-                  List.of(
-                      "CHECK (" + condition + ")",
-                      "CHECK (" + ExpressionPrinter.bare(condition) + ")"));
+              .definedAsCheck(printer.term(check.condition()));
       rows.dependency(row, 'a', "pg_type", type.oid());
     }
   }

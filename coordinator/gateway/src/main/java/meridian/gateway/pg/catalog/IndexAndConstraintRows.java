@@ -225,12 +225,10 @@ record IndexAndConstraintRows(
     return index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL ? " NULLS NOT DISTINCT" : "";
   }
 
-  /// @param definitions the usual one, and the pretty one if it differs
-  private Row define(Row row, String type, List<Integer> places, String... definitions) {
-
+  private Row define(Row row, String type, List<Integer> places, String definition) {
     return row.set("contype", type)
         .set("conkey", numbers(table, places))
-        .definedAs(List.of(definitions));
+        .definedAs(List.of(definition));
   }
 
   private void check(Row row, Check check) {
@@ -241,14 +239,7 @@ record IndexAndConstraintRows(
             .toList();
     var printer = new ExpressionPrinter(names);
     String condition = printer.check(check.expression(), table, relations.environment());
-    define(
-            row,
-            "c",
-            places,
-            "CHECK (" + condition + ")",
-            "CHECK (" + ExpressionPrinter.bare(condition) + ")")
-        .set("conbin", condition)
-        .set("connoinherit", false);
+    row.definedAsCheck(condition).set("conkey", numbers(table, places));
     printer.addDependencies(rows, row);
   }
 

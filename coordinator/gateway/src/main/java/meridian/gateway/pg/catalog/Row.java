@@ -34,6 +34,15 @@ final class Row {
     return this;
   }
 
+  /// Makes a row of `pg_constraint` that of a check, with the usual and the pretty definition.
+  Row definedAsCheck(String condition) {
+    String bare = ExpressionPrinter.bare(condition);
+    return set("contype", "c")
+        .set("conbin", condition)
+        .set("connoinherit", false)
+        .definedAs(List.of("CHECK (" + condition + ")", "CHECK (" + bare + ")"));
+  }
+
   Optional<String> definition(int part) {
     return part >= 0 && part < definitions.size()
         ? Optional.of(definitions.get(part))
