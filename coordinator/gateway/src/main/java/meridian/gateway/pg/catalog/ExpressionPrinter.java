@@ -84,10 +84,6 @@ final class ExpressionPrinter {
     return !isSource && kept.map(KeptResults::isInTable).orElse(true);
   }
 
-  private String stored(String sql) {
-    return expression(sql, Profile.JDBC).map(this::print).orElse(sql);
-  }
-
   String view(ViewDefinition view, Environment environment) {
     try {
       return query(view.query(), Profile.JDBC)
@@ -106,7 +102,8 @@ final class ExpressionPrinter {
   String term(IndexExpressions.Term term) {
     return expression(term.source(), Profile.GATEWAY)
         .map(new ExpressionPrinter(names, true)::print)
-        .orElseGet(() -> stored(term.sql()));
+        .or(() -> expression(term.sql(), Profile.JDBC).map(this::print))
+        .orElse(term.sql());
   }
 
   /// Only a call needs no parentheses as the key of an index.

@@ -203,10 +203,6 @@ final class KeptResults {
     return text.isPresent() ? new Expr.Verbatim(value.at(), text.get()) : value;
   }
 
-  boolean hasAddresses(Expr value) {
-    return type(value).hasAddresses();
-  }
-
   boolean isArray(Expr value) {
     return stored(value) == Kind.ARRAY;
   }

@@ -26,7 +26,7 @@ final class NetworkCasts {
                 ColumnDeclaration column = columns.get(i);
                 if (column.network().isPresent()
                     && column.userType().isEmpty()
-                    && !types.hasAddresses(row.get(i))) {
+                    && !types.type(row.get(i)).hasAddresses()) {
                   casts.put(row.get(i), column.type());
                 }
               }
@@ -42,15 +42,12 @@ final class NetworkCasts {
       case Expr.Call call
           when CallPrinter.isLibraryCall(
               call, "inet_(order|compare|text)|network.*|host|masklen|family") ->
-          addTexts(call.arguments().stream().skip(1), types);
+          call.arguments().stream()
+              .skip(1)
+              .filter(one -> !(one instanceof Expr.Literal) && !types.type(one).hasAddresses())
+              .forEach(one -> casts.put(one, "inet"));
       default -> {}
     }
-  }
-
-  private void addTexts(Stream<Expr> operands, KeptResults types) {
-    operands
-        .filter(one -> !(one instanceof Expr.Literal) && !types.hasAddresses(one))
-        .forEach(one -> casts.put(one, "inet"));
   }
 
   static Stream<List<Expr>> results(Query query) {
