@@ -18,7 +18,8 @@ import meridian.sql.h2.lock.LockPolicy;
 /// Runs statements in autocommit mode. Each is its own transaction, which the client retries after
 /// a conflict. The client validates the reads of a failed statement too, so an error caused by
 /// stale reads leads to a retry instead of being reported.
-final class AutocommitExecutor {
+record AutocommitExecutor(
+    Database kv, Engine engine, CatalogCache known, StatementRunner runner, LockSettings locking) {
   /// The margin that distinguishes a slow store from a slow statement. A wait for the store ends at
   /// the deadline, so a statement that overruns the deadline by this much must have been computing.
   private static final Duration LATENESS_MAX = Duration.ofMillis(500);
@@ -38,45 +39,20 @@ final class AutocommitExecutor {
     }
   }
 
-  private final Database kv;
-  private final Engine engine;
-  private final CatalogCache known;
-  private final StatementRunner runner;
-  private final SchemaChanges schemaChanges;
-  private final LockSettings locking;
-  private ReadsSetting reads = ReadsSetting.STRICT;
-
-  AutocommitExecutor(
-      Database kv,
-      Engine engine,
-      CatalogCache known,
-      StatementRunner runner,
-      LockSettings locking) {
-    this.locking = locking;
-    this.kv = kv;
-    this.engine = engine;
-    this.known = known;
-    this.runner = runner;
-    this.schemaChanges = new SchemaChanges(kv, engine, known, runner);
-  }
-
-  ReadsSetting reads() {
-    return reads;
-  }
-
-  void setReads(ReadsSetting to) {
-    reads = to;
-  }
-
-  <T> T run(Job<T> job) throws SQLException {
+  <T> T run(Job<T> job, ReadsSetting reads) throws SQLException {
     return switch (job.plan().kind()) {
-      case QUERY -> query(job);
-      case DEFINITION -> schemaChanges.define(job);
-      default -> SchemaChanges.isTruncate(job.plan()) ? schemaChanges.truncate(job) : transact(job);
+      case QUERY -> query(job, reads);
+      case DEFINITION -> schemaChanges().define(job);
+      default ->
+          SchemaChanges.isTruncate(job.plan()) ? schemaChanges().truncate(job) : transact(job);
     };
   }
 
-  private <T> T query(Job<T> job) throws SQLException {
+  private SchemaChanges schemaChanges() {
+    return new SchemaChanges(kv, engine, known, runner);
+  }
+
+  private <T> T query(Job<T> job, ReadsSetting reads) throws SQLException {
     if (job.plan().asOf().isPresent()) {
       return readAt(
           ReadOptions.at(
@@ -132,21 +108,21 @@ final class AutocommitExecutor {
       return confirmed(store.execute(body), job.cost());
     } catch (RetriableException failed) {
       Duration limit = kv.options().timeout();
+      boolean isQuery = job.plan().kind() == ClassifiedStatement.Kind.QUERY;
       if (body.took.compareTo(body.result.isPresent() ? limit : limit.plus(LATENESS_MAX)) < 0
-          || (body.attempts > 1
-              && job.plan().kind() != ClassifiedStatement.Kind.QUERY) // conflicts used up the time
+          || (body.attempts > 1 && !isQuery) // conflicts used up the time
           || Thread.currentThread().isInterrupted()) {
         throw failed;
       }
       // A query that finished late can still return its result if its reads are valid. Exclude
       // EXPLAIN, because EXPLAIN ANALYZE may have made writes, which did not commit.
-      if (job.plan().kind() == ClassifiedStatement.Kind.QUERY
+      if (isQuery
           && !job.plan().explains()
           && body.result.isPresent()
           && isCurrent(body.attempt.orElseThrow())) {
         return body.result.get();
       }
-      if (job.plan().kind() == ClassifiedStatement.Kind.QUERY && job.plan().hasEffects()) {
+      if (isQuery && job.plan().hasEffects()) {
         // An advisory lock's requests have their own deadlines, so the store may have been slow.
         throw failed;
       }

@@ -35,6 +35,7 @@ final class StatementDispatcher {
   private AutocommitExecutor patient;
 
   private Duration patience = Duration.ZERO;
+  private ReadsSetting reads = ReadsSetting.STRICT;
   private StatementStats cost = new StatementStats();
   private Duration defaultTimeout = Duration.ZERO;
   private Consumer<Catalog> catalogListener = any -> {};
@@ -56,11 +57,11 @@ final class StatementDispatcher {
   }
 
   ReadsSetting reads() {
-    return single.reads();
+    return reads;
   }
 
   void setReads(ReadsSetting reads) {
-    single.setReads(reads);
+    this.reads = reads;
     transaction.setRequiresSnapshot(reads.requiresSnapshot());
   }
 
@@ -185,7 +186,7 @@ final class StatementDispatcher {
   private <T> T runAlone(ClassifiedStatement plan, Duration timeout, Work<T> work)
       throws SQLException {
     try {
-      return single(timeout).run(new Job<>(plan, work, cost));
+      return single(timeout).run(new Job<>(plan, work, cost), reads);
     } catch (AutocommitExecutor.Overrun late) {
       boolean hasTimeLeft =
           timeout.toMillis() > Limits.TXN_MILLIS_MAX
@@ -204,7 +205,6 @@ final class StatementDispatcher {
           new AutocommitExecutor(
               kv.withTimeout(storeTimeout(timeout)), engine, known, runner, locking);
     }
-    patient.setReads(single.reads());
     return patient;
   }
 
