@@ -98,7 +98,7 @@ record AutocommitExecutor(
             tx -> {
               engine.deferred().begin();
               T result = statement.run(tx);
-              runner.checkDeferred(tx, true);
+              runner.checkDeferred(tx, true, Optional.empty());
               if (job.plan().kind() != ClassifiedStatement.Kind.QUERY) {
                 engine.advisoryLocks().fence(tx);
               }

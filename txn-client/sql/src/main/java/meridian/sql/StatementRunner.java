@@ -66,27 +66,25 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
   /// Checks the keys that the transaction has left in violation of deferred constraints.
   ///
   /// @param isFinal whether it is about to commit. Otherwise only immediate constraints fail
-  void checkDeferred(Transaction tx, boolean isFinal) throws SQLException {
-    if (engine.deferred().hasViolations()) {
-      run(tx, Optional.of(tx), recheck(isFinal)).run();
+  /// @param policy present to check them as a statement of a READ COMMITTED transaction. Otherwise
+  ///   the gaps that conceal its searches would answer later reads, and any change in them would
+  ///   fail the commit
+  void checkDeferred(Transaction tx, boolean isFinal, Optional<LockPolicy> policy)
+      throws SQLException {
+    if (!engine.deferred().hasViolations()) {
+      return;
     }
-  }
-
-  /// Checks them as a statement of a READ COMMITTED transaction. Otherwise the gaps that conceal
-  /// its searches would answer later reads, and any change in them would fail the commit.
-  void checkDeferred(Transaction tx, boolean isFinal, LockPolicy policy) throws SQLException {
-    if (engine.deferred().hasViolations()) {
-      Job<Runnable> job = recheck(isFinal);
-      try (var locks = new RowLocks(engine, tx, policy)) {
-        run(tx, Optional.of(tx), job, Optional.of(locks)).run();
-      }
-    }
-  }
-
-  private Job<Runnable> recheck(boolean isFinal) throws SQLException {
     StatementText anyQuery = StatementText.of("SELECT 1", engine.environment().profile());
     ClassifiedStatement plan = engine.plan(anyQuery, number -> ValueNull.INSTANCE);
-    return new Job<>(plan, () -> engine.deferred().recheck(isFinal), new StatementStats());
+    Job<Runnable> job =
+        new Job<>(plan, () -> engine.deferred().recheck(isFinal), new StatementStats());
+    if (policy.isEmpty()) {
+      run(tx, Optional.of(tx), job).run();
+      return;
+    }
+    try (var locks = new RowLocks(engine, tx, policy.get())) {
+      run(tx, Optional.of(tx), job, Optional.of(locks)).run();
+    }
   }
 
   private <T> T run(
@@ -96,7 +94,7 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
     known.reloadUnconfirmed(tx);
     if (defines) {
       known.beginChange(writer.orElseThrow());
-      checkDeferred(writer.orElseThrow(), false);
+      checkDeferred(writer.orElseThrow(), false, Optional.empty());
     }
     Runnable forgetViolations = engine.deferred().savepoint();
     Optional<Transaction.Mark> mark = writer.map(Transaction::mark);

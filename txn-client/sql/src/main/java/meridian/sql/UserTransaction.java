@@ -334,14 +334,7 @@ final class UserTransaction implements AutoCloseable {
     var runner = new StatementRunner(kv, engine, known);
     Optional<LockPolicy> policy = lockPolicy().filter(LockPolicy::isReadCommitted);
     try {
-      waits.run(
-          () -> {
-            if (policy.isPresent()) {
-              runner.checkDeferred(open.orElseThrow(), isFinal, policy.get());
-            } else {
-              runner.checkDeferred(open.orElseThrow(), isFinal);
-            }
-          });
+      waits.run(() -> runner.checkDeferred(open.orElseThrow(), isFinal, policy));
     } catch (MeridianException failed) {
       throw translated(failed);
     } catch (SQLException violated) {
@@ -437,7 +430,7 @@ final class UserTransaction implements AutoCloseable {
     engine.deferred().begin();
     try {
       T result = statements.run();
-      new StatementRunner(kv, engine, known).checkDeferred(tx, true);
+      new StatementRunner(kv, engine, known).checkDeferred(tx, true, Optional.empty());
       fence(tx);
       return result;
     } finally {
