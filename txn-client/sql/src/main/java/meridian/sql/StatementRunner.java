@@ -97,7 +97,7 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
       checkDeferred(writer.orElseThrow(), false, Optional.empty());
     }
     Runnable forgetViolations = engine.deferred().savepoint();
-    Optional<Transaction.Mark> mark = writer.map(Transaction::mark);
+    Runnable undoWrites = writer.map(StatementRunner::savepoint).orElse(() -> {});
     Catalog atFirst = engine.catalog();
     var bounds = new SearchBounds(kv);
     int reloads = 0;
@@ -110,7 +110,7 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
         SpeculativeRun run = engine.begin(job.plan(), tx, writer, number, job.cost(), bounds);
         Outcome<T> outcome = run(tx, job.work(), defines);
         if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {
-          undo(writer, mark, before, defines); // and read nothing that the wait would outdate
+          undo(undoWrites, before, defines); // and read nothing that the wait would outdate
           throw busy;
         }
         boolean wantsNumbers = outcome.error().filter(error -> borrows(error, numbers)).isPresent();
@@ -118,71 +118,68 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
           if (!wantsNumbers) {
             numbers.reserve(kv);
           }
-          undo(writer, mark, before, defines);
+          undo(undoWrites, before, defines);
           continue;
         }
         number++;
-        if (run.confirm()) {
-          boolean isOutdated =
-              run.isOutdated()
-                  || ((outcome.error().filter(error -> !isOfKeys(error)).isPresent()
-                          || (!defines && engine.hasReadCatalog()))
-                      && engine.databaseId().version(tx) != engine.catalog().version());
-          boolean mayStand =
-              !isOutdated && outcome.error().stream().allMatch(SqlErrorTranslator::mayDependOnRows);
-          if (mayStand
-              && locks.isPresent()
-              && !isFinal(
-                  locks.get(),
-                  outcome.error().isPresent(),
-                  () -> mark.ifPresent(to -> writer.orElseThrow().undoTo(to)))) {
-            number = 1;
-            continue;
-          }
-          if (!isOutdated && outcome.error().isEmpty()) {
-            if (outcome.changed().isPresent()) {
-              Catalog after = outcome.changed().get();
-              Catalog required = required(tx, before, after, extensions);
-              if (!required.definitions().equals(before.definitions())) {
-                undo(writer, mark, before, defines);
-                known.install(tx, required);
-                extensions++;
-                number = 1;
-                continue;
-              }
-              accept(job.plan(), after.covering(required.extent()), before, writer.orElseThrow());
-            }
-            locks.ifPresent(RowLocks::succeed);
-            return outcome.result().orElseThrow();
-          }
-          undo(writer, mark, before, defines);
-          if (!isOutdated) {
-            throw outcome.error().orElseThrow();
-          }
-          if (reloads == RELOADS_MAX) {
-            // Nearby replicas returned table definitions that do not match their stored versions,
-            // and this attempt would read the same values again. Commit validation fails, and the
-            // client retries.
-            throw CatalogCache.concurrentChangeError(Optional.empty());
-          }
-          reloads++;
-          known.load(tx);
-        } else {
-          undo(writer, mark, before, defines);
+        if (!run.confirm()) {
+          undo(undoWrites, before, defines);
+          continue;
         }
+        boolean isOutdated =
+            run.isOutdated()
+                || ((outcome.error().filter(error -> !isOfKeys(error)).isPresent()
+                        || (!defines && engine.hasReadCatalog()))
+                    && engine.databaseId().version(tx) != engine.catalog().version());
+        boolean mayStand =
+            !isOutdated && outcome.error().stream().allMatch(SqlErrorTranslator::mayDependOnRows);
+        if (mayStand
+            && locks.isPresent()
+            && !isFinal(locks.get(), outcome.error().isPresent(), undoWrites)) {
+          number = 1;
+          continue;
+        }
+        if (!isOutdated && outcome.error().isEmpty()) {
+          if (outcome.changed().isPresent()) {
+            Catalog after = outcome.changed().get();
+            Catalog required = required(tx, before, after, extensions);
+            if (!required.definitions().equals(before.definitions())) {
+              undo(undoWrites, before, defines);
+              known.install(tx, required);
+              extensions++;
+              number = 1;
+              continue;
+            }
+            accept(job.plan(), after.covering(required.extent()), before, writer.orElseThrow());
+          }
+          locks.ifPresent(RowLocks::succeed);
+          return outcome.result().orElseThrow();
+        }
+        undo(undoWrites, before, defines);
+        if (!isOutdated) {
+          throw outcome.error().orElseThrow();
+        }
+        if (reloads == RELOADS_MAX) {
+          // Nearby replicas returned table definitions that do not match their stored versions,
+          // and this attempt would read the same values again. Commit validation fails, and the
+          // client retries.
+          throw CatalogCache.concurrentChangeError(Optional.empty());
+        }
+        reloads++;
+        known.load(tx);
       }
     } catch (UnknownOutcomeException ofNumbers) {
       // The unknown outcome is that of a separate transaction, which reserves sequence values. Do
       // not pass its outcome token on: the caller could query it, and wrongly conclude that this
       // statement has committed.
-      undo(writer, mark, atFirst, defines);
+      undo(undoWrites, atFirst, defines);
       throw SqlErrorTranslator.unanswered("timed out reserving sequence values: try again");
     } catch (MeridianException failed) {
-      undo(writer, mark, atFirst, defines); // the transaction may continue
+      undo(undoWrites, atFirst, defines); // the transaction may continue
       throw failed;
     } catch (H2OutOfMemory full) {
       engine.restart(); // H2 closes a database that has run out of memory
-      undo(writer, mark, atFirst, true);
+      undo(undoWrites, atFirst, true);
       throw SqlErrorTranslator.outOfMemory(full);
     } finally {
       numbers.end();
@@ -319,13 +316,14 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
     return counters;
   }
 
-  private void undo(
-      Optional<Transaction> writer,
-      Optional<Transaction.Mark> mark,
-      Catalog before,
-      boolean hasDefined)
-      throws SQLException {
-    mark.ifPresent(to -> writer.orElseThrow().undoTo(to));
+  /// Returns an action that undoes a transaction's later writes.
+  private static Runnable savepoint(Transaction tx) {
+    Transaction.Mark mark = tx.mark();
+    return () -> tx.undoTo(mark);
+  }
+
+  private void undo(Runnable undoWrites, Catalog before, boolean hasDefined) throws SQLException {
+    undoWrites.run();
     if (hasDefined) {
       engine.install(before);
     }
