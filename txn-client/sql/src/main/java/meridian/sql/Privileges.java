@@ -30,24 +30,18 @@ import meridian.sql.syntax.Token;
 
 /// Maps table privileges to access rights on key prefixes. SQL runs in the client, so only the
 /// servers can enforce privileges.
-final class Privileges {
-
-  private final Database kv;
-  private final Catalog catalog;
-  private final SearchPath path;
-
-  /// @param path has the catalog that maps tables to key prefixes. It must be committed, because a
-  ///   rolled-back table's prefix is reused
-  Privileges(Database kv, SearchPath path) {
-    this.kv = kv;
-    this.catalog = path.catalog();
-    this.path = path;
+///
+/// @param path has the catalog that maps tables to key prefixes. It must be committed, because a
+///   rolled-back table's prefix is reused
+record Privileges(Database kv, SearchPath path) {
+  private Catalog catalog() {
+    return path.catalog();
   }
 
   void change(Grant grant) throws SQLException {
     try {
       GrantTransfers.finish(
-          kv, catalog.database()); // first, so that a pending transfer cannot undo a REVOKE
+          kv, catalog().database()); // first, so that a pending transfer cannot undo a REVOKE
     } catch (MeridianException failed) {
 
       // Continue if the user lacks permission to finish the pending transfers. The servers
@@ -66,13 +60,13 @@ final class Privileges {
     if (!grant.isRevoke()) {
       // The list of databases lets the user connect. A whole database needs nothing else.
       boolean isOfDatabase = grant.target() instanceof Grant.Target.WholeDatabase;
-      if (isOfDatabase || !catalog.database().isDefault()) {
+      if (isOfDatabase || !catalog().database().isDefault()) {
         changes.add(AccessChange.atLeast(SqlKeyLayout.databases(), Access.READ));
       }
       if (!isOfDatabase) {
-        changes.add(AccessChange.atLeast(SqlKeyLayout.catalog(catalog.database()), Access.READ));
+        changes.add(AccessChange.atLeast(SqlKeyLayout.catalog(catalog().database()), Access.READ));
         changes.add(
-            AccessChange.atLeast(SqlKeyLayout.coordination(catalog.database()), grant.access()));
+            AccessChange.atLeast(SqlKeyLayout.coordination(catalog().database()), grant.access()));
       }
     }
     send(grant.grantee(), changes);
@@ -81,8 +75,8 @@ final class Privileges {
   /// Returns an H2 query that lists the effective privileges of a user or role.
   String show(String name) throws SQLException {
     var objects = new LinkedHashMap<Key, String>();
-    objects.put(SqlKeyLayout.root(catalog.database()), "SCHEMA " + Engine.SCHEMA);
-    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+    objects.put(SqlKeyLayout.root(catalog().database()), "SCHEMA " + Engine.SCHEMA);
+    for (Definition.Named one : catalog().all(Definition.Named.class)) {
       if (!(one instanceof Definition.Sequence sequence && sequence.isOfColumn())) {
         prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
       }
@@ -113,7 +107,7 @@ final class Privileges {
 
   private List<Key> prefixes(Grant.Target target) throws SQLException {
     return switch (target) {
-      case Grant.Target.Schema() -> List.of(SqlKeyLayout.root(catalog.database()));
+      case Grant.Target.Schema() -> List.of(SqlKeyLayout.root(catalog().database()));
       case Grant.Target.WholeDatabase(String name) -> {
         Optional<DatabaseId> found = kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name));
         yield List.of(SqlKeyLayout.root(found.orElseThrow(() -> Databases.unknown(name, ""))));
@@ -125,7 +119,7 @@ final class Privileges {
         for (String name : names.stream().map(path::relation).toList()) {
           List<Key> own =
               prefixes(
-                  catalog
+                  catalog()
                       .named(name)
                       .orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
           if (own.isEmpty()) {
@@ -140,12 +134,13 @@ final class Privileges {
   }
 
   private Stream<TableDefinition> tablesIn(Optional<String> written) throws SQLException {
-    Optional<String> schema = written.flatMap(catalog::schema);
+    Optional<String> schema = written.flatMap(catalog()::schema);
     if (written.isPresent() && schema.isEmpty()) {
       throw new SQLException("there is no schema " + written.get(), "90079");
     }
-    return catalog.all(TableDefinition.class).stream()
-        .filter(table -> schema.map(catalog.qualified(table.name()).schema()::equals).orElse(true));
+    return catalog().all(TableDefinition.class).stream()
+        .filter(
+            table -> schema.map(catalog().qualified(table.name()).schema()::equals).orElse(true));
   }
 
   /// Returns the key prefixes that a privilege on an object covers, the object's own prefix first.

@@ -27,15 +27,7 @@ import meridian.sql.syntax.Token;
 
 /// Maintenance operations that run outside user transactions, on tables of any size: CHECK TABLE,
 /// REINDEX, snapshot reads and sequence restarts.
-public final class TableMaintenance {
-  private final Database kv;
-  private final Engine engine;
-
-  TableMaintenance(Database kv, Engine engine) {
-    this.kv = kv;
-    this.engine = engine;
-  }
-
+public record TableMaintenance(Database kv, Engine engine) {
   /// Checks, in one snapshot, that tables are consistent with their indexes and foreign keys.
   ///
   /// @return an H2 query that yields the findings
