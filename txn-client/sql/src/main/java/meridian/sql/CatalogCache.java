@@ -22,7 +22,6 @@ import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.PlacedStamps;
 import meridian.sql.syntax.StatementText;
@@ -320,14 +319,12 @@ final class CatalogCache {
     return error
         .key()
         .flatMap(SqlKeyLayout::tableOf)
-        .map(number -> catalog().definitions().get(number))
-        .filter(one -> error instanceof RetriableException && one instanceof TableDefinition)
+        .flatMap(number -> catalog().table(number))
+        .filter(table -> error instanceof RetriableException)
         .<SQLException>map(
             table ->
                 new SQLTransactionRollbackException(
-                    "another session has changed table "
-                        + ((TableDefinition) table).name()
-                        + " since it was read",
+                    "another session has changed table " + table.name() + " since it was read",
                     plain.getSQLState(),
                     error))
         .orElse(plain);

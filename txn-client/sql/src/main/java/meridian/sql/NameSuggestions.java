@@ -31,9 +31,7 @@ final class NameSuggestions {
       return error;
     }
     String name = missing.group(2).replaceFirst(".*\\.", "");
-    Optional<Definition.Named> unknown =
-        catalog.named(name).filter(Definition.Unknown.class::isInstance);
-    if (unknown.isPresent() && unknown.get() instanceof Definition.Unknown later) {
+    if (catalog.named(name).orElse(null) instanceof Definition.Unknown later) {
       return new SQLException(
           "table %s has format %d, or an SQL dialect, which this release does not support: use a later release"
               .formatted(name, later.format()),

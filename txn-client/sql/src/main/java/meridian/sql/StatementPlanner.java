@@ -104,7 +104,7 @@ final class StatementPlanner {
       return false;
     }
     openQuery.displace();
-    transaction.extendCatalog(needed);
+    transaction.waits().run(() -> known.extend(needed, transaction.open()));
     return true;
   }
 

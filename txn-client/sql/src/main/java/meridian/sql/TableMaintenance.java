@@ -39,20 +39,17 @@ public record TableMaintenance(Database kv, Engine engine) {
             String table = engine.searchPath().in(definitions.catalog()).relation(name);
             var check = new TableCheck(definitions, table, then);
             List<TableCheck.Problem> found = check.problems();
-            for (TableCheck.Problem problem : found) {
-              problems.add(
-                  "(%s, %s)"
-                      .formatted(Token.literal(problem.where()), Token.literal(problem.what())));
-            }
+            found.forEach(problem -> problems.add(row(problem.where(), problem.what())));
             if (found.isEmpty()) {
-              problems.add(
-                  "(%s, %s)"
-                      .formatted(
-                          Token.literal(table), Token.literal(check.rows() + " rows, all well")));
+              problems.add(row(table, check.rows() + " rows, all well"));
             }
           }
         });
     return "SELECT * FROM (VALUES " + String.join(", ", problems) + ") AS checked(place, finding)";
+  }
+
+  private static String row(String place, String finding) {
+    return "(%s, %s)".formatted(Token.literal(place), Token.literal(finding));
   }
 
   /// Collects the statistics of the named tables, or of all. Like PostgreSQL, it skips those that

@@ -21,7 +21,6 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.ClassifiedStatement;
@@ -234,10 +233,6 @@ final class UserTransaction implements AutoCloseable {
   /// Loads the schema changes of other sessions, and returns whether there may have been any.
   boolean refreshCatalog() throws SQLException {
     return held.isEmpty() && waits.during(() -> known.refresh(open));
-  }
-
-  void extendCatalog(Extent more) throws SQLException {
-    waits.run(() -> known.extend(more, open));
   }
 
   Optional<Snapshot> heldSnapshot() {
