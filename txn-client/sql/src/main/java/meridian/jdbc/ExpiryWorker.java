@@ -5,7 +5,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -26,7 +25,6 @@ final class ExpiryWorker implements Runnable {
   private final Database database;
   private final DatabaseId id;
   private final BiConsumer<System.Logger.Level, String> log;
-  private final Map<ExpiryPolicy, ExpiredRowDeleter> tables = new HashMap<>();
 
   ExpiryWorker(Database database, DatabaseId id, BiConsumer<System.Logger.Level, String> log) {
     this.id = id;
@@ -53,7 +51,7 @@ final class ExpiryWorker implements Runnable {
   }
 
   private void poll() throws SQLException, InterruptedException {
-    tables.clear();
+    var tables = new HashMap<ExpiryPolicy, ExpiredRowDeleter>();
     var session = new SqlSession(database, id);
     try (Connection connection = new ConnectionHandler(session, "row expiry", () -> {}).proxy()) {
       while (true) {

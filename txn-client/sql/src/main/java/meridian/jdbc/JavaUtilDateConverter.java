@@ -29,6 +29,13 @@ final class JavaUtilDateConverter {
 
   private JavaUtilDateConverter() {}
 
+  /// Returns the caller's time zone, given the arguments of a getter or setter.
+  static TimeZone zone(Object[] arguments) {
+    return arguments[arguments.length - 1] instanceof Calendar calendar
+        ? calendar.getTimeZone()
+        : TimeZone.getDefault();
+  }
+
   /// Converts a value to its local date, time or timestamp in `zone`.
   @SuppressWarnings("JavaUtilDate") // JDBC's date types extend java.util.Date
   static Value local(JdbcConnection h2, java.util.Date given, TimeZone zone) {
@@ -70,13 +77,8 @@ final class JavaUtilDateConverter {
     if (!(value instanceof java.util.Date) || !(rows instanceof JdbcResultSet result)) {
       return value;
     }
-    int index =
-        arguments[0] instanceof String label ? rows.findColumn(label) : (Integer) arguments[0];
-    TimeZone zone =
-        arguments[arguments.length - 1] instanceof Calendar calendar
-            ? calendar.getTimeZone()
-            : TimeZone.getDefault();
-    Value stored = result.getInternal(index);
+    TimeZone zone = zone(arguments);
+    Value stored = ResultSetHandler.stored(result, arguments[0]);
     if (stored instanceof ValueTime time) {
       stored =
           ValueTimestamp.fromDateValueAndNanos(DateTimeUtils.EPOCH_DATE_VALUE, time.getNanos());

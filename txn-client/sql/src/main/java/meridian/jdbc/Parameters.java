@@ -1,5 +1,7 @@
 package meridian.jdbc;
 
+import static meridian.jdbc.JavaUtilDateConverter.zone;
+
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -12,11 +14,9 @@ import java.sql.SQLException;
 import java.sql.SQLType;
 import java.sql.Types;
 import java.util.Arrays;
-import java.util.Calendar;
 import java.util.Date;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TimeZone;
 import meridian.model.Limits;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Kind;
@@ -196,12 +196,6 @@ final class Parameters {
                   : value.getBigDecimal());
       default -> value.convertTo(DataType.convertSQLTypeToValueType(type), h2);
     };
-  }
-
-  private static TimeZone zone(Object[] given) {
-    return given[given.length - 1] instanceof Calendar calendar
-        ? calendar.getTimeZone()
-        : TimeZone.getDefault();
   }
 
   /// Returns the content of a stream or large object, or any other object unchanged.

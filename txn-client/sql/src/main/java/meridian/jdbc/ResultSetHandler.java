@@ -155,7 +155,7 @@ final class ResultSetHandler implements Proxies.Handler, SqlSession.Cursor {
     };
   }
 
-  private static Value stored(JdbcResultSet rows, Object column) throws SQLException {
+  static Value stored(JdbcResultSet rows, Object column) throws SQLException {
     return rows.getInternal(
         column instanceof String label ? rows.findColumn(label) : (Integer) column);
   }
