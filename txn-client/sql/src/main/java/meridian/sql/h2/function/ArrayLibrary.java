@@ -2,6 +2,7 @@ package meridian.sql.h2.function;
 
 import static meridian.sql.h2.function.Library.acceptingNull;
 import static meridian.sql.h2.function.Library.strict;
+import static meridian.sql.h2.function.Library.strictInFirst;
 
 import java.util.Arrays;
 import java.util.List;
@@ -81,7 +82,7 @@ final class ArrayLibrary {
                 : ValueNull.INSTANCE);
     acceptingNull("array_append", in -> Stream.concat(in.list(0).stream(), Stream.of(in.get(1))));
     acceptingNull("array_prepend", in -> Stream.concat(Stream.of(in.get(0)), in.list(1).stream()));
-    ofArray(
+    strictInFirst(
         "array_to_string",
         in ->
             in.has(1)
@@ -114,21 +115,17 @@ final class ArrayLibrary {
     strict(
         "array_overlap" + suffix,
         in -> keys.apply(in, 0).anyMatch(setOf(in, keys.apply(in, 1))::contains));
-    ofArray("array_position" + suffix, in -> positions(in, isSought).findFirst());
-    ofArray("array_positions" + suffix, in -> positions(in, isSought));
-    ofArray(
+    strictInFirst("array_position" + suffix, in -> positions(in, isSought).findFirst());
+    strictInFirst("array_positions" + suffix, in -> positions(in, isSought));
+    strictInFirst(
         "array_remove" + suffix, in -> in.list(0).stream().filter(one -> !isSought.test(in, one)));
-    ofArray(
+    strictInFirst(
         "array_replace" + suffix,
         in -> in.list(0).stream().map(one -> isSought.test(in, one) ? in.get(2) : one));
   }
 
   private static Stream<Object> mapped(Arguments in, Function<Value, Object> change) {
     return in.list(0).stream().map(one -> Arguments.isNull(one) ? one : change.apply(one));
-  }
-
-  private static void ofArray(String name, Function<Arguments, Object> body) {
-    acceptingNull(name, in -> in.has(0) ? body.apply(in) : ValueNull.INSTANCE);
   }
 
   static Stream<Value> flattened(Value value) {

@@ -1,8 +1,6 @@
 package meridian.sql.h2.function;
 
 import java.math.BigDecimal;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Arrays;
@@ -15,7 +13,6 @@ import meridian.sql.syntax.Literals;
 import meridian.sql.syntax.SqlError;
 import org.h2.api.ErrorCode;
 import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.h2.message.DbException;
 import org.h2.value.DataType;
 import org.h2.value.Value;
@@ -168,7 +165,7 @@ public final class Functions {
   /// Whether `row` is definitely unequal to every row in the array `others`: each pair differs in a
   /// field where both values are non-NULL.
   public static boolean differs(Connection connection, Value row, Value others) {
-    var session = (SessionLocal) ((JdbcConnection) connection).getSession();
+    SessionLocal session = DateFunctions.session(connection);
     return Arrays.stream(((ValueArray) others).getList())
         .mapToInt(other -> session.compareWithNull(row, other, true))
         .allMatch(order -> order != 0 && order != UNDECIDED);
@@ -204,10 +201,10 @@ public final class Functions {
 
   // --- bytes ---
 
-  public static @Nullable String md5(Value value) throws NoSuchAlgorithmException {
+  public static @Nullable String md5(Value value) {
     return isNull(value)
         ? null
-        : HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(value.getBytes()));
+        : HexFormat.of().formatHex(TextLibrary.digest("MD5", value.getBytes()));
   }
 
   public static @Nullable String encode(Value value, @Nullable String format) {

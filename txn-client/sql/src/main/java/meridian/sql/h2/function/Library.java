@@ -36,6 +36,11 @@ public final class Library {
         name, in -> in.values().contains(ValueNull.INSTANCE) ? ValueNull.INSTANCE : body.apply(in));
   }
 
+  /// Adds a function that returns NULL if its first argument is NULL.
+  static void strictInFirst(String name, Function<Arguments, Object> body) {
+    FUNCTIONS.put(name, in -> in.has(0) ? body.apply(in) : ValueNull.INSTANCE);
+  }
+
   static void acceptingNull(String name, Function<Arguments, Object> body) {
     FUNCTIONS.put(name, body);
   }

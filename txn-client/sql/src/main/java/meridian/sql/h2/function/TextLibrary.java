@@ -2,6 +2,7 @@ package meridian.sql.h2.function;
 
 import static meridian.sql.h2.function.Library.acceptingNull;
 import static meridian.sql.h2.function.Library.strict;
+import static meridian.sql.h2.function.Library.strictInFirst;
 
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -68,22 +69,18 @@ final class TextLibrary {
     strict("quote_ident", in -> Identifiers.quotedIfNeeded(in.text(0)));
     strict("quote_literal", in -> literal(in.get(0)));
     acceptingNull("quote_nullable", in -> literal(in.get(0)));
-    acceptingNull("format", in -> in.has(0) ? format(in) : ValueNull.INSTANCE);
-    acceptingNull(
+    strictInFirst("format", TextLibrary::format);
+    strictInFirst(
         "concat_ws",
         in ->
-            in.has(0)
-                ? joined(
-                    in.text(0),
-                    in.values().stream().skip(1).map(Value::getString).filter(Objects::nonNull))
-                : ValueNull.INSTANCE);
-    acceptingNull(
+            joined(
+                in.text(0),
+                in.values().stream().skip(1).map(Value::getString).filter(Objects::nonNull)));
+    strictInFirst(
         "string_to_array",
         in ->
-            in.has(0)
-                ? split(in)
-                    .map(part -> in.has(2) && part.equals(in.text(2)) ? ValueNull.INSTANCE : part)
-                : ValueNull.INSTANCE);
+            split(in)
+                .map(part -> in.has(2) && part.equals(in.text(2)) ? ValueNull.INSTANCE : part));
     strict("string_agg", TextLibrary::aggregated);
     strict("regexp_match", in -> matches(in).findFirst().map(TextLibrary::groups));
     strict("regexp_split_to_array", TextLibrary::splitAtMatches);
@@ -328,7 +325,7 @@ final class TextLibrary {
     return bytes;
   }
 
-  private static byte[] digest(String algorithm, byte[] bytes) {
+  static byte[] digest(String algorithm, byte[] bytes) {
     try {
       return MessageDigest.getInstance(algorithm).digest(bytes);
     } catch (NoSuchAlgorithmException missing) {
