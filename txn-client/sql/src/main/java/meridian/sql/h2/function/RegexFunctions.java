@@ -3,7 +3,6 @@ package meridian.sql.h2.function;
 import static meridian.sql.h2.function.Functions.isNull;
 
 import java.util.Comparator;
-import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,23 +39,6 @@ public final class RegexFunctions {
   private static final Pattern LEADING_BOUND = Pattern.compile("\\{\\d");
 
   private static final Pattern MULTILINE = Pattern.compile("\\(\\?[a-zA-Z]*m");
-
-  private static final Map<String, String> ANCHORS =
-      Map.of(
-          "$",
-          "\\z",
-          "\\y",
-          "\\b",
-          "\\Y",
-          "\\B",
-          "\\m",
-          "\\b(?=\\w)",
-          "\\M",
-          "\\b(?<=\\w)",
-          "[[:<:]]",
-          "\\b(?=\\w)",
-          "[[:>:]]",
-          "\\b(?<=\\w)");
 
   private static final RegexFunctions IN_QUERIES = new RegexFunctions(false);
   private static final RegexFunctions IN_TABLES = new RegexFunctions(true);
@@ -211,7 +193,7 @@ public final class RegexFunctions {
       } else if (found.equals("]")) {
         depth = Math.max(0, depth - 1);
       } else if (depth == 0 && !(keepsEnd && found.equals("$"))) {
-        meant = ANCHORS.getOrDefault(found, found);
+        meant = anchor(found);
       }
       special.appendReplacement(java, Matcher.quoteReplacement(meant));
     }
@@ -221,6 +203,18 @@ public final class RegexFunctions {
   /// Returns the escape for a `]` or `-` directly after `[^`, where either is a literal.
   private static String firstOfSet(String pattern, Matcher start) {
     return start.group().endsWith("]") ? "\\]" : pattern.startsWith("-", start.end()) ? "\\" : "";
+  }
+
+  /// Translates an anchor. Returns other text unchanged.
+  private static String anchor(String found) {
+    return switch (found) {
+      case "$" -> "\\z";
+      case "\\y" -> "\\b";
+      case "\\Y" -> "\\B";
+      case "\\m", "[[:<:]]" -> "\\b(?=\\w)";
+      case "\\M", "[[:>:]]" -> "\\b(?<=\\w)";
+      default -> found;
+    };
   }
 
   private static String characterClass(String name) {
