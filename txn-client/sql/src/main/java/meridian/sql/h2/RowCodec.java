@@ -12,7 +12,6 @@ import org.h2.engine.CastDataProvider;
 import org.h2.engine.SessionLocal;
 import org.h2.message.DbException;
 import org.h2.util.DateTimeUtils;
-import org.h2.util.StringUtils;
 import org.h2.value.DataType;
 import org.h2.value.TypeInfo;
 import org.h2.value.Value;
@@ -135,8 +134,7 @@ public final class RowCodec {
         }
         case Value.DECFLOAT ->
             out.bytes(ordered((ValueDecfloat) value.convertTo(TypeInfo.TYPE_DECFLOAT, session)));
-        // Comparisons of CHAR values ignore trailing spaces.
-        case Value.CHAR -> out.text(StringUtils.trim(value.getString(), false, true, " "));
+        case Value.CHAR -> out.text(withoutSpacesAtEnd(value.getString()));
         case Value.VARCHAR -> out.text(value.getString());
         case Value.TIMESTAMP_TZ ->
             out.integer(instant((ValueTimestampTimeZone) value.convertTo(type, session)));
@@ -316,5 +314,14 @@ public final class RowCodec {
   private static BigInteger[] daysAndNanos(BigInteger nanos) {
     BigInteger ofDay = nanos.mod(NANOS_PER_DAY);
     return new BigInteger[] {nanos.subtract(ofDay).divide(NANOS_PER_DAY), ofDay};
+  }
+
+  /// Strips trailing spaces, which comparisons of CHAR values ignore.
+  private static String withoutSpacesAtEnd(String text) {
+    int end = text.length();
+    while (end > 0 && text.charAt(end - 1) == ' ') {
+      end--;
+    }
+    return text.substring(0, end);
   }
 }
