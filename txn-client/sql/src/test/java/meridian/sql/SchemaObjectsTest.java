@@ -56,6 +56,8 @@ class SchemaObjectsTest extends Cases {
     for (String sql :
         List.of(
             "select * from app.job where lower(name) = 'job7'",
+            "delete from app.job where lower(name) = 'job7'",
+            "update app.job set tags = null where lower(name) = 'job7'",
             "select * from app.job where lower(name) between 'job7' and 'job8'",
             "select * from (values 'job7') v(n), app.job j where lower(j.name) = n")) {
       assertTrue(rows(c, "explain " + sql + " and state < 'done'").contains("one_open"), sql);

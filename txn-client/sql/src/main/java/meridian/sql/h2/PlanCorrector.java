@@ -145,6 +145,7 @@ final class PlanCorrector implements DatabaseEventListener {
           }
           case Call call -> apply(call);
           case Explain explain -> {
+            ComputedIndexSearch.apply(explain.getCommand());
             IndexUnion.apply(explain.getCommand());
             if (explain.getCommand() instanceof Select select && corrected.add(select)) {
               NeedlessReads.ofGroupOrder(select);
