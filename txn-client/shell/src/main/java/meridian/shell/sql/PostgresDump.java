@@ -32,9 +32,16 @@ final class PostgresDump implements DumpDialect {
   private static final Pattern EMPTY_SEARCH_PATH =
       MaskedStatement.pattern("SELECT pg_catalog\\.set_config\\(<string>, <string>, false\\)");
 
+  private static final Pattern DEFAULT_SEARCH_PATH =
+      MaskedStatement.pattern("SET search_path ?= ?public(?:, ?pg_catalog)?");
+
   private static final Pattern OF_DATABASE =
-      MaskedStatement.pattern(
-          "(?:CREATE|ALTER|DROP) DATABASE .*|SET search_path ?= ?public(?:, ?pg_catalog)?");
+      MaskedStatement.pattern("(?:CREATE|ALTER|DROP) DATABASE .*");
+
+  /// `pg_dump` uses the form with `dbname` for a name that needs quotes.
+  private static final Pattern CONNECT =
+      Pattern.compile(
+          "\\\\c(?:onnect)?\\s+(?:.*dbname='([^']*)'.*|\"([^\"]*)\".*|([^\\s;]+).*)");
 
   /// An ALTER TABLE with several actions, which may be skipped only if all of them are irrelevant.
   private static final Pattern SEVERAL_ACTIONS = MaskedStatement.pattern("ALTER TABLE .*,.*");
@@ -107,12 +114,21 @@ final class PostgresDump implements DumpDialect {
 
   /// Whether a masked statement shows that its script is for PostgreSQL.
   static boolean recognizes(String text) {
-    return Stream.of(SETTING, EMPTY_SEARCH_PATH, OF_DATABASE)
+    return Stream.of(SETTING, EMPTY_SEARCH_PATH, DEFAULT_SEARCH_PATH, OF_DATABASE)
         .anyMatch(pattern -> pattern.matcher(text).matches());
   }
 
-  /// Whether a line is one of psql's connection commands, which are skipped because a cluster has
-  /// one database.
+  static boolean managesDatabase(String text) {
+    return OF_DATABASE.matcher(text).matches();
+  }
+
+  /// Returns the database that a connection command selects.
+  static Optional<String> database(String line) {
+    Matcher connect = CONNECT.matcher(line);
+    return connect.matches() ? Optional.of(connect.replaceFirst("$1$2$3")) : Optional.empty();
+  }
+
+  /// Whether a line is one of psql's connection commands.
   static boolean isConnectionCommand(String line) {
     return line.strip().matches("\\\\(restrict|unrestrict|connect|c)\\s.*");
   }
@@ -146,6 +162,9 @@ final class PostgresDump implements DumpDialect {
       if (placesTables) {
         return TranslatedStatement.run(sql);
       }
+    }
+    if (managesDatabase(text)) {
+      return TranslatedStatement.skip(sql, "a script stays in its database; run this with -e");
     }
     if (recognizes(text) || isMeaningless(text)) {
       checkSetting(statement, setting);

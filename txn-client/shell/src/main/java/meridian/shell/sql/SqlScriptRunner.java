@@ -1,5 +1,8 @@
 package meridian.shell.sql;
 
+import meridian.sql.catalog.Databases;
+import meridian.client.ReadOptions;
+import meridian.sql.SqlSession;
 import java.io.IOException;
 import java.io.Reader;
 import java.sql.SQLException;
@@ -19,7 +22,7 @@ final class SqlScriptRunner {
   /// The prefix of line numbers in messages; empty if messages have no line numbers.
   private final Optional<String> name;
 
-  private final boolean keepsGoing;
+  private boolean keepsGoing;
   private final SqlStatementSplitter sql = new SqlStatementSplitter();
 
   /// The dump's dialect, detected from the first statement that is specific to one database.
@@ -120,10 +123,34 @@ final class SqlScriptRunner {
     }
     if (PostgresDump.isConnectionCommand(line)) {
       source = source.or(() -> Optional.of(new PostgresDump(shell.session())));
-      shell.notice(where + "skipped " + line.split("\\s", 2)[0] + ": a cluster has one database");
+      skipConnectionCommand(line, where);
     } else {
       note(shell.command(line, where));
     }
+  }
+
+  /// A session cannot change its database, so a script must not continue in the wrong one.
+  private void skipConnectionCommand(String line, String where) {
+    Optional<String> other = PostgresDump.database(line).filter(one -> !isOpen(one));
+    if (other.isPresent()) {
+      keepsGoing = false;
+      fail(
+          new ShellError(
+              ExitCode.FAILED,
+              "this session cannot connect to the database %s: select it with --database, or remove this line"
+                  .formatted(other.get())),
+          where);
+    } else {
+      shell.notice(where + "skipped " + line.split("\\s", 2)[0] + ": the session stays as it is");
+    }
+  }
+
+  private boolean isOpen(String database) {
+    SqlSession session = shell.session();
+    return session
+        .database()
+        .<Boolean>reading(
+            ReadOptions.STRICT, tx -> Databases.isNamed(tx, session.databaseId(), database));
   }
 
   private void statement(String text, String where) throws IOException {
@@ -166,7 +193,9 @@ final class SqlScriptRunner {
     if (SqliteDump.recognizes(masked)) {
       return Optional.of(new SqliteDump(shell.connection()));
     }
-    return PostgresDump.recognizes(masked)
+    // Only a file is taken for a dump, which loads into the open database.
+    boolean managesDatabase = name.isEmpty() && PostgresDump.managesDatabase(masked);
+    return PostgresDump.recognizes(masked) && !managesDatabase
         ? Optional.of(new PostgresDump(shell.session()))
         : Optional.empty();
   }

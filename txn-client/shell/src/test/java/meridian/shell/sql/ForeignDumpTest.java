@@ -1,5 +1,6 @@
 package meridian.shell.sql;
 
+import meridian.exit.ExitCode;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -161,6 +162,27 @@ class ForeignDumpTest {
         // sorted lines.
         assertEquals(sorted(dump), sorted(other.run(".dump")));
       }
+    }
+  }
+
+  @Test
+  void aDumpWithItsDatabaseLoadsIntoTheOnlyOne() throws IOException {
+    sql.run("CREATE DATABASE chinook;\n\\c chinook;\ncreate table t(n int);");
+    assertTrue(sql.errors().contains("run this with -e"), sql.errors());
+    assertEquals("0\n", rows("select count(*) from t"));
+  }
+
+  @Test
+  void aScriptStopsWhereItSelectsAnotherDatabase() throws Exception {
+    try (var keepsGoing = new TestShell(true)) {
+      keepsGoing.run("create table t(n int);");
+      assertEquals(ExitCode.OK, keepsGoing.shell().run("create database trial"));
+      for (String target :
+          List.of("trial", "trial;", "\"trial\" ada", "-reuse-previous=on \"dbname='trial'\"")) {
+        String error = keepsGoing.failure("\\connect " + target + "\ndrop table t;");
+        assertTrue(error.contains("database trial: select it with --database"), error);
+      }
+      keepsGoing.run("\\connect postgres\ndrop table t;");
     }
   }
 
