@@ -168,11 +168,6 @@ final class AggregateCall {
                 : name.equals("ratio_to_report") ? " OVER ()" : " OVER (ORDER BY RAND())");
     Type type =
         binder.typedByH2(sample, Stream.concat(arguments.stream(), keys.stream()).toList()).type();
-    if (name.matches("lag|lead|(first|last|nth|any)_value")
-        && (Enums.occurIn(arguments.getFirst().type())
-            || Networks.occurIn(arguments.getFirst().type()))) {
-      type = arguments.getFirst().type();
-    }
     boolean isExact = name.matches("stddev.*|var.*") && arguments.getFirst().kind().isExact();
     // These return a sort key.
     boolean returnsKey =
