@@ -231,19 +231,15 @@ final class AggregateCall {
 
   private Typed array(Typed value) {
     // PostgreSQL removes duplicates by sorting, so the elements have the order of ORDER BY.
-    if ((value.kind() == Kind.ENUM
-            || value.kind().isNetwork()
-            || (binder.isGateway() && isSortable(value) && !value.sql().isConstant()))
-        && clauses.isDistinct()
-        && clauses.order().isEmpty()) {
-      return finish(
-          value.type().array(),
-          "ARRAY_AGG(DISTINCT # ORDER BY #)",
-          canonical(value),
-          orderKey(value));
-    }
-    return finish(
-        value.type().array(), "ARRAY_AGG(###)", distinct, canonical(value), order(clauses.order()));
+    boolean isSorted =
+        (value.kind() == Kind.ENUM
+                || value.kind().isNetwork()
+                || (binder.isGateway() && isSortable(value) && !value.sql().isConstant()))
+            && clauses.isDistinct()
+            && clauses.order().isEmpty();
+    Typed element = canonical(value);
+    Sql order = isSorted ? Sql.of(" ORDER BY #", orderKey(value)) : order(clauses.order());
+    return finish(value.type().array(), "ARRAY_AGG(###)", distinct, element, order);
   }
 
   private Typed joined(Typed value, Typed separator) {

@@ -343,11 +343,11 @@ record Casts(Binder binder) {
     if (value.kind() == Kind.VECTOR) {
       return Typed.of(Type.TEXT, "ARRAY_TO_STRING(#, ' ')", value);
     }
+    if (value.kind() == Kind.JSON && binder.isGateway() && !binder.isIn(Place.VIEW)) {
+      return binder.library("json_output", Type.TEXT, value); // the same in every session
+    }
     if (binder.isIn(Place.TABLE)) {
       return textInTable(value);
-    }
-    if (value.kind() == Kind.JSON && binder.isGateway() && binder.isIn(Place.STATEMENT)) {
-      return binder.library("json_output", Type.TEXT, value); // the same in every session
     }
     boolean differs =
         stored == Kind.BOOL
@@ -363,9 +363,6 @@ record Casts(Binder binder) {
   /// MERIDIAN_TEXT depends on the session's profile, and a table must get the same text from every
   /// writer.
   private Typed textInTable(Typed value) {
-    if (value.kind() == Kind.JSON && binder.isGateway()) {
-      return binder.library("json_output", Type.TEXT, value);
-    }
     boolean differs =
         switch (value.stored()) {
           case BOOL, FLOAT4, FLOAT8, DECFLOAT, BYTEA, MONTHS, DAYS, HOURS, ARRAY, ROW -> true;

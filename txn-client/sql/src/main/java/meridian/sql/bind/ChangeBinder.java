@@ -336,10 +336,13 @@ final class ChangeBinder {
         written.target().isPlain()
             ? Optional.empty()
             : Optional.of(new IndexBinder(binder, table).bind(written.target()));
-    if (written.assignments().isEmpty()) {
-      return new Write.OnConflict(
-          name, written.target().names(), expressions, written.constraint(), Optional.empty());
-    }
+    Optional<Function<List<String>, H2Text>> update =
+        written.assignments().isEmpty() ? Optional.empty() : Optional.of(conflictUpdate(written));
+    return new Write.OnConflict(
+        name, written.target().names(), expressions, written.constraint(), update);
+  }
+
+  private Function<List<String>, H2Text> conflictUpdate(Statement.Conflict written) {
     Source excluded = binder.lowering.source("excluded");
     List<Field> proposed =
         table.columns().stream()
@@ -357,12 +360,7 @@ final class ChangeBinder {
     Sql ofRow =
         Lowering.withArguments(
             update, proposed.stream().map(field -> field.value().sql()).toList());
-    return new Write.OnConflict(
-        name,
-        written.target().names(),
-        expressions,
-        written.constraint(),
-        Optional.of(byKey(ofRow, source, Field.names(proposed))));
+    return byKey(ofRow, source, Field.names(proposed));
   }
 
   private static Function<List<String>, H2Text> byKey(

@@ -88,7 +88,7 @@ final class Constants {
       return SqlError.unchecked(() -> timestamp(text.strip(), type));
     }
     return switch (kind) {
-      case TEXT, NAME, CHAR, UNKNOWN -> Typed.string(text);
+      case TEXT, NAME, CHAR, UNKNOWN, OTHER -> Typed.string(text);
       case BPCHAR -> Typed.string(text.replaceFirst("(?<! ) ++\\z", ""));
       case BYTEA ->
           Typed.of(
@@ -106,7 +106,6 @@ final class Constants {
           isNumber(text) ? asNumeric(number(text.strip())) : Typed.string(text).cast(Type.NUMERIC);
       case INTERVAL -> Intervals.constant(IntervalValue.parse(text));
       case TIME -> Typed.string(OFFSET.matcher(text).replaceFirst("")).cast(type.unlimited());
-      case OTHER -> Typed.string(text);
       default -> Typed.string(text).cast(kind.isFloat() ? Type.of(kind) : type.unlimited());
     };
   }

@@ -53,13 +53,12 @@ record QueryBinder(Binder binder) {
   /// sizes.
   BoundQuery result(BoundQuery query) {
     BoundQuery typed = resolved(query);
-    if (typed.fields().stream().anyMatch(field -> field.type().kind().isNamedOid())) {
-      typed =
-          binder.lowering.derive(typed).selectAll(); // sorts by the OIDs, and then shows the names
-    }
-    if (typed instanceof BoundQuery.Combined
-        && typed.fields().stream().anyMatch(field -> !isShownAsItIs(field.value()))) {
-      typed = binder.lowering.derive(typed).selectAll(); // the operands may have other types
+    // An outer query shows the names of OIDs once they are sorted, and converts the columns of a
+    // set operation, whose operands may have other types.
+    if (typed.fields().stream().anyMatch(field -> field.type().kind().isNamedOid())
+        || (typed instanceof BoundQuery.Combined
+            && typed.fields().stream().anyMatch(field -> !isShownAsItIs(field.value())))) {
+      typed = binder.lowering.derive(typed).selectAll();
     }
     List<Field> columns = typed.fields();
     return typed.map(

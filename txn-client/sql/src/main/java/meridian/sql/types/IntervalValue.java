@@ -56,18 +56,13 @@ public record IntervalValue(long months, long days, BigDecimal seconds) {
   }
 
   private static Optional<IntervalValue> size(Matcher part, String words) {
-    if (part.group(2) != null && part.group(3).contains(".")) {
-      return Optional.of(
-          ofSeconds(
-              BigDecimal.valueOf(Long.parseLong(part.group(2)) * 60)
-                  .add(new BigDecimal(part.group(3)))));
-    }
     if (part.group(2) != null) {
-      long minutes = Long.parseLong(part.group(2)) * 60 + Long.parseLong(part.group(3));
+      // The first two fields are hours and minutes or, with a fraction, minutes and seconds.
+      BigDecimal time =
+          BigDecimal.valueOf(Long.parseLong(part.group(2)) * 60).add(new BigDecimal(part.group(3)));
+      var third = new BigDecimal(Objects.requireNonNullElse(part.group(4), "0"));
       return Optional.of(
-          ofSeconds(
-              BigDecimal.valueOf(minutes * 60)
-                  .add(new BigDecimal(Objects.requireNonNullElse(part.group(4), "0")))));
+          ofSeconds(time.scale() > 0 ? time : time.multiply(BigDecimal.valueOf(60)).add(third)));
     }
     if (part.group(5) != null) {
       return Optional.of(
