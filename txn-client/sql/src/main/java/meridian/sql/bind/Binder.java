@@ -133,35 +133,32 @@ public final class Binder {
 
   /// A bound statement. It has no fields if only H2 knows its result.
   record Bound(Sql sql, Optional<List<Field>> fields, Optional<Write> write) {
-    static final Bound NOTHING = new Bound(Sql.empty(), Optional.empty(), Optional.empty());
+    Bound(Sql sql) {
+      this(sql, Optional.empty(), Optional.empty());
+    }
   }
 
   private Translation translation(StatementParser.Parsed parsed) {
     Bound bound = statement(parsed.statement());
     lowering.checkSize(bound.sql.size());
     paddedStrings.checkParameters();
-    var translation =
-        new Translation(
-            H2Text.of(bound.sql),
-            bound.fields.map(
-                fields ->
-                    fields.stream()
-                        .map(field -> new Type.Member(field.name(), field.type()))
-                        .toList()),
-            lowering.operators(),
-            parsed.asOf(),
-            bound.write,
-            changesRows,
-            locksRows,
-            readsAfterWriting,
-            callsVolatileFunction,
-            parameters.assumed(),
-            parameters.expected(),
-            definition);
     if (parsed.asOf().isPresent() && changesRows) {
       throw new SqlError("42601", "AS OF SYSTEM TIME is allowed only in a query");
     }
-    return translation;
+    return new Translation(
+        H2Text.of(bound.sql),
+        bound.fields.map(
+            fields -> fields.stream().map(one -> new Type.Member(one.name(), one.type())).toList()),
+        lowering.operators(),
+        parsed.asOf(),
+        bound.write,
+        changesRows,
+        locksRows,
+        readsAfterWriting,
+        callsVolatileFunction,
+        parameters.assumed(),
+        parameters.expected(),
+        definition);
   }
 
   private Bound statement(Statement statement) {
@@ -171,15 +168,11 @@ public final class Binder {
         yield new Bound(bound.sql(), Optional.of(bound.fields()), Optional.empty());
       }
       case Statement.Explain explain ->
-          new Bound(
-              Sql.of("# #", explain.keywords(), statement(explain.statement()).sql),
-              Optional.empty(),
-              Optional.empty());
+          new Bound(Sql.of("# #", explain.keywords(), statement(explain.statement()).sql));
       case Statement.Change change -> new ChangeBinder(this, change, Scope.outermost()).bind();
-      case Control control -> Bound.NOTHING;
-      case Statement.Expiry expiry -> Bound.NOTHING;
-      case Statement.Utility utility ->
-          new Bound(new UtilityBinder(this, utility).bind(), Optional.empty(), Optional.empty());
+      case Control control -> new Bound(Sql.empty());
+      case Statement.Expiry expiry -> new Bound(Sql.empty());
+      case Statement.Utility utility -> new Bound(new UtilityBinder(this, utility).bind());
     };
   }
 
