@@ -3,10 +3,12 @@ package meridian.sql.bind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import meridian.sql.lower.H2Text;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
+import meridian.sql.syntax.Token;
 import meridian.sql.types.CommonType;
 import meridian.sql.types.Kind;
 import meridian.sql.types.NumberRange;
@@ -14,6 +16,10 @@ import meridian.sql.types.Type;
 
 /// Arithmetic and functions on numbers.
 record Arithmetic(Binder binder) {
+  static final Set<String> FUNCTIONS =
+      Token.words(
+          "abs mod round trunc truncate ceil ceiling floor sign power pow sqrt exp ln log log10");
+
   /// The least number of decimal places in a quotient.
   private static final int QUOTIENT_SCALE = 20;
 
@@ -180,11 +186,10 @@ record Arithmetic(Binder binder) {
     return Optional.of(
         switch (name) {
           case "abs" -> plain.as(value.type());
-          case "round", "trunc", "truncate", "ceil", "ceiling", "floor", "sign" ->
-              Optional.of(value)
-                  .filter(any -> name.equals("round"))
-                  .flatMap(binder.casts::roundedToEven)
-                  .orElse(plain.as(plain.type().as(kind.isFloat() ? Kind.FLOAT8 : Kind.NUMERIC)));
+          case "round", "trunc", "truncate", "ceil", "ceiling", "floor", "sign" -> {
+            Typed whole = plain.as(plain.type().as(kind.isFloat() ? Kind.FLOAT8 : Kind.NUMERIC));
+            yield name.equals("round") ? binder.casts.roundedToEven(value).orElse(whole) : whole;
+          }
           default -> {
             if (isExact && kind == Kind.NUMERIC) {
               yield binder.library(

@@ -56,14 +56,12 @@ record Calls(Binder binder) {
       return Typed.of(Type.JSON, name + "(" + call.layout().get() + ")", arguments.toArray());
     }
     if (SetCalls.NAMES.contains(name)) {
-      return scope
-          .sets
-          .orElseThrow(
-              () ->
-                  SqlError.unsupported(
-                      "the set-returning function " + call.name() + " in this place",
-                      "call it in FROM or in the select list"))
-          .add(name, arguments);
+      if (scope.sets.isEmpty()) {
+        throw SqlError.unsupported(
+            "the set-returning function " + call.name() + " in this place",
+            "call it in FROM or in the select list");
+      }
+      return scope.sets.get().add(name, arguments);
     }
     Typed result = new RoutineCalls(binder).call(call, arguments, () -> scalar(name, arguments));
     return binder.hasGuards && GUARDED.contains(name)
@@ -93,6 +91,9 @@ record Calls(Binder binder) {
   }
 
   private Optional<Typed> special(String name, List<Typed> arguments) {
+    if (Arithmetic.FUNCTIONS.contains(name)) {
+      return binder.arithmetic.call(name, arguments);
+    }
     Typed first = arguments.getFirst();
     return switch (name) {
       case "coalesce", "ifnull", "nvl", "greatest", "least" -> Optional.of(choice(name, arguments));
@@ -117,12 +118,8 @@ record Calls(Binder binder) {
               .literal()
               .filter(any -> arguments.size() == 2)
               .map(Type::ofEnum)
-              .map(
-                  type ->
-                      Typed.of(
-                          arguments.getLast().type().isArray() ? type.array() : type,
-                          checked(name) + "(#)",
-                          arguments));
+              .map(type -> arguments.getLast().type().isArray() ? type.array() : type)
+              .map(type -> Typed.of(type, checked(name) + "(#)", arguments));
       // The operand stays, because it may be an aggregate.
       case "pg_typeof" ->
           Optional.of(
@@ -152,40 +149,18 @@ record Calls(Binder binder) {
               .map(bound -> bound.wrapped(first.kind() == Kind.VECTOR ? "(# - 1)" : "#"));
       case "array_cat", "array_append" ->
           binder.prefersLibrary() ? Optional.empty() : Optional.of(ofH2(name, arguments));
-      case "abs",
-          "mod",
-          "round",
-          "trunc",
-          "truncate",
-          "ceil",
-          "ceiling",
-          "floor",
-          "sign",
-          "power",
-          "pow",
-          "sqrt",
-          "exp",
-          "ln",
-          "log",
-          "log10" ->
-          binder.arithmetic.call(name, arguments);
       case "substr" ->
           first.kind() == Kind.BYTEA && binder.prefersLibrary()
               ? listed("bytea_substr", arguments)
               : Optional.empty();
-      default ->
-          new DateCalls(binder, name, arguments)
-              .bind()
-              .or(
-                  () ->
-                      new TextCalls(
-                              binder,
-                              name,
-                              SEE_BLANKS.contains(name)
-                                  ? arguments
-                                  : arguments.stream().map(binder.casts::unpadded).toList())
-                          .bind());
+      default -> new DateCalls(binder, name, arguments).bind().or(() -> ofText(name, arguments));
     };
+  }
+
+  private Optional<Typed> ofText(String name, List<Typed> given) {
+    List<Typed> arguments =
+        SEE_BLANKS.contains(name) ? given : given.stream().map(binder.casts::unpadded).toList();
+    return new TextCalls(binder, name, arguments).bind();
   }
 
   /// Concatenation takes an array with one dimension less for a single element.
@@ -206,33 +181,28 @@ record Calls(Binder binder) {
     List<Typed> arguments =
         name.equals("||") || name.equals("array_cat") ? withEqualDimensions(given) : given;
     return Signatures.resolve(name, arguments.stream().map(Typed::type).toList())
-        .map(
-            match -> {
-              var converted = new ArrayList<Typed>();
-              for (Type parameter : match.parameters()) {
-                Typed value = binder.coercion.implicit(arguments.get(converted.size()), parameter);
-                boolean isExact =
-                    parameter.kind().hasDate()
-                        || (parameter.kind().isInteger() && !match.lowering().isEmpty());
-                converted.add(
-                    isExact && value.stored() != parameter.stored()
-                        ? value.cast(parameter)
-                        : value);
-              }
-              String lowering = match.lowering();
-              if (lowering.equals("!")) {
-                return new SessionCalls(binder).effect(name, match.result(), converted);
-              }
-              return lowering.startsWith("@")
-                  ? binder.library(
-                      binder.arrayKeys.variant(lowering.substring(1), match.parameters()),
-                      match.result(),
-                      converted)
-                  : Typed.of(
-                      match.result(),
-                      lowering.isEmpty() ? template(name, converted.size()) : lowering,
-                      converted.toArray());
-            });
+        .map(match -> lowered(name, match, arguments));
+  }
+
+  private Typed lowered(String name, Signatures.Match match, List<Typed> arguments) {
+    String lowering = match.lowering();
+    var converted = new ArrayList<Typed>();
+    for (Type parameter : match.parameters()) {
+      Typed value = binder.coercion.implicit(arguments.get(converted.size()), parameter);
+      boolean isExact =
+          parameter.kind().hasDate() || (parameter.kind().isInteger() && !lowering.isEmpty());
+      boolean needsCast = isExact && value.stored() != parameter.stored();
+      converted.add(needsCast ? value.cast(parameter) : value);
+    }
+    if (lowering.equals("!")) {
+      return new SessionCalls(binder).effect(name, match.result(), converted);
+    }
+    if (lowering.startsWith("@")) {
+      String function = binder.arrayKeys.variant(lowering.substring(1), match.parameters());
+      return binder.library(function, match.result(), converted);
+    }
+    String template = lowering.isEmpty() ? template(name, converted.size()) : lowering;
+    return Typed.of(match.result(), template, converted.toArray());
   }
 
   private Typed unlisted(String name, List<Typed> arguments) {

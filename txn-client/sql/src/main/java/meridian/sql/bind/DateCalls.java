@@ -177,6 +177,10 @@ record DateCalls(Binder binder, String name, List<Typed> arguments) {
             value.cast(Type.TIMESTAMP));
   }
 
+  private static String quotedDigits(String format) {
+    return DIGITS.matcher(format).replaceAll(found -> found.group(1) == null ? "$0" : "\"$0\"");
+  }
+
   private Typed formatted() {
     Typed value = arguments.getFirst();
     var given = new ArrayList<>(arguments);
@@ -194,16 +198,7 @@ record DateCalls(Binder binder, String name, List<Typed> arguments) {
         return binder.library("interval_to_char", Type.TEXT, value, given.get(1));
       }
       Optional<String> format =
-          given
-              .get(1)
-              .literal()
-              .map(
-                  text ->
-                      value.kind().hasDate()
-                          ? DIGITS
-                              .matcher(text)
-                              .replaceAll(found -> found.group(1) == null ? "$0" : "\"$0\"")
-                          : text);
+          given.get(1).literal().map(text -> value.kind().hasDate() ? quotedDigits(text) : text);
       format.ifPresent(text -> given.set(1, Typed.string(text)));
       if (isExact && name.equals("to_char")) {
         if (value.kind().isNumber()

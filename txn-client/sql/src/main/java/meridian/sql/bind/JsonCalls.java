@@ -20,19 +20,11 @@ record JsonCalls(Binder binder) {
         switch (name) {
           case "json_build_object" ->
               Typed.of(Type.JSON, "JSON_OBJECT(#)", members(name, arguments));
-          // H2 would read a single subquery as the list of elements.
           case "json_build_array" ->
               Typed.of(
                   Type.JSON,
                   arguments.isEmpty() ? "JSON_ARRAY()" : "JSON_ARRAY(# NULL ON NULL)",
-                  arguments.stream()
-                      .map(
-                          one ->
-                              element(
-                                  one.sql().trait() == Sql.Trait.SUBQUERY
-                                      ? one.wrapped("NULLIF(#, NULL)")
-                                      : one))
-                      .toList());
+                  arguments.stream().map(this::arrayElement).toList());
           case "to_json", "row_to_json", "array_to_json" ->
               arguments.size() == 1 ? converted(arguments.getFirst()) : null;
           case "json_extract_path", "json_extract_path_text" ->
@@ -44,6 +36,12 @@ record JsonCalls(Binder binder) {
                       binder.expressions.array(arguments.subList(1, arguments.size())));
           default -> null;
         });
+  }
+
+  /// H2 would read a single subquery as the list of elements.
+  private Typed arrayElement(Typed value) {
+    boolean isQuery = value.sql().trait() == Sql.Trait.SUBQUERY;
+    return element(isQuery ? value.wrapped("NULLIF(#, NULL)") : value);
   }
 
   List<Sql> members(String function, List<Typed> arguments) {
@@ -96,8 +94,7 @@ record JsonCalls(Binder binder) {
   }
 
   Typed converted(Typed value) {
-    var names = new ArrayList<Typed>();
-    addFieldNames(value.type(), names);
+    List<Typed> names = fieldNames(value.type());
     return value.kind() == Kind.JSON
         ? value
         : binder.library("to_json", Type.JSON, shown(value), Sql.of("ROW(#)", names));
@@ -119,16 +116,16 @@ record JsonCalls(Binder binder) {
   }
 
   /// Lists the name of each field of a row, followed by a row with the same list for that field.
-  private static void addFieldNames(Type type, List<Typed> names) {
+  private static List<Typed> fieldNames(Type type) {
     if (type.isArray()) {
-      addFieldNames(type.element(), names);
-      return;
+      return fieldNames(type.element());
     }
+    var names = new ArrayList<Typed>();
     for (Type.Member field : type.members()) {
-      var inner = new ArrayList<Typed>();
-      addFieldNames(field.type(), inner);
-      names.addAll(List.of(Typed.string(field.name()), Typed.row(List.of(), inner)));
+      names.add(Typed.string(field.name()));
+      names.add(Typed.row(List.of(), fieldNames(field.type())));
     }
+    return names;
   }
 
   /// Binds a subscript, which is a name, or a position from 0.

@@ -91,13 +91,9 @@ record SessionCalls(Binder binder) {
     }
     binder.locksRows = true;
     binder.changesRows |= name.equals("pg_notify");
-    return Typed.of(
-            result,
-            "MERIDIAN_EFFECT(#)",
-            Stream.concat(Stream.of(Typed.string(name)), arguments.stream()).toList())
-        .cast(result)
-        .marked(Sql.Trait.SEQUENCE) // like nextval, it runs after ORDER BY and LIMIT
-        .marked(Sql.Trait.VOLATILE);
+    List<Typed> all = Stream.concat(Stream.of(Typed.string(name)), arguments.stream()).toList();
+    // Like nextval, it runs after ORDER BY and LIMIT.
+    return sequenceValue(Typed.of(result, "MERIDIAN_EFFECT(#)", all).cast(result));
   }
 
   /// Leaves a function to the gateway's system catalogs, which replace H2's.
@@ -112,24 +108,18 @@ record SessionCalls(Binder binder) {
   ///
   /// @param isWhole false for H2's form, which has the schema in an argument of its own
   private Typed sequenceName(Typed name, boolean isWhole) {
-    StoredNames names = binder.environment.names();
-    if (name.literal().isEmpty() && !names.schemas().equals(List.of("public"))) {
+    if (name.literal().isPresent()) {
+      String stored = binder.relationIn(name.literal().get());
+      boolean isPlain = stored.matches("[A-Za-z_]\\w*") && !name.literal().get().contains("\"");
+      return Typed.string(isPlain ? stored : "main." + Token.quoted(stored));
+    }
+    if (!binder.environment.names().schemas().equals(List.of("public"))) {
       throw SqlError.unsupported(
           "a computed name of a sequence under this search_path", "write the name as a literal");
     }
-    return name.literal()
-        .map(binder::relationIn)
-        .map(
-            stored ->
-                Typed.string(
-                    stored.matches("[A-Za-z_]\\w*") && !name.literal().get().contains("\"")
-                        ? stored
-                        : "main." + Token.quoted(stored)))
-        .orElseGet(
-            () ->
-                binder.isGatewayStatement() && isWhole
-                    ? binder.library("sequence_name", Type.TEXT, binder.casts.text(name))
-                    : name);
+    return binder.isGatewayStatement() && isWhole
+        ? binder.library("sequence_name", Type.TEXT, binder.casts.text(name))
+        : name;
   }
 
   private List<Typed> schemas() {
@@ -138,39 +128,33 @@ record SessionCalls(Binder binder) {
 
   private Optional<Typed> ofSession(String name, List<Typed> arguments) {
     Optional<Typed> value =
-        binder
-            .environment
-            .session()
-            .map(
-                session ->
-                    switch (name) {
-                      case "user", "current_user", "session_user", "current_role" ->
-                          Typed.string(session.user()).as(NAME);
-                      case "current_database", "current_catalog" ->
-                          Typed.string(session.database()).as(NAME);
-                      case "current_schema" ->
-                          schemas().stream().findFirst().orElse(Typed.NULL.cast(NAME)).as(NAME);
-                      case "current_schemas" ->
-                          Typed.of(
-                              NAME.array(),
-                              "CASE # WHEN TRUE THEN ARRAY[#] WHEN FALSE THEN ARRAY[#] END",
-                              arguments,
-                              Stream.concat(
-                                      Stream.of(Typed.string("pg_catalog")), schemas().stream())
-                                  .toList(),
-                              schemas());
-                      case "version" -> Typed.string("PostgreSQL 15.0 (Meridian)");
-                      case "pg_backend_pid" ->
-                          Constants.number(Integer.toString(session.processId()));
-
-                      case "current_setting" ->
-                          arguments.isEmpty() ? null : setting(session, arguments);
-                      default -> null;
-                    });
+        binder.environment.session().flatMap(session -> fact(session, name, arguments));
     if (value.isPresent() && !binder.isIn(Place.STATEMENT)) {
       throw SqlError.unsupported(name + " in a definition", "use a literal, or quote the name");
     }
     return value;
+  }
+
+  private Optional<Typed> fact(SessionFacts session, String name, List<Typed> arguments) {
+    return Optional.ofNullable(
+        switch (name) {
+          case "user", "current_user", "session_user", "current_role" ->
+              Typed.string(session.user()).as(NAME);
+          case "current_database", "current_catalog" -> Typed.string(session.database()).as(NAME);
+          case "current_schema" ->
+              schemas().stream().findFirst().orElse(Typed.NULL.cast(NAME)).as(NAME);
+          case "current_schemas" ->
+              Typed.of(
+                  NAME.array(),
+                  "CASE # WHEN TRUE THEN ARRAY[#] WHEN FALSE THEN ARRAY[#] END",
+                  arguments,
+                  Stream.concat(Stream.of(Typed.string("pg_catalog")), schemas().stream()).toList(),
+                  schemas());
+          case "version" -> Typed.string("PostgreSQL 15.0 (Meridian)");
+          case "pg_backend_pid" -> Constants.number(Integer.toString(session.processId()));
+          case "current_setting" -> arguments.isEmpty() ? null : setting(session, arguments);
+          default -> null;
+        });
   }
 
   private Typed setting(SessionFacts session, List<Typed> arguments) {
