@@ -78,11 +78,7 @@ final class SelectBinder {
     // The clauses are bound in PostgreSQL's order, because a parameter's first use decides its
     // type.
     scope.sets = Optional.empty();
-    select
-        .where()
-        .map(this::withImplied)
-        .orElse(List.of())
-        .forEach(condition -> block.where.add(binder.expressions.filter(condition, scope)));
+    select.where().ifPresent(this::addWhere);
     scope.sets = Optional.of(sets);
     List<List<Typed>> groups =
         select.groupingSets().stream()
@@ -96,21 +92,12 @@ final class SelectBinder {
                 : (groups.isEmpty() && !block.isGrouped())
                     || !ungrouped(groups.stream().flatMap(List::stream).toList())
                         .containsKey(column.sql());
-    select
-        .distinctOn()
-        .forEach(
-            key ->
-                block.distinctOn.add(
-                    output(key).orElseGet(() -> binder.expressions.bind(key, scope))));
+    select.distinctOn().forEach(key -> block.distinctOn.add(sortKey(key)));
     scope.aliases.addAll(block.fields);
     addOrder();
     scope.sets = Optional.empty();
-    select
-        .having()
-        .ifPresent(condition -> block.having.add(binder.expressions.filter(condition, scope)));
-    select
-        .qualify()
-        .ifPresent(condition -> block.qualify.add(binder.expressions.filter(condition, scope)));
+    select.having().map(this::filter).ifPresent(block.having::add);
+    select.qualify().map(this::filter).ifPresent(block.qualify::add);
     bindLimit();
     return withOuterLimit(
         tail.offset().isPresent() && block.outputs().has(Sql.Trait.SEQUENCE) && binder.isGateway()
@@ -168,9 +155,12 @@ final class SelectBinder {
                 Field.names(from.relation().fields()).stream().anyMatch(name::equalsIgnoreCase));
   }
 
-  /// Lowerings take equal trees for one value, so a repeated volatile call gets a tree of its own.
-  /// Returns a WHERE clause, followed by the conditions that it implies and that help a join.
-  private List<Expr> withImplied(Expr where) {
+  private Sql filter(Expr condition) {
+    return binder.expressions.filter(condition, scope);
+  }
+
+  /// Adds a WHERE clause, followed by the conditions that it implies and that help a join.
+  private void addWhere(Expr where) {
     var all = new ArrayList<>(ImpliedConditions.with(where));
     if (binder.isIn(Place.STATEMENT)) {
       // Through JDBC, a text compared with a number fails on rows that other terms may exclude.
@@ -183,9 +173,10 @@ final class SelectBinder {
                       ? Optional.of(column.source())
                       : Optional.empty()));
     }
-    return all;
+    all.forEach(condition -> block.where.add(filter(condition)));
   }
 
+  /// Lowerings take equal trees for one value, so a repeated volatile call gets a tree of its own.
   private void addOutput(Field field) {
     Typed value = field.value();
     while (value.has(Sql.Trait.VOLATILE) && Field.values(block.fields).contains(value)) {
@@ -295,7 +286,7 @@ final class SelectBinder {
 
   private void addOrder() {
     for (Query.Order order : tail.order()) {
-      Typed key = output(order.key()).orElseGet(() -> binder.expressions.bind(order.key(), scope));
+      Typed key = sortKey(order.key());
       // Through JDBC a parameter is a position, as in H2.
       block.order.add(
           new SelectBlock.SortKey(
@@ -304,22 +295,24 @@ final class SelectBinder {
     }
   }
 
+  private Typed sortKey(Expr key) {
+    return output(key).orElseGet(() -> binder.expressions.bind(key, scope));
+  }
+
   /// Resolves a key that is the position or the name of an output column.
   private Optional<Typed> output(Expr key) {
     if (key instanceof Expr.Name name && name.parts().size() == 1) {
       return named(name.parts().getFirst());
     }
-    return (key instanceof Expr.Literal literal
+    Optional<Integer> position =
+        key instanceof Expr.Literal literal
             ? Constants.integer(Constants.of(literal.token()))
-            : Optional.<Integer>empty())
-        .map(
-            position -> {
-              if (position < 1 || position > block.fields.size()) {
-                throw new SqlError("90068", "position " + position + " is not in the select list")
-                    .at(key.at());
-              }
-              return block.fields.get(position - 1).value();
-            });
+            : Optional.empty();
+    if (position.isPresent() && (position.get() < 1 || position.get() > block.fields.size())) {
+      throw new SqlError("90068", "position " + position.get() + " is not in the select list")
+          .at(key.at());
+    }
+    return position.map(number -> block.fields.get(number - 1).value());
   }
 
   /// Finds an output column. Through a gateway the exact spelling wins, even that of an input
@@ -357,10 +350,9 @@ final class SelectBinder {
     for (Range range : scope.ranges) {
       if (range.key().isEmpty()
           || !range.key().stream().allMatch(field -> grouped.contains(field.value().sql()))) {
-        range
-            .fields()
-            .forEach(
-                field -> ungrouped.put(field.value().sql(), range.name() + "." + field.name()));
+        for (Field field : range.fields()) {
+          ungrouped.put(field.value().sql(), range.name() + "." + field.name());
+        }
       }
     }
     grouped.forEach(ungrouped::remove);
@@ -405,13 +397,9 @@ final class SelectBinder {
       } else {
         Typed value = binder.expressions.bind(item.value(), scope);
         fields.add(
-            item.alias()
-                .map(alias -> new Field(alias, value))
-                .orElseGet(
-                    () ->
-                        binder.isGateway()
-                            ? new Field(ColumnNames.of(item.value()), value)
-                            : withLabelOfH2(item.value(), value, scope)));
+            item.alias().isPresent() || binder.isGateway()
+                ? new Field(item.alias().orElseGet(() -> ColumnNames.of(item.value())), value)
+                : withLabelOfH2(item.value(), value, scope));
       }
     }
     return fields;
