@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.lower.BoundKeys;
@@ -99,21 +100,16 @@ final class ChangeBinder {
     List<Field> fields = SelectBinder.items(binder, change.returning(), scope);
     binder.readsAfterWriting |=
         fields.stream().anyMatch(field -> field.value().has(Sql.Trait.SUBQUERY));
-    BoundQuery rows =
-        binder.queries.result(
-            new BoundQuery.Select(
-                fields,
-                Sql.of(
-                    " FROM # TABLE (#)##",
-                    change.action() instanceof Statement.Delete ? "OLD" : "FINAL",
-                    bare,
-                    source.declaration(),
-                    returned
-                        .map(
-                            joined ->
-                                Sql.of(
-                                    " LEFT JOIN # ON #", joined.tables.operand(), joined.condition))
-                        .orElse(Sql.empty()))));
+    Sql from =
+        Sql.of(
+            " FROM # TABLE (#)##",
+            change.action() instanceof Statement.Delete ? "OLD" : "FINAL",
+            bare,
+            source.declaration(),
+            returned
+                .map(one -> Sql.of(" LEFT JOIN # ON #", one.tables.operand(), one.condition))
+                .orElse(Sql.empty()));
+    BoundQuery rows = binder.queries.result(new BoundQuery.Select(fields, from));
     return new Binder.Bound(rows.sql(), Optional.of(rows.fields()), write);
   }
 
@@ -240,23 +236,17 @@ final class ChangeBinder {
             key().stream()
                 .map(field -> Sql.of("# = #", field.value(), inner.select(field.value())))
                 .toList());
+    Sql body =
+        Sql.of(
+            " FROM #, # WHERE #",
+            target.operand(),
+            rows.sql(),
+            Sql.join(" AND ", rows.conditions()));
+    Sql distinct = Sql.of("DISTINCT ON (#) ", Field.values(key()));
+    Supplier<BoundQuery> query =
+        () -> new BoundQuery.Select(distinct, inner.fields(), body, Sql.empty(), "");
     var joined =
-        new Joined(
-            tables.map(
-                inner::select,
-                () ->
-                    inner.materialized(
-                        new BoundQuery.Select(
-                            Sql.of("DISTINCT ON (#) ", Field.values(key())),
-                            inner.fields(),
-                            Sql.of(
-                                " FROM #, # WHERE #",
-                                target.operand(),
-                                rows.sql(),
-                                Sql.join(" AND ", rows.conditions())),
-                            Sql.empty(),
-                            ""))),
-            sameKey);
+        new Joined(tables.map(inner::select, () -> inner.materialized(query.get())), sameKey);
     returned = Optional.of(joined).filter(any -> isReturned);
     return joined;
   }

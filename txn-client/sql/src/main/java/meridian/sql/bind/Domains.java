@@ -70,11 +70,8 @@ record Domains(Binder binder) {
     Optional<String> initial =
         create
             .initial()
-            .map(
-                term ->
-                    standalone(
-                        binder.coercion.stored(
-                            binder.expressions.bind(term.value(), scope), type)));
+            .map(term -> binder.expressions.bind(term.value(), scope))
+            .map(given -> standalone(binder.coercion.stored(given, type)));
     scope.columns.add(new Field("value", value));
     return new BoundDefinition.Domain(
         simplified(value).replaceFirst("CAST\\(\\?1 AS (.*)\\)", "$1"),

@@ -151,10 +151,9 @@ final class FunctionTable {
   private Optional<Relation> builtIn(List<Lowering.SetCall> calls) {
     List<Typed> arguments = calls.stream().flatMap(call -> call.arguments().stream()).toList();
     var fields = new ArrayList<Field>();
-    calls.forEach(
-        call ->
-            fields.add(
-                new Field("c" + fields.size(), Typed.NULL.as(call.columns().getFirst().type()))));
+    for (Lowering.SetCall call : calls) {
+      fields.add(new Field("c" + fields.size(), Typed.NULL.as(call.columns().getFirst().type())));
+    }
     boolean isSeries =
         calls.size() == 1
             && calls.getFirst().function().equals("generate_series")

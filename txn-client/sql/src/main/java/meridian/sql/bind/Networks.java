@@ -21,14 +21,12 @@ record Networks(Binder binder) {
     if (!value.isUnknown() && !value.stored().isText()) {
       throw new SqlError("42846", "cannot cast type " + value.type() + " to " + type);
     }
-    return value
-        .literal()
-        .map(
-            text -> Typed.of(type, "#", Token.literal(NetworkAddress.canonical(text, type.kind()))))
-        .orElseGet(
-            () ->
-                binder.library(
-                    value.kind() == Kind.INET ? "network" : type.kind().lowerName(), type, value));
+    if (value.literal().isPresent()) {
+      String text = NetworkAddress.canonical(value.literal().get(), type.kind());
+      return Typed.of(type, "#", Token.literal(text));
+    }
+    String function = value.kind() == Kind.INET ? "network" : type.kind().lowerName();
+    return binder.library(function, type, value);
   }
 
   Typed compare(String operator, Typed left, Typed right) {

@@ -1,6 +1,7 @@
 package meridian.sql.bind;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.sql.lower.Typed;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.types.Kind;
@@ -43,16 +44,13 @@ final class PaddedStrings {
 
   /// Makes literals CHARs if they are as long as the CHARs beside them. H2 would choose VARCHAR.
   List<Typed> ofOneLength(List<Typed> values) {
+    Optional<Typed> chars = values.stream().filter(one -> one.stored() == Kind.BPCHAR).findFirst();
+    if (chars.isEmpty() || !binder.isGateway() || differInLength(values)) {
+      return values;
+    }
     return values.stream()
-        .filter(one -> one.stored() == Kind.BPCHAR)
-        .findFirst()
-        .filter(any -> binder.isGateway() && !differInLength(values))
-        .map(
-            chars ->
-                values.stream()
-                    .map(one -> one.isUnknown() && !one.isNull() ? one.cast(chars.type()) : one)
-                    .toList())
-        .orElse(values);
+        .map(one -> one.isUnknown() && !one.isNull() ? one.cast(chars.get().type()) : one)
+        .toList();
   }
 
   /// Returns the type of an array's elements or of a set operation's column. H2 compares these

@@ -145,16 +145,12 @@ final class UtilityBinder {
       return Sql.empty();
     }
     if (!column.isNew()) {
-      return Scope.find(scope.columns, column.column())
-          .map(Field::value)
-          .flatMap(
-              old ->
-                  declaration(name)
-                      .filter(one -> one.type().enumName().isEmpty())
-                      .map(any -> converted(old, name))
-                      .filter(next -> !next.equals(old)))
-          .map(next -> Sql.of(" USING #", next))
-          .orElse(Sql.empty());
+      Optional<Typed> old = Scope.find(scope.columns, column.column()).map(Field::value);
+      if (old.isEmpty() || declaration(name).flatMap(one -> one.type().enumName()).isPresent()) {
+        return Sql.empty();
+      }
+      Typed next = converted(old.get(), name);
+      return next.equals(old.get()) ? Sql.empty() : Sql.of(" USING #", next);
     }
     Optional<StoredNames.Domain> domain = binder.domains.find(column.type());
     Optional<String> initial = domain.flatMap(StoredNames.Domain::initial);
@@ -188,16 +184,12 @@ final class UtilityBinder {
 
   /// Converts a value to a column's new type, where H2 does not know the old or the new one.
   private Typed converted(Typed value, Optional<String> column) {
-    return forExistingRows(
-        declaration(column)
-            .map(BoundDefinition.Declared::type)
-            .map(
-                type ->
-                    type.isCheckedText()
-                        ? binder.casts.convert(value, type)
-                        : value.kind() == Kind.INET ? binder.casts.text(value) : value)
-            .orElse(value),
-        column);
+    Optional<Type> type = declaration(column).map(BoundDefinition.Declared::type);
+    if (type.isPresent() && type.get().isCheckedText()) {
+      return forExistingRows(binder.casts.convert(value, type.get()), column);
+    }
+    boolean becomesText = type.isPresent() && value.kind() == Kind.INET;
+    return forExistingRows(becomesText ? binder.casts.text(value) : value, column);
   }
 
   /// Checks the value that ALTER TABLE gives to a column of a domain. The table checks only those

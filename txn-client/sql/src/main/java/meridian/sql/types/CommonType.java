@@ -1,8 +1,8 @@
 package meridian.sql.types;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /// Resolves the type of values that form one result, as in CASE, UNION or an array.
 public final class CommonType {
@@ -70,17 +70,13 @@ public final class CommonType {
   }
 
   private static Optional<Type> ofRows(List<Type.Member> a, List<Type.Member> b) {
-    List<Type.Member> fields =
-        IntStream.range(0, Math.min(a.size(), b.size()))
-            .boxed()
-            .flatMap(
-                i ->
-                    of(a.get(i).type(), b.get(i).type())
-                        .map(type -> new Type.Member(a.get(i).name(), type))
-                        .stream())
-            .toList();
+    var fields = new ArrayList<Type.Member>();
+    for (int i = 0; i < Math.min(a.size(), b.size()); i++) {
+      String name = a.get(i).name();
+      of(a.get(i).type(), b.get(i).type()).ifPresent(one -> fields.add(new Type.Member(name, one)));
+    }
     return fields.size() == Math.max(a.size(), b.size())
-        ? Optional.of(Type.row(fields))
+        ? Optional.of(Type.row(List.copyOf(fields)))
         : Optional.empty();
   }
 }

@@ -68,23 +68,17 @@ public final class Signatures {
                 known -> CommonType.of(known, given.isArray() ? given.element() : given));
       }
     }
-    boolean hasUnknown = arguments.contains(Type.UNKNOWN);
-    return common
-        .map(
-            found ->
-                found.kind() == Kind.UNKNOWN ? Type.TEXT : hasUnknown ? found.unlimited() : found)
-        .map(
-            element ->
-                new Match(
-                    IntStream.range(0, arguments.size())
-                        .mapToObj(
-                            i ->
-                                signature.parameter(i).equals("any")
-                                    ? arguments.get(i)
-                                    : type(signature.parameter(i), element))
-                        .toList(),
-                    type(signature.result, element),
-                    signature.lowering));
+    if (common.isEmpty()) {
+      return Optional.empty();
+    }
+    Type found = arguments.contains(Type.UNKNOWN) ? common.get().unlimited() : common.get();
+    Type element = found.kind() == Kind.UNKNOWN ? Type.TEXT : found;
+    var parameters = new ArrayList<Type>();
+    for (Type given : arguments) {
+      String name = signature.parameter(parameters.size());
+      parameters.add(name.equals("any") ? given : type(name, element));
+    }
+    return Optional.of(new Match(parameters, type(signature.result, element), signature.lowering));
   }
 
   private static Type type(String name, Type element) {
