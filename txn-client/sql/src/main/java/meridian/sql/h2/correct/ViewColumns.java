@@ -1,9 +1,8 @@
 package meridian.sql.h2.correct;
 
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
-import org.h2.command.query.Query;
+import meridian.sql.syntax.Token;
 import org.h2.expression.BinaryOperation;
 import org.h2.expression.Expression;
 import org.h2.expression.ExpressionColumn;
@@ -19,10 +18,10 @@ import org.h2.value.Value;
 public final class ViewColumns {
   /// The functions whose result type is not an integer in PostgreSQL.
   private static final Set<String> FRACTIONAL =
-      Set.of("EXTRACT MERIDIAN_EXTRACT ROUND TRUNC CEIL FLOOR SIGN".split(" "));
+      Token.words("EXTRACT MERIDIAN_EXTRACT ROUND TRUNC CEIL FLOOR SIGN");
 
   private static final Set<String> KEEP_TYPE =
-      Set.of("SUM MIN MAX ABS COALESCE NULLIF GREATEST LEAST".split(" "));
+      Token.words("SUM MIN MAX ABS COALESCE NULLIF GREATEST LEAST");
 
   private ViewColumns() {}
 
@@ -30,21 +29,16 @@ public final class ViewColumns {
     return column.getTable() instanceof QueryExpressionTable view
         && column.getType().getValueType() >= Value.TINYINT
         && column.getType().getValueType() <= Value.BIGINT
-        && Optional.ofNullable(view.getQuery())
-            .map(Query::getExpressions)
-            .filter(
-                values ->
-                    column.getColumnId() < values.size()
-                        && hasFraction(values.get(column.getColumnId())))
-            .isPresent();
+        && view.getQuery() != null
+        && view.getQuery().getExpressions() != null
+        && column.getColumnId() < view.getQuery().getExpressions().size()
+        && hasFraction(view.getQuery().getExpressions().get(column.getColumnId()));
   }
 
   private static boolean hasFraction(Expression selected) {
     Expression value = selected.getNonAliasExpression();
     if (value instanceof ExpressionColumn reference) {
-      return Optional.ofNullable(reference.getColumn())
-          .filter(ViewColumns::hasFraction)
-          .isPresent();
+      return reference.getColumn() != null && hasFraction(reference.getColumn());
     }
     boolean isOperation =
         value instanceof BinaryOperation

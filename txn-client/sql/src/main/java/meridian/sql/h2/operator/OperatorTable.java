@@ -64,10 +64,9 @@ public final class OperatorTable extends VirtualTable {
     this.host = host;
     this.operator = operator;
     var all = new ArrayList<Column>();
-    operator
-        .columns()
-        .forEach(
-            column -> all.add(new Column(column.name(), type(session, column.type(), all.size()))));
+    for (Type.Member column : operator.columns()) {
+      all.add(new Column(column.name(), type(session, column.type(), all.size())));
+    }
     this.rows =
         new OperatorRows(
             session, host, operator, all.stream().map(Column::getType).toList(), siblings);
@@ -106,10 +105,8 @@ public final class OperatorTable extends VirtualTable {
 
   private TypeInfo type(SessionLocal session, Type type, int index) {
     if (type.sql().isEmpty() && operator.rows() instanceof Operator.Apply apply) {
-      return session
-          .prepare(apply.query().sql())
-          .queryMeta()
-          .getColumnType(index); // a part of a lowered expression
+      // It is a part of a lowered expression.
+      return session.prepare(apply.query().sql()).queryMeta().getColumnType(index);
     }
     return new Parser(session).parseExpression("CAST(NULL AS " + type.sql() + ")").getType();
   }
@@ -137,34 +134,28 @@ public final class OperatorTable extends VirtualTable {
 
   private Stream<List<Value>> read(SessionLocal session, int column, Optional<Value> key) {
     if (operator.hasArguments()) {
-      var arguments =
-          (ValueRow)
-              key.orElseThrow(
-                  () ->
-                      DbException.fromUser(
-                          "0A000",
-                          "a lateral reference into this nested or outer join is not supported: reorder the joins"));
-      return rows.compute(List.of(arguments.getList())).get();
+      if (key.isEmpty()) {
+        throw DbException.fromUser(
+            "0A000",
+            "a lateral reference into this nested or outer join is not supported: reorder the joins");
+      }
+      return rows.compute(List.of(((ValueRow) key.get()).getList())).get();
     }
     materialize();
     Materialized known = materialized.orElseThrow();
-    return key.isEmpty()
-        ? known.rows.get()
-        : known
-            .byColumn
-            .computeIfAbsent(
-                column,
-                any ->
-                    known
-                        .rows
-                        .get()
-                        .collect(
-                            Collectors.groupingBy(
-                                row -> row.get(column),
-                                () -> new TreeMap<>(session),
-                                Collectors.toList())))
-            .getOrDefault(key.get(), List.of())
-            .stream();
+    if (key.isEmpty()) {
+      return known.rows.get();
+    }
+    Map<Value, List<List<Value>>> byValue =
+        known.byColumn.computeIfAbsent(column, any -> grouped(known.rows.get(), column, session));
+    return byValue.getOrDefault(key.get(), List.of()).stream();
+  }
+
+  private static Map<Value, List<List<Value>>> grouped(
+      Stream<List<Value>> rows, int column, SessionLocal session) {
+    return rows.collect(
+        Collectors.groupingBy(
+            row -> row.get(column), () -> new TreeMap<>(session), Collectors.toList()));
   }
 
   /// Finds the rows in which one column has a given value.

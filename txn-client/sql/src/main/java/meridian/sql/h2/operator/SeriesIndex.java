@@ -59,14 +59,12 @@ public final class SeriesIndex extends RangeIndex {
     boolean isPrepared = OPTIMIZED.get(series);
     var arguments = new ArrayList<Expression>();
     for (H2Field<Expression> field : ARGUMENTS) {
-      field
-          .find(series)
-          .map(argument -> isPrepared ? argument : argument.optimize(session))
-          .ifPresent(
-              argument -> {
-                field.set(series, argument);
-                arguments.add(argument);
-              });
+      Optional<Expression> given = field.find(series);
+      if (given.isPresent()) {
+        Expression argument = isPrepared ? given.get() : given.get().optimize(session);
+        field.set(series, argument);
+        arguments.add(argument);
+      }
     }
     OPTIMIZED.set(series, true);
     return arguments;
