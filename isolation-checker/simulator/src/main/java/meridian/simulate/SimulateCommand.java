@@ -73,7 +73,7 @@ public final class SimulateCommand implements Callable<Integer> {
       paramLabel = "NAME",
       defaultValue = Simulation.Options.ALL,
       description =
-          "list-append, bank, registers, scans, churn, all (these five, the default), combined, expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
+          "list-append, bank, registers, scans, churn, all (these five, the default), bookings, combined, expiry, ledger, locks, mixed, queues, ranges, watch or sql.")
   private String workload = Simulation.Options.ALL;
 
   @Option(
