@@ -39,6 +39,7 @@ final class FaultScheduler {
   private final Nemesis nemesis;
   private final MessageFaults messageFaults;
   private final TargetedFaults targetedFaults;
+  private long standstillMicros;
 
   FaultScheduler(World world, SimulationPlan plan, FixedCluster cluster) {
     this.world = world;
@@ -76,9 +77,22 @@ final class FaultScheduler {
       world.observe(new PartialStateRestarts(world, plan, nemesis, messageFaults));
     }
     if (!plan.isSwarm()) {
-      nemesis.schedule(faults.clusterTimeFaults(world.chance("time of all servers")));
+      List<Nemesis.ScheduledFault> ofAll =
+          faults.clusterTimeFaults(world.chance("time of all servers"));
+      nemesis.schedule(ofAll);
+      standstillMicros =
+          ofAll.stream()
+              .map(Nemesis.ScheduledFault::fault)
+              .filter(Fault.Standstill.class::isInstance)
+              .mapToLong(Fault::micros)
+              .sum();
       nemesis.schedule(faults.fullDiskFaults(world.chance("room on disks")));
     }
+  }
+
+  /// The planned duration of outages of all servers.
+  long standstillMicros() {
+    return standstillMicros;
   }
 
   void begin() {

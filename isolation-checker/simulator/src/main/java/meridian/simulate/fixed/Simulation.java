@@ -567,7 +567,9 @@ public final class Simulation {
     faults.begin();
     changes.begin();
     injectFaultsFor(plan.isSwarm() ? world.chance("length").between(4, 10) * SECONDS : FAULTS);
-    while (!plan.isSwarm() && commits() < COMMITS_MIN && world.nowMicros() < HEAL_AT_MOST) {
+    // Clients cannot commit during an outage of all servers, which can last a minute.
+    long healAtMost = HEAL_AT_MOST + faults.standstillMicros();
+    while (!plan.isSwarm() && commits() < COMMITS_MIN && world.nowMicros() < healAtMost) {
       injectFaultsFor(EXTENSION);
     }
     if (plan.isSwarm() && isSql() && commits() < COMMITS_MIN) {
