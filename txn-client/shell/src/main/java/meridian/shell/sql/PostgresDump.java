@@ -40,8 +40,7 @@ final class PostgresDump implements DumpDialect {
 
   /// `pg_dump` uses the form with `dbname` for a name that needs quotes.
   private static final Pattern CONNECT =
-      Pattern.compile(
-          "\\\\c(?:onnect)?\\s+(?:.*dbname='([^']*)'.*|\"([^\"]*)\".*|([^\\s;]+).*)");
+      Pattern.compile("\\\\c(?:onnect)?\\s+(?:.*dbname='([^']*)'.*|\"([^\"]*)\".*|([^\\s;]+).*)");
 
   /// An ALTER TABLE with several actions, which may be skipped only if all of them are irrelevant.
   private static final Pattern SEVERAL_ACTIONS = MaskedStatement.pattern("ALTER TABLE .*,.*");

@@ -1,16 +1,16 @@
 package meridian.shell.sql;
 
-import meridian.sql.catalog.Databases;
-import meridian.client.ReadOptions;
-import meridian.sql.SqlSession;
 import java.io.IOException;
 import java.io.Reader;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import meridian.client.ReadOptions;
 import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
+import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.Dialect;
 

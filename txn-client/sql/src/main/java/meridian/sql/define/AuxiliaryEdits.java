@@ -249,8 +249,7 @@ record AuxiliaryEdits(DefinitionChange change, Catalog catalog) {
         plain
             .with(type.identified(type.number(), name))
             .mapColumns(column -> column.with(renamed.apply(column.declared())))
-            .mapTables(
-                table -> table.mapTerms(term -> IndexTexts.withTypeRenamed(term, from, to)));
+            .mapTables(table -> table.mapTerms(term -> IndexTexts.withTypeRenamed(term, from, to)));
     for (ViewDefinition view : catalog.all(ViewDefinition.class)) {
       next = next.with(view.with(view.declared().stream().map(renamed).toList()));
     }
