@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 /// Tests that no replica mixes two histories when a rebuilt shard reuses slots that other replicas
 /// may have applied (rule N13).
 class RebuildTest {
-  private final TransferFixture fixture = new TransferFixture();
+  private TransferFixture fixture = new TransferFixture();
 
   private static Configuration rebuilt(NodeId... survivors) {
     return new Configuration(Configuration.REBUILD_STEP, List.of(survivors), List.of());
@@ -237,6 +237,85 @@ class RebuildTest {
     assertTrue(replica(A).damage().awaits((StateMessage.SnapshotChunk) repair.message()));
     fixture.step(A, repair);
     assertTrue(replica(A).shardState().isComplete());
+  }
+
+  /// B has not heard of the rebuild, so it still serves reads. It has applied the slot of C's
+  /// stored state, and would be complete right after a repair.
+  @Test
+  void aReplicaThatWasLeftOutGetsNoRepairFromASurvivor() {
+    fixture =
+        new TransferFixture(Tuning.builder().flushEntries(100).flushMicros(600_000_000).build());
+    fixture.run(1_000_000, A, B, C);
+    fixture.write(A, "damaged", 1, A, B, C);
+    for (int i = 0; i < 100; i++) {
+      fixture.write(A, "first", 1, A, B);
+    }
+    fixture.run(50_000, A, B);
+    for (int i = 0; i < 90; i++) {
+      fixture.write(A, "second", 1, A, B);
+    }
+    fixture.run(100_000, A, B);
+    continueWithC();
+    for (int i = 0; i < 120; i++) {
+      fixture.write(C, "new", 1, C);
+    }
+    fixture.run(50_000, C);
+    assertTrue(
+        fixture.machines.get(B).disk.corruptVersion(SHARD, Key.utf8("damaged"), new Random(1)));
+
+    fixture.lost = letter -> letter.message() instanceof PaxosMessage;
+    fixture.run(2_000_000, B, C);
+
+    assertTrue(fixture.delivered.stream().anyMatch(TransferFixture::isRepairRequest));
+    assertTrue(replica(B).shardState().isComplete());
+    assertEquals(
+        List.of(true, true, false), List.of(has(B, "first"), has(B, "second"), has(B, "new")));
+  }
+
+  @Test
+  void aSurvivorGetsARepairBeforeItHearsOfTheRebuild() {
+    fixture.run(1_000_000, A, B, C);
+    fixture.write(A, "k", 1, A, B, C);
+    fixture.run(200_000, A, B, C);
+    announce(A, rebuilt(A, C));
+
+    assertFalse(fixture.askForRepair(C, A, Key.utf8("k")).rows().isEmpty());
+  }
+
+  /// A and B go on with the lost history, and only B's requests for state reach the survivor.
+  @Test
+  void aReplicaThatWasLeftOutKeepsApplyingItsOwnHistory() {
+    Key counter = Key.utf8("new");
+    fixture.run(1_000_000, A, B, C);
+    fixture.write(A, "damaged", 1, A, B, C);
+    fixture.write(A, new Write.Put(counter, Value.number(1)), A, B, C);
+    fixture.run(200_000, A, B, C);
+    announce(C, rebuilt(C));
+    record(C);
+    fixture.lost = letter -> letter.from().equals(C) != letter.to().equals(C);
+    fixture.run(2_000_000, A, B, C);
+    for (int i = 0; i < 100; i++) {
+      fixture.write(C, "new", 1, C);
+    }
+    fixture.run(100_000, A, B, C);
+    assertTrue(
+        fixture.machines.get(B).disk.corruptVersion(SHARD, Key.utf8("damaged"), new Random(1)));
+    fixture.lost = letter -> letter.message() instanceof PaxosMessage;
+    replica(B)
+        .damage()
+        .found(new CorruptRecord(SHARD, new StateExtent.Versions(RowSpan.ALL), "damaged"));
+    fixture.run(100_000, B, C);
+    fixture.lost = _ -> false;
+    for (int i = 0; i < 200; i++) {
+      fixture.write(A, "lost", 1, A, B);
+    }
+
+    fixture.write(A, new Write.Add(counter, 1), A, B);
+    fixture.run(3_000_000, A, B);
+
+    assertEquals(
+        Optional.of(Value.number(2)),
+        replica(B).shardState().latest(counter).orElseThrow().value());
   }
 
   /// A's message is delayed until the rebuilt group has changed its members.

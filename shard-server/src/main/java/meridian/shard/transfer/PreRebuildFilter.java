@@ -11,7 +11,8 @@ import meridian.state.StateMessage;
 public final class PreRebuildFilter {
   private PreRebuildFilter() {}
 
-  /// Returns whether a message may carry state from before the shard's last rebuild.
+  /// Returns whether a message may carry state from before the shard's last rebuild, or ask
+  /// for rows to add to such state.
   ///
   /// @param newest the latest configuration that the receiver knows
   public static boolean mayPredateRebuild(StateMessage message, NodeId from, Configuration newest) {
@@ -23,7 +24,10 @@ public final class PreRebuildFilter {
       case StateMessage.SnapshotOffer offer -> !isPeer || isLost(offer.ballot(), newest);
       case StateMessage.SnapshotChunk chunk -> !isPeer || isLost(chunk.ballot(), newest);
       case StateMessage.RepairRow _, StateMessage.OutcomeRepair _ -> false;
-      case StateMessage.SnapshotFetch m -> false;
+      // The asker may not know of the rebuild, and would add the answer to its lost history. That
+      // is no risk for a survivor, since nothing is chosen until it knows.
+      case StateMessage.SnapshotFetch fetch ->
+          isLost(fetch.ballot(), newest) && !(newest.isRebuilt() && newest.isMember(from));
       case StateMessage.RepairFetch m -> false;
       case StateMessage.OutcomeFetch m -> false;
       case StateMessage.Holding _, StateMessage.Inspect _, StateMessage.Inspection _ -> false;
