@@ -138,7 +138,7 @@ final class ChainArchive implements ChainReader {
 
   void append(ArchivedBlock block) {
     moveTip(block.header().height(), block.header().parent());
-    put(block);
+    putLinked(block);
     current = new Heights(current.from(), current.to() + 1);
     tip = block.header().hash();
   }
@@ -202,7 +202,7 @@ final class ChainArchive implements ChainReader {
       boolean joinsEarlier = earlier.contains(height) && load(height).equals(Optional.of(block));
       current = new Heights(joinsEarlier ? earlier.from() : height, current.to());
     }
-    put(block);
+    putLinked(block);
     if (wasLost) {
       // Damage rarely ends at a block's boundary, and the reply has the parent too.
       var _ = block(height - 1);
@@ -228,6 +228,16 @@ final class ChainArchive implements ChainReader {
       bytes += next.get().sizeBytes();
     }
     return blocks;
+  }
+
+  /// Stores a block of the chain. If it replaces a different earlier block, that block's
+  /// descendants are lost history too, and must no longer keep unlinked blocks out.
+  private void putLinked(ArchivedBlock block) {
+    long height = block.header().height();
+    if (earlier.contains(height) && load(height).filter(old -> !old.equals(block)).isPresent()) {
+      earlier = new Heights(earlier.from(), height);
+    }
+    put(block);
   }
 
   private void put(ArchivedBlock block) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import meridian.entry.Command;
@@ -81,6 +82,64 @@ class LedgerTransferTest {
     assertEquals(
         fixture.machines.get(A).state.chains().block(SHARD, height).orElseThrow(),
         fixture.machines.get(B).state.chains().block(SHARD, height).orElseThrow());
+  }
+
+  /// B's archive has longer lost history, at the heights of the blocks that its log yields.
+  @Test
+  void aReceiverKeepsBlocksAtTheHeightsOfALostHistory() {
+    rebuildFromC(fixture);
+    requestMembers(fixture, C, A, B, C);
+    fixture.run(5_000_000, A, B, C);
+
+    long height = leaveBlockInLogOfB(fixture);
+    fixture.run(3_000_000, A, B, C);
+
+    assertFalse(fixture.fetches().isEmpty());
+    assertEquals(
+        fixture.machines.get(C).state.chains().block(SHARD, height).orElseThrow().header(),
+        fixture.machines.get(B).state.chains().block(SHARD, height).orElseThrow().header());
+  }
+
+  /// A and B store 30 blocks that the rebuild loses, and are then erased.
+  private static void rebuildFromC(TransferFixture group) {
+    group.machines.values().forEach(machine -> machine.host.features = _ -> true);
+    group.run(3_000_000, A, B, C);
+    for (int i = 0; i < 30; i++) {
+      group.write(A, "lost", 70_000, A, B);
+    }
+    group.run(200_000, A, B);
+    announce(group, new Configuration(Configuration.REBUILD_STEP, List.of(C), List.of()));
+    var map = new ShardMap(2, List.of(new ShardMap.Shard(SHARD, KeyRange.ALL, 0, List.of(C))));
+    var rebuilds = Map.of(SHARD, Configuration.REBUILD_STEP);
+    group.step(C, new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), rebuilds));
+    group.run(2_000_000, C);
+    group.run(5_000_000, A, B, C);
+    assertTrue(group.machines.get(B).node.replica(SHARD).isEmpty());
+  }
+
+  /// Only C and B get a block's entry. B restarts before it flushes, and then needs a transfer.
+  ///
+  /// @return the block's height
+  private static long leaveBlockInLogOfB(TransferFixture group) {
+    assertTrue(group.leads(C));
+    TransferFixture.Machine b = group.machines.get(B);
+    group.lost = letter -> letter.message() instanceof LedgerMessage; // No backfill.
+    b.isStuck = true;
+    long height = b.replica().shardState().chain().orElseThrow().position().height();
+    group.write(C, "large", 100_000, B, C);
+    b.flushes.clear();
+    b.isStuck = false;
+    group.restart(B);
+    group.run(1_000_000, A, C);
+    for (int i = 0; i < 400; i++) {
+      group.write(C, "later", 1, A, C);
+    }
+    group.run(1_000_000, A, C);
+    group.restart(C); // This ends its archive of the log.
+    elect(group, C, A, A);
+    group.run(10_000_000, A, C);
+    group.delivered.clear();
+    return height;
   }
 
   /// C holds an entry that only a third ballot has chosen, and D the log of the second. A rebuild

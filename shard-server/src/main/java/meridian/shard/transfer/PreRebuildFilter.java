@@ -11,8 +11,8 @@ import meridian.state.StateMessage;
 public final class PreRebuildFilter {
   private PreRebuildFilter() {}
 
-  /// Returns whether a message may carry state from before the shard's last rebuild, or ask
-  /// for rows to add to such state.
+  /// Returns whether a message may carry state from before the shard's last rebuild, or ask for
+  /// rows to add to such state.
   ///
   /// @param newest the latest configuration that the receiver knows
   public static boolean mayPredateRebuild(StateMessage message, NodeId from, Configuration newest) {
