@@ -144,8 +144,9 @@ final class ChainArchive implements ChainReader {
   }
 
   void keepUnlinked(ArchivedBlock block) {
-    // The earlier blocks are later shown together, without a check of each hash.
-    if (!earlier.contains(block.header().height())) {
+    // Both ranges are shown as a whole, now or later, without a check of each hash.
+    long height = block.header().height();
+    if (!current.contains(height) && !earlier.contains(height)) {
       put(block);
     }
   }

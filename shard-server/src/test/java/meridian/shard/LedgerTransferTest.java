@@ -15,6 +15,8 @@ import java.util.function.Predicate;
 import meridian.entry.Command;
 import meridian.entry.Configuration;
 import meridian.ledger.LedgerMessage;
+import meridian.ledger.format.ChainReader;
+import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
@@ -98,6 +100,33 @@ class LedgerTransferTest {
     assertEquals(
         fixture.machines.get(C).state.chains().block(SHARD, height).orElseThrow().header(),
         fixture.machines.get(B).state.chains().block(SHARD, height).orElseThrow().header());
+  }
+
+  /// B has joined again and has flushed nothing, so it still shows the chain of its erased replica.
+  @Test
+  void aReceiverWithoutStateShowsNoBlockOfItsLog() {
+    var group =
+        new TransferFixture(
+            Tuning.builder().flushEntries(1).flushMicros(1).retainedEntries(400).build());
+    rebuildFromC(group);
+    TransferFixture.Machine b = group.machines.get(B);
+    b.isStuck = true;
+    requestMembers(group, C, A, B, C);
+    group.run(2_000_000, A, B, C);
+    leaveBlockInLogOfB(group);
+    assertEquals(1, b.replica().unapplied().getFirst().slot());
+
+    b.isStuck = true;
+    for (int tick = 0; tick < 40; tick++) {
+      group.endFlush(B);
+      group.run(50_000, A, B, C);
+      ChainReader shown = b.node.ledger().chain(SHARD).orElseThrow();
+      for (long height = 1; shown.block(height).isPresent(); height++) {
+        Hash parent = shown.block(height).orElseThrow().header().parent();
+        shown.block(height - 1).ifPresent(block -> assertEquals(parent, block.header().hash()));
+      }
+    }
+    assertFalse(group.fetches().isEmpty());
   }
 
   /// A and B store 30 blocks that the rebuild loses, and are then erased.
