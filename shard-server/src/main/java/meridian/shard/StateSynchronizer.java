@@ -230,7 +230,8 @@ final class StateSynchronizer {
     pendingGap = Optional.empty();
     var waiting = new TreeMap<>(deferred);
     deferred.clear();
-    waiting.forEach((peer, fetch) -> onFetch(fetch, peer, now, out));
+    // Filter the requests again, since a rebuild may have left their senders out (rule N13).
+    waiting.forEach((peer, fetch) -> on(fetch, peer, now, out));
   }
 
   private void onChunk(StateMessage.SnapshotChunk m, Now now, Effects out) {

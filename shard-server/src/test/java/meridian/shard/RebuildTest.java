@@ -22,6 +22,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
+import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Effects;
@@ -280,6 +281,50 @@ class RebuildTest {
     announce(A, rebuilt(A, C));
 
     assertFalse(fixture.askForRepair(C, A, Key.utf8("k")).rows().isEmpty());
+  }
+
+  /// C defers B's request until a flush ends, and has begun the new history by then.
+  @Test
+  void aRepairThatWasDeferredBeforeTheRebuildIsNotSent() {
+    fixture.run(1_000_000, A, B, C);
+    fixture.machines.get(C).isStuck = true;
+    fixture.write(A, "damaged", 1, A, B, C);
+    fixture.run(500_000, A, B, C);
+    replica(B)
+        .damage()
+        .found(new CorruptRecord(SHARD, new StateExtent.Versions(RowSpan.ALL), "damaged"));
+    fixture.run(50_000, B, C);
+    assertTrue(fixture.delivered.stream().anyMatch(TransferFixture::isRepairRequest));
+    continueWithC();
+
+    fixture.machines.get(C).isStuck = false;
+    fixture.lost = letter -> letter.message() instanceof PaxosMessage;
+    fixture.step(C, new Input.Tick());
+    fixture.deliver(among(B, C));
+
+    assertEquals(
+        Optional.empty(),
+        fixture.machines.get(B).state.version(SHARD, Key.utf8("new"), Timestamp.MAX));
+  }
+
+  /// The requests of release 0.4.0 name no ballot.
+  @Test
+  void onlyAMemberGetsSingleRecordsAfterARebuild() {
+    rebuildWithoutB();
+    assertEquals(0, recordsSentToB());
+    addB();
+    assertEquals(2, recordsSentToB());
+  }
+
+  private long recordsSentToB() {
+    fixture.letters.clear();
+    for (Message request :
+        List.of(
+            new StateMessage.RepairFetch(SHARD, Key.utf8("new")),
+            new StateMessage.OutcomeFetch(SHARD, new TxnId(Timestamp.ZERO, 1, 1, 0)))) {
+      fixture.step(C, new Input.Deliver(B, Timestamp.ZERO, request));
+    }
+    return fixture.letters.stream().filter(sent -> sent.message() instanceof StateMessage).count();
   }
 
   /// A and B go on with the lost history, and only B's requests for state reach the survivor.

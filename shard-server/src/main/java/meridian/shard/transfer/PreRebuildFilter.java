@@ -28,8 +28,8 @@ public final class PreRebuildFilter {
       // is no risk for a survivor, since nothing is chosen until it knows.
       case StateMessage.SnapshotFetch fetch ->
           isLost(fetch.ballot(), newest) && !(newest.isRebuilt() && newest.isMember(from));
-      case StateMessage.RepairFetch m -> false;
-      case StateMessage.OutcomeFetch m -> false;
+      // These name no ballot. A left-out replica is erased before it becomes a member again.
+      case StateMessage.RepairFetch _, StateMessage.OutcomeFetch _ -> !isPeer;
       case StateMessage.Holding _, StateMessage.Inspect _, StateMessage.Inspection _ -> false;
     };
   }
