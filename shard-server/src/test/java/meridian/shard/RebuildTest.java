@@ -273,14 +273,23 @@ class RebuildTest {
         List.of(true, true, false), List.of(has(B, "first"), has(B, "second"), has(B, "new")));
   }
 
+  /// B's rows reflect a slot that C lacks. With them, C would be partial and ignore the rebuild.
   @Test
-  void aSurvivorGetsARepairBeforeItHearsOfTheRebuild() {
+  void aSurvivorIsRepairedOnlyAfterItHearsOfTheRebuild() {
     fixture.run(1_000_000, A, B, C);
-    fixture.write(A, "k", 1, A, B, C);
-    fixture.run(200_000, A, B, C);
-    announce(A, rebuilt(A, C));
+    fixture.write(A, "damaged", 1, A, B, C);
+    fixture.run(500_000, A, B, C);
+    fixture.write(A, "later", 1, A, B);
+    fixture.run(200_000, A, B);
+    assertTrue(
+        fixture.machines.get(C).disk.corruptVersion(SHARD, Key.utf8("damaged"), new Random(1)));
+    announce(B, rebuilt(B, C));
+    fixture.restart(C);
 
-    assertFalse(fixture.askForRepair(C, A, Key.utf8("k")).rows().isEmpty());
+    fixture.run(15_000_000, B, C);
+
+    assertTrue(fixture.leads(B) || fixture.leads(C));
+    assertTrue(has(C, "damaged") && has(C, "later"));
   }
 
   /// C defers B's request until a flush ends, and has begun the new history by then.
