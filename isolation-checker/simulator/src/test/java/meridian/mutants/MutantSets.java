@@ -21,22 +21,22 @@ final class MutantSets {
   private static final Map<String, Integer> RELEASED =
       Map.ofEntries(
           entry("a page passes any number of deleted keys", 1),
-          entry("votes on two divisions among initial shards are added up", 75),
-          entry("a program in a batch is refused under its own id", 36),
+          entry("votes on two divisions among initial shards are added up", 78),
+          entry("a program in a batch is refused under its own id", 30),
           entry("a change waits for a member that stays", 6),
           entry("the next leader sends new members no log", 37),
           entry("entries in flight keep a copy from being ready", 52),
-          entry("a stalled split is never withdrawn", 58),
+          entry("a stalled split is never withdrawn", 60),
           entry("an old reader stops collection for ever", 121),
           entry("a transfer loses the horizon of its source", 4),
           entry("a snapshot deletes only keys that it lacks", 39),
-          entry("a replica whose state is in pieces does not run for leader", 131),
+          entry("a replica whose state is in pieces does not run for leader", 22),
           entry("an empty disk passes for an old one at its second start", 20),
           entry("servers of different clusters admit each other", 20),
           entry("a coordinator goes on after its cluster is lost", 60),
           entry("a starting node waits for the clocks of servers that are gone", 160),
           entry("a server is retired while an order names it", 320),
-          entry("a late copy of a program stays in the sequencer", 22));
+          entry("a late copy of a program stays in the sequencer", 107));
 
   /// Faults of programs, leases, watches and feeds that the seeds of release 0.3.0 missed.
   private static final Map<String, Integer> STREAMS =
