@@ -27,8 +27,22 @@ record MergePolicy(TableOptions options) {
     return bySize.values().stream()
         .filter(similar -> similar.size() >= FAN_IN)
         .findFirst()
+        .map(similar -> withSmallerOlderRuns(similar, runs))
         .or(() -> runs.stream().filter(this::isFragmented).findFirst().map(List::of))
         .map(chosen -> MergeJob.of(MergeJob.Purpose.COMBINE, chosen, RowSpan.ALL));
+  }
+
+  /// Keeps the runs in the order of their age. A small run that was left behind would later join
+  /// younger ones, again and again, and its rows would keep their deletions from collection.
+  private List<Run> withSmallerOlderRuns(List<Run> similar, List<Run> runs) {
+    int size = sizeClass(similar.getFirst());
+    long slotMax = similar.stream().mapToLong(run -> run.max(Table::slotMax)).max().orElseThrow();
+    return runs.stream()
+        .filter(
+            run ->
+                sizeClass(run) == size
+                    || (sizeClass(run) < size && run.max(Table::slotMax) < slotMax))
+        .toList();
   }
 
   /// Returns a combination that keeps old runs apart while a deletion is ahead of the horizon. An

@@ -171,6 +171,35 @@ class DeadSpaceTest {
     }
   }
 
+  /// The horizon passes no run until the small ones have been combined.
+  @Test
+  void aSmallOldRunDoesNotJoinYoungerOnesThanItsDeletion() {
+    Writes writes = new Writes();
+    try (TableStore store = open()) {
+      writes.put("gone", 10);
+      store.flush(writes.take(0));
+      writes.delete("gone");
+      for (int i = 0; i < 4; i++) {
+        writes.put("large", 1 << 20);
+        writes.delete("large");
+        store.flush(writes.take(0));
+      }
+      long afterDeletion = writes.slot;
+      for (int i = 0; i < 3; i++) {
+        writes.put("young" + i, 10);
+        store.flush(writes.take(0));
+      }
+
+      store.flush(writes.take(afterDeletion));
+
+      assertEquals(
+          List.of(Key.utf8("young0"), Key.utf8("young1"), Key.utf8("young2")),
+          StoredRows.of(store, SHARD, KeyRange.ALL, false, Integer.MAX_VALUE).stream()
+              .map(SnapshotRow::key)
+              .toList());
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   @Tag("slow")
