@@ -26,10 +26,12 @@ STAGES = (
     *(*SEEDS, "coverage", "torture", "soak", "upgrade", "archive", "clone", PUSH),
 )
 REACHED_MIN = 20
-NEMESES = "kill,kill-all,pause,partition,clock,damage,split,merge,join,replace-disk"
+NEMESES = "kill,kill-all,pause,partition,clock,split,merge,join"
 # Seconds, the minimum of commits per second, and options.
 TORTURE_RUNS = (
-    (990, 100, f"--nemesis {NEMESES} --clients 6 --rate 1000"),
+    # Damage beside a replaced disk could destroy the last copy, so torture refuses both at once.
+    (660, 100, f"--nemesis {NEMESES},damage --clients 6 --rate 1000"),
+    (330, 100, f"--nemesis {NEMESES},replace-disk --clients 6 --rate 1000"),
     (210, 10, "--network"),
 )
 SOAK_SECONDS, SOAK_RATE_MIN = 1200, 30
