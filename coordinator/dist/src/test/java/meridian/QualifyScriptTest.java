@@ -47,7 +47,7 @@ class QualifyScriptTest {
   @Test
   void anotherCloneContinuesWithWhatHasNotPassed() throws Exception {
     checkout.run(1, "mkdir target/lib; FAILING=--network .ci/qualify --previous target");
-    assertEquals(21, checkout.takeCalls().size());
+    assertEquals(23, checkout.takeCalls().size());
     checkout.run(0, "mkdir docs && touch docs/page.md README.md && " + COMMIT);
     checkout.run(0, "git clone -q . target/other && mkdir target/other/target");
     var other = new ScratchCheckout(checkout.root().resolve("target/other"));
@@ -55,7 +55,7 @@ class QualifyScriptTest {
     other.run(1, ".ci/qualify --status");
     String status = other.run(0, ".ci/qualify");
 
-    assertEquals(2, other.takeCalls().size(), "the second torture run, with a startup cache");
+    assertEquals(2, other.takeCalls().size(), "the last torture run, with a startup cache");
     assertTrue(status.contains("torture: FAILED on"), status);
   }
 
@@ -104,7 +104,7 @@ class QualifyScriptTest {
     checkout.run(75, ".ci/qualify coverage");
     String status =
         checkout.run(
-            1, "POINT=rare COMMITS=15840 .ci/qualify swarm leaderless federation coverage torture");
+            1, "POINT=rare COMMITS=10560 .ci/qualify swarm leaderless federation coverage torture");
     assertTrue(status.contains("reached fewer than 20 times: rare"), status);
     assertTrue(status.contains("only 16 commits per second"), status);
   }
