@@ -150,7 +150,7 @@ final class RunningReplica {
   void requestCheckpoint(Now now) {
     Timestamp issued = host.clock();
     if (own.submit(new Request.Retain(issued, Timestamp.ZERO, true), now).isEmpty()) {
-      keeper.awaitCheckpoint(issued);
+      keeper.awaitCheckpoint(issued, now);
     }
   }
 

@@ -24,6 +24,7 @@ final class StateFlusher {
   private static final long SERVER_FLUSH_BYTES = 4 * FLUSH_BYTES;
   private static final long SERVER_BYTES_MAX = 3 * SERVER_FLUSH_BYTES;
   private static final long FORGET_MICROS = 50_000;
+  private static final long AT_ONCE = 0;
 
   /// The state after the block that has logged this replica's checkpoint. It is not stored yet.
   record Frozen(Timestamp checkpoint, Manifest manifest, StateFlush flush) {}
@@ -37,7 +38,7 @@ final class StateFlusher {
   private long flushingBytes;
   private long flushedSlot;
   private long computedBytes;
-  private long flushAtMicros;
+  private long flushAtMicros = AT_ONCE;
   private long forgetAtMicros;
 
   /// The earliest request for a checkpoint that a repair can use.
@@ -75,13 +76,17 @@ final class StateFlusher {
                   state.versions().flush(tables)));
     }
     if (header.endsConfiguration()) {
-      flushAtMicros = 0; // Flush now: a state transfer uses the stored configuration's peers.
+      flushAtMicros = AT_ONCE; // A state transfer uses the stored configuration's peers.
     }
   }
 
-  /// Freezes the state at this replica's next checkpoint, unless a flush is in progress then.
-  void awaitCheckpoint(Timestamp issued) {
+  /// Freezes the state at this replica's next checkpoint, unless a flush is in progress then. The
+  /// periodic flush therefore waits: it could otherwise coincide with every periodic request.
+  void awaitCheckpoint(Timestamp issued, Now now) {
     awaited = awaited.or(() -> Optional.of(issued));
+    if (flushAtMicros != AT_ONCE) {
+      flushAtMicros = now.monotonicMicros() + FLUSH_MICROS;
+    }
   }
 
   /// Starts to store the frozen state, if there is one. The replica must then stop. Call it between

@@ -239,6 +239,20 @@ class StateTransferTest {
                         && rows.from().equals(Key.EMPTY)));
   }
 
+  /// After each pause, the search for damage and the periodic flush are due together.
+  @Test
+  void periodicFlushesDoNotStarveARepair() {
+    writeColdData();
+    damageColdData("a5");
+    site.flushMillis = 50;
+    for (int round = 0; round < 3; round++) {
+      countFor(200);
+      net.skip(10_000);
+    }
+    assertRestored();
+    assertEquals(List.of(), site.disk.findDamage());
+  }
+
   @Test
   void anInterruptedRepairKeepsTheState() {
     writeColdData();

@@ -1,5 +1,6 @@
 package meridian.federation.replica;
 
+import java.util.OptionalLong;
 import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static meridian.federation.validate.TestParts.DOMAIN;
 import static meridian.federation.validate.TestParts.START_MILLIS;
@@ -51,6 +52,8 @@ final class TestReplicas {
     final int member;
     final ShardId shard;
     FederatedReplica replica;
+    long flushMillis;
+    private OptionalLong flushEnd = OptionalLong.empty();
     private RecordStore recordStore;
     private BufferedRecords records;
     private StateStore stateStore;
@@ -67,6 +70,7 @@ final class TestReplicas {
     }
 
     private void open() {
+      flushEnd = OptionalLong.empty();
       recordStore = log.open();
       records = new BufferedRecords(recordStore);
       stateStore = disk.openState();
@@ -91,6 +95,10 @@ final class TestReplicas {
       }
       for (StateFlush flush : out.flushes()) {
         stateStore.flush(flush);
+        flushEnd = OptionalLong.of(millis + flushMillis);
+      }
+      if (flushEnd.isPresent() && millis >= flushEnd.getAsLong()) {
+        flushEnd = OptionalLong.empty();
         replica.flushed();
       }
       Stream.concat(out.sendsAhead().stream(), out.sends().stream())
