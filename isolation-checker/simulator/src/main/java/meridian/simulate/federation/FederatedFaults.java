@@ -112,6 +112,15 @@ final class FederatedFaults {
         () -> cluster.skipTime(chance.pick(List.of(100, 599, 700, 3_700)) * SECONDS));
   }
 
+  /// Delays the messages of the first leader of a data shard for long enough that rule V11 applies,
+  /// and returns when that ends.
+  long slowDownLeader() {
+    long micros = 8 * SECONDS;
+    var rule = new SimNetwork.Rule(List.of(new NodeId(2)), servers, 0, 0, SECONDS, 0, false);
+    inject(new Fault.Links("slow leader", rule, micros));
+    return world.nowMicros() + micros;
+  }
+
   private void schedule(int percentOfRuns, int timesMax, long endMicros, Runnable fault) {
     for (long left = chance.percent(percentOfRuns) ? chance.between(1, timesMax) : 0;
         left > 0;

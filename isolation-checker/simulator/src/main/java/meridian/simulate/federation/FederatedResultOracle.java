@@ -1,8 +1,9 @@
 package meridian.simulate.federation;
 
+import java.util.stream.Stream;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import meridian.federation.membership.Member;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.RequestResults;
@@ -14,11 +15,22 @@ import meridian.simulate.oracle.VersionOracle;
 /// U7, U9).
 record FederatedResultOracle(FederatedCluster cluster, VersionOracle versions) {
   void check() {
-    for (Member member : cluster.plan().first().members()) {
-      if (cluster.plan().isHonest(member.number())) {
-        versions.within(RequestResults.of(member.organization())).forEach(this::check);
-      }
-    }
+    histories().forEach(result -> check(result.getKey(), result.getValue()));
+  }
+
+  /// Returns a result that has not been deleted, if any.
+  Optional<String> unswept() {
+    return histories()
+        .filter(result -> result.getValue().lastEntry().getValue().isPresent())
+        .findFirst()
+        .map(result -> "results: " + result.getKey() + " is not deleted");
+  }
+
+  private Stream<Map.Entry<Key, NavigableMap<Timestamp, Optional<Value>>>> histories() {
+    return cluster.plan().first().members().stream()
+        .filter(member -> cluster.plan().isHonest(member.number()))
+        .map(member -> versions.within(RequestResults.of(member.organization())))
+        .flatMap(results -> results.entrySet().stream());
   }
 
   private void check(Key key, NavigableMap<Timestamp, Optional<Value>> history) {

@@ -1,5 +1,6 @@
 package meridian.simulate.federation;
 
+import meridian.model.RequestResults;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -53,6 +54,7 @@ public final class FederatedSimulation {
   private final FederatedOutcomeOracle outcomes;
   private final FederatedChainOracle chains;
   private final FederatedVoteOracle votes;
+  private final FederatedResultOracle results;
   private final FederatedNoteChecks notes;
   private final FederatedLearnerChecks learner;
   private final FederatedOperator operator;
@@ -69,6 +71,7 @@ public final class FederatedSimulation {
     this.chains = new FederatedChainOracle(cluster, this::applied);
     this.watches = new WatchOracle(versions, chains::replayVisible);
     this.votes = new FederatedVoteOracle(cluster, chains);
+    this.results = new FederatedResultOracle(cluster, versions);
     this.operator = new FederatedOperator(cluster);
     this.notes = new FederatedNoteChecks(cluster);
     this.learner = new FederatedLearnerChecks(cluster, versions);
@@ -113,7 +116,7 @@ public final class FederatedSimulation {
     world.machines().forEach(Machine::boot);
     await(() -> unless(phases.phase() == WorkloadPhases.Phase.WORK, "the workload is not set up"));
     phases.workingSince(world.nowMicros());
-    workAmidFaults();
+    FederatedMachine victim = workAmidFaults();
     awaitRecovery();
     if (!plan.first().schedulesLocks()) {
       // Under the released rules, this attack can starve the last reads.
@@ -126,13 +129,22 @@ public final class FederatedSimulation {
         () -> unless(phases.phase() == WorkloadPhases.Phase.OVER, "the last reads do not commit"));
     // The final checks need a moment without locks.
     cluster.attacks().remove(AttackKind.ROGUE_COORDINATOR);
-    await(() -> unfinished().or(this::laggingReplica).or(learner::lag));
+    await(this::unsettled);
+    if (plan.seed() % 5 == 1) {
+      // Beyond the lifetime of results, and the pause between two passes of their sweepers.
+      cluster.skipTime(2 * RequestResults.LIFETIME_MILLIS * 1_000);
+      await(() -> results.unswept().or(this::unsettled));
+    }
+    if (plan.seed() % 5 == 2) {
+      new FederatedRepair(cluster, this::await).run(victim);
+      await(this::unsettled);
+    }
     check();
     if (!plan.isSwarm()
         || plan.seed() % 4 == 1) { // Audit few swarm runs: an audit revalidates every block.
       new FederatedAudit(cluster).verify();
     }
-    if (plan.first().managesSpace() && plan.seed() % 5 == 3) {
+    if (plan.first().managesSpace() && (plan.seed() % 5 == 3 || plan.toleratesLoss())) {
       new FederatedPruning(cluster, this::await).run();
     }
     cluster.honest().stream()
@@ -156,14 +168,23 @@ public final class FederatedSimulation {
         world.trace().hex());
   }
 
-  private void workAmidFaults() {
+  /// Returns the only server whose stored data may have been damaged.
+  private FederatedMachine workAmidFaults() {
     long endMicros = world.nowMicros() + (plan.isSwarm() ? chance.between(2, 5) : 42) * SECONDS;
     var faults = new FederatedFaults(cluster, clients.ids());
+    if (plan.seed() % 4 == 2) {
+      endMicros = Math.max(endMicros, faults.slowDownLeader());
+    }
     faults.injectUntil(endMicros);
     notes.submitUntil(endMicros);
     operator.schedule(endMicros, faults.victim());
-    await(() -> unless(world.nowMicros() >= endMicros, "the faults go on"));
+    awaitTime(endMicros);
     faults.heal();
+    return faults.victim();
+  }
+
+  private void awaitTime(long micros) {
+    await(() -> unless(world.nowMicros() >= micros, "the faults go on"));
   }
 
   /// Waits until commits resume and locks are released, while all attacks continue.
@@ -183,6 +204,10 @@ public final class FederatedSimulation {
     outcomes.applied(shard, entry.command());
     versions.chosen(shard, entry);
     watches.chosen(entry.command());
+  }
+
+  private Optional<String> unsettled() {
+    return unfinished().or(this::laggingReplica).or(learner::lag);
   }
 
   private Optional<String> unfinished() {
@@ -209,7 +234,7 @@ public final class FederatedSimulation {
 
   private void check() {
     outcomes.check();
-    new FederatedResultOracle(cluster, versions).check();
+    results.check();
     votes.checkStoredEvidence();
     learner.check();
     for (FederatedMachine site : cluster.honest()) {

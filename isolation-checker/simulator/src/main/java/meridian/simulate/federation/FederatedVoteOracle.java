@@ -1,5 +1,6 @@
 package meridian.simulate.federation;
 
+import java.util.LinkedHashSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,7 +36,10 @@ import meridian.simulate.kernel.Observer;
 final class FederatedVoteOracle implements Observer {
   private record Slot(NodeId server, ShardId shard, View view, long height) {}
 
+  private record Checkpoint(NodeId requester, ShardId shard, Timestamp id) {}
+
   private final FederatedCluster cluster;
+  private final Set<Checkpoint> transferred = new LinkedHashSet<>();
   private final Map<Slot, Hash> blocks = new LinkedHashMap<>();
   private final Map<FastVote, Set<NodeId>> fastVoters = new LinkedHashMap<>();
 
@@ -65,12 +69,22 @@ final class FederatedVoteOracle implements Observer {
       case ReplicaMessage.Fast(_, FastVote vote) -> onFastVote(from, vote);
       case HeightMessage.Query _ when from.equals(to) ->
           cluster.count(FederatedCoveragePoint.STRICT_READ_ROUNDS);
-      case ReplicaMessage.FetchState fetch when fetch.wantsBody() ->
-          cluster.count(
-              fetch.query() instanceof Query.OfCheckpoint
-                  ? FederatedCoveragePoint.TRANSFER_FETCHES
-                  : FederatedCoveragePoint.REPAIR_FETCHES);
+      case ReplicaMessage.FetchState fetch when fetch.wantsBody() -> onFetch(from, fetch);
       default -> {}
+    }
+  }
+
+  /// Transfers and repairs fetch the same rows, but only a transfer begins with the manifest.
+  private void onFetch(NodeId from, ReplicaMessage.FetchState fetch) {
+    if (fetch.query() instanceof Query.OfCheckpoint query) {
+      var source = new Checkpoint(from, fetch.shard(), query.checkpoint());
+      if (query instanceof Query.ManifestBytes) {
+        transferred.add(source);
+      }
+      cluster.count(
+          transferred.contains(source)
+              ? FederatedCoveragePoint.TRANSFER_FETCHES
+              : FederatedCoveragePoint.REPAIR_FETCHES);
     }
   }
 
