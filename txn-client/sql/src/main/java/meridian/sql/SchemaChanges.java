@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -13,6 +12,7 @@ import meridian.client.RetriableException;
 import meridian.client.Transaction;
 import meridian.client.Work;
 import meridian.model.Limits;
+import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.IndexDefinition;
@@ -23,10 +23,8 @@ import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.DdlScanLimiter;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.StatementStats;
-import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
-import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Statement;
 
 /// Runs schema changes and TRUNCATE outside of a user's transaction: in one transaction if the
 /// table is small, and otherwise in steps.
@@ -48,7 +46,7 @@ record SchemaChanges(Database kv, Engine engine, CatalogCache known, StatementRu
     Optional<T> small = withinBudget(engine.steps().rows(), DdlBatching.BYTES, job);
     T result = small.isPresent() ? small.get() : inSteps(job);
     if (job.plan().createsIndex()) {
-      finishExisting(job.plan());
+      finishExisting(job.plan().translation().definition().orElseThrow());
     }
     new DroppedDataSweeper(kv, engine).sweep(before);
     return result;
@@ -177,19 +175,16 @@ record SchemaChanges(Database kv, Engine engine, CatalogCache known, StatementRu
 
   /// Finishes building an existing, unfilled index that CREATE INDEX IF NOT EXISTS names, since
   /// that statement promises a usable index.
-  private void finishExisting(ClassifiedStatement plan) throws SQLException {
-    List<Token> tokens = Lexer.tokens(plan.h2Sql(), Profile.JDBC);
-    String name =
-        tokens.stream()
-            .dropWhile(token -> !token.is("EXISTS"))
-            .skip(1)
-            .findFirst()
-            .map(Token::value)
-            .orElse("");
-    for (TableDefinition table : engine.catalog().tableWithIndex(name).stream().toList()) {
-      Optional<IndexDefinition> index = table.indexNamed(name).filter(one -> !one.isFilled());
-      if (index.isPresent()) {
-        new OnlineSchemaChange(kv, engine).finish(table.number(), index.get());
+  private void finishExisting(BoundDefinition bound) throws SQLException {
+    Catalog catalog = engine.catalog();
+    for (Statement.Index written : bound.statement().parts(Statement.Index.class)) {
+      if (written.ifNotExists() && written.name().isPresent()) {
+        String name = catalog.sibling(bound.subject(), written.name().get());
+        Optional<TableDefinition> table = catalog.tableWithIndex(name);
+        Optional<IndexDefinition> index = table.flatMap(one -> one.indexNamed(name));
+        if (index.isPresent() && !index.get().isFilled()) {
+          new OnlineSchemaChange(kv, engine).finish(table.orElseThrow().number(), index.get());
+        }
       }
     }
   }
