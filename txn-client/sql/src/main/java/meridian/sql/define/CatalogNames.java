@@ -45,11 +45,8 @@ public record CatalogNames(SearchPath path) implements StoredNames {
   @Override
   public String index(List<String> name) {
     String stored = path.relation(name);
-    return SqlError.unchecked(
-        () -> {
-          ConstraintNames.refuseDefaultIndexName(stored, path.catalog());
-          return stored;
-        });
+    ConstraintNames.refuseDefaultIndexName(stored, path.catalog());
+    return stored;
   }
 
   @Override

@@ -68,7 +68,7 @@ public final class ConstraintNames {
 
   /// Rejects the name that PostgreSQL would have given to an unnamed index. With IF EXISTS, the
   /// statement would otherwise succeed and leave the index unchanged.
-  public static void refuseDefaultIndexName(String name, Catalog catalog) throws SQLException {
+  public static void refuseDefaultIndexName(String name, Catalog catalog) {
     String label = "idx" + name.replaceFirst("(?s).*\\D", "");
     var found = new ArrayList<String>();
     for (TableDefinition table : catalog.all(TableDefinition.class)) {
@@ -84,8 +84,7 @@ public final class ConstraintNames {
     }
     if (!found.isEmpty()) {
       throw SqlError.unsupported(
-              "the name " + name + " for an unnamed index", "write " + String.join(" or ", found))
-          .in("");
+          "the name " + name + " for an unnamed index", "write " + String.join(" or ", found));
     }
   }
 
