@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 
@@ -22,30 +21,11 @@ final class CallExecutor {
   private final MessageBudget budget;
   private final RequestBodyReader uploads;
   private final Set<PipelineCall> pipelines = new HashSet<>();
-  private final Set<Responder> waiting = new HashSet<>();
 
-  /// The other calls that have no result yet.
-  private final Set<Running> running = new HashSet<>();
+  /// The calls other than pipelines that have no result yet.
+  private final Set<Call> running = new HashSet<>();
 
   private boolean isCheckScheduled;
-
-  private static final class Running {
-    final Call call;
-
-    /// Set by the thread that decodes the request.
-    volatile Optional<Message> request = Optional.empty();
-
-    Running(Call call) {
-      this.call = call;
-    }
-  }
-
-  private record Call(
-      Rpc rpc,
-      Encoding encoding,
-      CallDispatcher dispatcher,
-      CallMemoryBudget allowance,
-      Responder responder) {}
 
   CallExecutor(
       PortLoop loop,
@@ -68,7 +48,7 @@ final class CallExecutor {
 
   /// Ends the waiting calls, and the open pipelines after their running operations.
   void stopLongCalls(CallFailure why) {
-    waiting.forEach(responder -> responder.stopWaiting(why));
+    running.forEach(call -> call.responder.stopWaiting(why)); // only a waiting call heeds this
     pipelines.forEach(pipeline -> pipeline.stop(why));
   }
 
@@ -83,7 +63,7 @@ final class CallExecutor {
   private void check() {
     isCheckScheduled = false;
     cutOff.refusal().ifPresent(this::interrupt);
-    if (!running.isEmpty() || !waiting.isEmpty() || !pipelines.isEmpty()) {
+    if (!running.isEmpty() || !pipelines.isEmpty()) {
       scheduleCheck();
     }
   }
@@ -91,14 +71,13 @@ final class CallExecutor {
   /// Answers the calls that cannot finish. Their work keeps its slot and memory until it ends.
   private void interrupt(CallFailure refusal) {
     stopLongCalls(refusal);
-    for (Running each : List.copyOf(running)) {
-      each.request
-          .flatMap(request -> CutOffGuard.interruption(each.call.rpc, request, refusal))
-          .ifPresent(
-              failure -> {
-                running.remove(each);
-                each.call.responder.abandon(failure);
-              });
+    for (Call call : List.copyOf(running)) {
+      Optional<CallFailure> failure =
+          call.decoded.flatMap(request -> CutOffGuard.interruption(call.rpc, request, refusal));
+      if (failure.isPresent() && !call.rpc.waits()) {
+        running.remove(call);
+        call.responder.abandon(failure.get());
+      }
     }
   }
 
@@ -111,16 +90,10 @@ final class CallExecutor {
           .onFailure(failure -> refuse(request, failure));
       return;
     }
-    var call =
-        new Call(
-            rpc,
-            Encoding.of(request),
-            dispatcher,
-            new CallMemoryBudget(budget),
-            new Responder(request, loop));
+    var call = new Call(rpc, request, dispatcher);
     uploads
         .read(request, call.allowance)
-        .compose(body -> admission.admit(rpc, () -> run(call, body)))
+        .compose(body -> admission.admit(rpc, () -> call.run(body)))
         .andThen(_ -> call.allowance.close())
         .onFailure(failure -> refuse(request, failure));
   }
@@ -140,35 +113,44 @@ final class CallExecutor {
     return ended.andThen(_ -> pipelines.remove(pipeline));
   }
 
-  /// Executes a call and responds. Reports whether the call succeeded.
-  private Future<Boolean> run(Call call, byte[] body) {
-    var started = new Running(call);
-    Supplier<Message> decoder =
-        () -> {
-          Message request = call.encoding.decode(body, call.rpc.request, call.allowance);
-          cutOff.check(request);
-          started.request = Optional.of(request);
-          return request;
-        };
-    scheduleCheck();
-    Future<Message> response;
-    if (call.rpc.waits()) {
-      waiting.add(call.responder);
-      response =
-          call.dispatcher
-              .await(decoder, call.allowance, call.responder)
-              .andThen(_ -> waiting.remove(call.responder));
-    } else {
-      running.add(started);
-      response =
-          call.dispatcher
-              .execute(body.length, decoder, call.allowance)
-              .andThen(_ -> running.remove(started));
+  /// A call that has one request.
+  private final class Call {
+    private final Rpc rpc;
+    private final Encoding encoding;
+    private final CallDispatcher dispatcher;
+    private final Responder responder;
+    private final CallMemoryBudget allowance = new CallMemoryBudget(budget);
+
+    /// Set by the thread that decodes the request.
+    private volatile Optional<Message> decoded = Optional.empty();
+
+    Call(Rpc rpc, HttpServerRequest request, CallDispatcher dispatcher) {
+      this.rpc = rpc;
+      this.encoding = Encoding.of(request);
+      this.dispatcher = dispatcher;
+      this.responder = new Responder(request, loop);
     }
-    return response
-        .compose(call.responder::finish)
-        .map(true)
-        .recover(
-            failure -> call.responder.fail(CallFailure.of(failure, call.rpc.isWrite())).map(false));
+
+    /// Executes the call and responds. Reports whether the call succeeded.
+    Future<Boolean> run(byte[] body) {
+      scheduleCheck();
+      running.add(this);
+      Future<Message> response =
+          rpc.waits()
+              ? dispatcher.await(() -> decode(body), allowance, responder)
+              : dispatcher.execute(body.length, () -> decode(body), allowance);
+      return response
+          .andThen(_ -> running.remove(this))
+          .compose(responder::finish)
+          .map(true)
+          .recover(failure -> responder.fail(CallFailure.of(failure, rpc.isWrite())).map(false));
+    }
+
+    private Message decode(byte[] body) {
+      Message request = encoding.decode(body, rpc.request, allowance);
+      cutOff.check(request);
+      decoded = Optional.of(request);
+      return request;
+    }
   }
 }
