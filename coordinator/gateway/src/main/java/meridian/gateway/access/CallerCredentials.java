@@ -41,16 +41,12 @@ public record CallerCredentials(Optional<Login> login, List<X509Certificate> cha
 
   /// The user that the caller claims to be.
   public Optional<String> user() {
-    return login
-        .map(Login::user)
-        .or(
-            () ->
-                identity()
-                    .flatMap(
-                        shown ->
-                            shown instanceof Identity.OfUser user
-                                ? Optional.of(user.name())
-                                : Optional.empty()));
+    if (login.isPresent()) {
+      return login.map(Login::user);
+    }
+    return identity()
+        .filter(Identity.OfUser.class::isInstance)
+        .map(shown -> ((Identity.OfUser) shown).name());
   }
 
   /// What a gateway reports to the servers about this caller.

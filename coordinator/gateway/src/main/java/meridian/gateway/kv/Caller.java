@@ -3,7 +3,6 @@ package meridian.gateway.kv;
 import io.vertx.core.http.HttpServerRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Optional;
 import meridian.gateway.access.CallerCredentials;
 
 /// The credentials and the address of a request's sender.
@@ -22,29 +21,26 @@ record Caller(CallerCredentials claim, String address) {
     if (header == null) {
       return claim;
     }
-    return basicCredentials(header)
-        .map(text -> text.split(":", 2))
-        .filter(parts -> parts.length == 2)
-        .map(parts -> claim.withPassword(parts[0], parts[1]))
-        .orElseThrow(
-            () ->
-                new CallFailure(
-                    FailureReason.UNAUTHENTICATED,
-                    "expected Basic authorization with a user name and a password or token"));
+    String[] login = basicCredentials(header).split(":", 2);
+    if (login.length != 2) {
+      throw new CallFailure(
+          FailureReason.UNAUTHENTICATED,
+          "expected Basic authorization with a user name and a password or token");
+    }
+    return claim.withPassword(login[0], login[1]);
   }
 
-  private static Optional<String> basicCredentials(String header) {
+  /// Returns the decoded text of a Basic header, or an empty text for any other header.
+  private static String basicCredentials(String header) {
     if (!header.regionMatches(true, 0, BASIC, 0, BASIC.length())
         || header.length() > AUTHORIZATION_CHARS_MAX) {
-      return Optional.empty();
+      return "";
     }
     try {
-      return Optional.of(
-          new String(
-              Base64.getDecoder().decode(header.substring(BASIC.length()).strip()),
-              StandardCharsets.UTF_8));
+      byte[] bytes = Base64.getDecoder().decode(header.substring(BASIC.length()).strip());
+      return new String(bytes, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException notBase64) {
-      return Optional.empty();
+      return "";
     }
   }
 }

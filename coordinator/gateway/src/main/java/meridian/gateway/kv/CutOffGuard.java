@@ -25,7 +25,8 @@ record CutOffGuard(Supplier<Optional<String>> whyCutOff) {
   /// Returns the early answer to a running call, if the caller can send it again elsewhere. A write
   /// without a request ID keeps waiting, since only its end yields an outcome or a token for it.
   static Optional<CallFailure> interruption(Rpc rpc, Message request, CallFailure refusal) {
-    if (isLocal(request) || (rpc.isWrite() && text(request, "request_id").isEmpty())) {
+    if (isLocal(request)
+        || (rpc.isWrite() && MessageFields.text(request, "request_id").isEmpty())) {
       return Optional.empty();
     }
     return Optional.of(
@@ -43,11 +44,7 @@ record CutOffGuard(Supplier<Optional<String>> whyCutOff) {
 
   /// Whether the nearest replica may be able to answer alone.
   private static boolean isLocal(Message request) {
-    return text(request, "reads").filter(mode -> !mode.equals("strict")).isPresent();
-  }
-
-  private static Optional<String> text(Message request, String field) {
-    return Optional.ofNullable(request.getDescriptorForType().findFieldByName(field))
-        .flatMap(_ -> MessageFields.text(request, field));
+    return isRead(request)
+        && MessageFields.text(request, "reads").filter(mode -> !mode.equals("strict")).isPresent();
   }
 }

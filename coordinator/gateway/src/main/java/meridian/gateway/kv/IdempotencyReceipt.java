@@ -75,18 +75,15 @@ record IdempotencyReceipt(
       throw CallFailure.invalid(
           "firstEpoch needs a requestId: without one, a write is not safe to repeat");
     }
-    return requestId
-        .map(id -> MessageFields.id("requestId", id))
-        .map(
-            id -> {
-              int organization = db.stateless().organization();
-              boolean isFederated = organization != 0;
-              Key key =
-                  isFederated
-                      ? RequestResults.key(organization, user, id)
-                      : UserSpace.RECEIPTS.key(user, id);
-              return new IdempotencyReceipt(key, hash(request), firstEpoch, isFederated);
-            });
+    if (requestId.isEmpty()) {
+      return Optional.empty();
+    }
+    String id = MessageFields.id("requestId", requestId.get());
+    int organization = db.stateless().organization();
+    boolean isFederated = organization != 0;
+    Key key =
+        isFederated ? RequestResults.key(organization, user, id) : UserSpace.RECEIPTS.key(user, id);
+    return Optional.of(new IdempotencyReceipt(key, hash(request), firstEpoch, isFederated));
   }
 
   private static ByteString hash(Message request) {

@@ -60,20 +60,19 @@ record WriteCallHandler(Database db, String user) {
           commit.applyTo(tx);
           return response;
         };
-    return IdempotencyReceipt.of(db, user, request)
-        .map(
-            receipt ->
-                commit
-                    .asProgram()
-                    .filter(_ -> mayShareVersion(request))
-                    .flatMap(steps -> receipt.tryUpdate(db, steps, response))
-                    .orElseGet(() -> receipt.execute(db, response, work)))
-        .or(
-            () ->
-                commit
-                    .unconditional()
-                    .map(batch -> new WriteCallResult(response, db.execute(batch))))
-        .orElseGet(() -> transact(work))
+    Optional<IdempotencyReceipt> receipt = IdempotencyReceipt.of(db, user, request);
+    if (receipt.isEmpty()) {
+      return commit
+          .unconditional()
+          .map(batch -> new WriteCallResult(response, db.execute(batch)))
+          .orElseGet(() -> transact(work))
+          .complete(db);
+    }
+    return commit
+        .asProgram()
+        .filter(_ -> mayShareVersion(request))
+        .flatMap(steps -> receipt.get().tryUpdate(db, steps, response))
+        .orElseGet(() -> receipt.get().execute(db, response, work))
         .complete(db);
   }
 
