@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.lower.BoundKeys;
@@ -18,6 +17,7 @@ import meridian.sql.lower.H2Text;
 import meridian.sql.lower.InnerQuery;
 import meridian.sql.lower.Lowering;
 import meridian.sql.lower.Relation;
+import meridian.sql.lower.SelectBlock;
 import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Write;
@@ -224,29 +224,20 @@ final class ChangeBinder {
     }
     if (key().isEmpty()) {
       Sql condition = inner.selectParts(rows.conditions().getLast(), sources, any -> false);
-      return new Joined(
-          tables.map(inner::select, () -> inner.table(tables.relation().select(inner.fields()))),
-          condition);
+      return new Joined(tables.through(inner), condition);
     }
     // Compute the whole join first, with one row for each key of the target.
-
+    var block = new SelectBlock();
+    block.from.add(target.operand());
+    block.read(rows);
+    block.distinctOn.addAll(Field.values(key()));
     Sql sameKey =
         Sql.join(
             " AND ",
             key().stream()
                 .map(field -> Sql.of("# = #", field.value(), inner.select(field.value())))
                 .toList());
-    Sql body =
-        Sql.of(
-            " FROM #, # WHERE #",
-            target.operand(),
-            rows.sql(),
-            Sql.join(" AND ", rows.conditions()));
-    Sql distinct = Sql.of("DISTINCT ON (#) ", Field.values(key()));
-    Supplier<BoundQuery> query =
-        () -> new BoundQuery.Select(distinct, inner.fields(), body, Sql.empty(), "");
-    var joined =
-        new Joined(tables.map(inner::select, () -> inner.materialized(query.get())), sameKey);
+    var joined = new Joined(tables.map(inner::select, () -> inner.materialized(block)), sameKey);
     returned = Optional.of(joined).filter(any -> isReturned);
     return joined;
   }
@@ -283,10 +274,7 @@ final class ChangeBinder {
   private Sql merge(Statement.Merge merge) {
     FromBinder.Item given = binder.tables.bind(List.of(merge.source()), outer.child());
     var inner = new InnerQuery(binder.lowering);
-    FromBinder.Item rows =
-        given.isJoin()
-            ? given.map(inner::select, () -> inner.table(given.relation().select(inner.fields())))
-            : given;
+    FromBinder.Item rows = given.isJoin() ? given.through(inner) : given;
     var branches = new ArrayList<Sql>();
     // H2 has no DO NOTHING, so its condition excludes the rows from the later branches.
     var skipped = new HashMap<Boolean, List<Sql>>();

@@ -14,6 +14,7 @@ import meridian.sql.lower.Field;
 import meridian.sql.lower.InnerQuery;
 import meridian.sql.lower.Place;
 import meridian.sql.lower.Relation;
+import meridian.sql.lower.SelectBlock;
 import meridian.sql.lower.Source;
 import meridian.sql.lower.Sql;
 import meridian.sql.lower.Typed;
@@ -38,6 +39,11 @@ record FromBinder(Binder binder) {
       List<Field> fields = Range.map(relation.fields(), change);
       List<Range> mapped = ranges.stream().map(range -> range.map(change)).toList();
       return new Item(table.get().with(fields), mapped, false);
+    }
+
+    /// Returns the same names for the columns of an inner query that reads this item.
+    Item through(InnerQuery inner) {
+      return map(inner::select, () -> inner.table(relation.select(inner.fields())));
     }
   }
 
@@ -106,7 +112,7 @@ record FromBinder(Binder binder) {
   private Item withWitness(Item item) {
     var inner = new InnerQuery(binder.lowering);
     Typed witness = inner.select(Typed.of(Type.BOOL, "TRUE"));
-    Item wrapped = item.map(inner::select, () -> inner.table(item.relation.select(inner.fields())));
+    Item wrapped = item.through(inner);
     return new Item(
         wrapped.relation, List.of(wrapped.ranges.getFirst().witnessedBy(witness)), false);
   }
@@ -166,7 +172,9 @@ record FromBinder(Binder binder) {
 
   private Item evaluatedOnce(Item item) {
     var inner = new InnerQuery(binder.lowering);
-    return item.map(inner::select, () -> inner.materialized(item.relation.select(inner.fields())));
+    var block = new SelectBlock();
+    block.read(item.relation);
+    return item.map(inner::select, () -> inner.materialized(block));
   }
 
   Source source(From.Table table) {

@@ -60,8 +60,9 @@ public final class InnerQuery {
   }
 
   /// Returns a table whose rows are computed once, at its first read.
-  public Relation materialized(BoundQuery query) {
-    return Lowering.read(lowering.apply(query.sql(), query.fields()), source);
+  public Relation materialized(SelectBlock block) {
+    block.fields.addAll(fields());
+    return Lowering.read(lowering.apply(block.build().sql(), fields()), source);
   }
 
   Relation table(SelectBlock block) {
