@@ -115,8 +115,8 @@ record SetCalls(Binder binder) {
 
   private Lowering.SetCall unnest(Typed given) {
     if (given.kind() == Kind.JSON) {
-      return call("json_array_elements", List.of(given), Type.JSON);
-    } // as in H2
+      return call("json_array_elements", List.of(given), Type.JSON); // as in H2
+    }
     Typed array = given.isUnknown() ? binder.coercion.implicit(given, Type.TEXT.array()) : given;
     if (!array.type().isArray()) {
       throw Operators.undefined("unnest", List.of(array));

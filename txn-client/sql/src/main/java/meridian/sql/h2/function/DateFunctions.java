@@ -109,7 +109,7 @@ public final class DateFunctions {
     return BigDecimal.valueOf(nanos, 9).multiply(BigDecimal.valueOf(perSecond));
   }
 
-  // --- for values whose type cannot be inferred from the statement ---
+  // --- called only by the stored views of earlier releases ---
 
   public static @Nullable Integer extract(Connection connection, String field, Value value) {
     SessionLocal session = session(connection);
@@ -145,6 +145,8 @@ public final class DateFunctions {
     return JSR310Utils.localDateTimeToValue(
         JSR310Utils.valueToOffsetDateTime(value, session).toLocalDateTime());
   }
+
+  // --- shared steps ---
 
   private static Value apply(SessionLocal session, int function, String field, Value value) {
     return new DateTimeFunction(
@@ -204,7 +206,7 @@ public final class DateFunctions {
   }
 
   /// Returns the nanoseconds to add to H2's sum of a value and an interval to get the result of
-  /// [#shift].
+  /// [#shift]. Only the stored views of earlier releases call it.
   public static long shiftCorrection(Connection connection, Value time, Value interval) {
     OffsetDateTime shifted =
         time instanceof ValueTimestampTimeZone ? shift(connection, time, interval) : null;
