@@ -17,12 +17,11 @@ import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.h2.correct.CharComparisonBounds;
+import meridian.sql.h2.internals.ExternalIndex;
 import meridian.txn.Entry;
 import org.h2.api.ErrorCode;
-import org.h2.command.query.AllColumnsForPlan;
 import org.h2.engine.SessionLocal;
 import org.h2.index.Cursor;
-import org.h2.index.Index;
 import org.h2.index.IndexCondition;
 import org.h2.index.IndexType;
 import org.h2.index.SingleRowCursor;
@@ -32,14 +31,13 @@ import org.h2.result.SearchRow;
 import org.h2.result.SortOrder;
 import org.h2.table.Column;
 import org.h2.table.IndexColumn;
-import org.h2.table.TableFilter;
 import org.h2.value.ValueNull;
 import org.h2.value.ValueVarchar;
 import org.jspecify.annotations.Nullable;
 
 /// An H2 index over a key range of the store. Its entries are either the rows themselves, for full
 /// scans and the primary key, or pointers to rows.
-public final class KvIndex extends Index {
+public final class KvIndex extends ExternalIndex {
   /// How much larger each page of a scan is than all before it.
   private static final int PAGE_GROWTH = 32;
 
@@ -524,18 +522,6 @@ public final class KvIndex extends Index {
 
   // --- for the planner ---
 
-  @Override
-  public double getCost(
-      SessionLocal session,
-      int @Nullable [] masks,
-      TableFilter[] filters,
-      int filter,
-      @Nullable SortOrder sortOrder,
-      @Nullable AllColumnsForPlan allColumnsSet,
-      boolean isSelectCommand) {
-    return Double.POSITIVE_INFINITY; // H2 must not prefer a scan to AccessPlanner's choice
-  }
-
   /// Returns null for the scan index: the planner treats an index without CREATE SQL as unordered.
   @Override
   public @Nullable String getCreateSQL() {
@@ -575,31 +561,10 @@ public final class KvIndex extends Index {
         : position;
   }
 
-  @Override
-  public long getRowCount(SessionLocal session) {
-    return kv.getRowCount(session);
-  }
-
-  @Override
-  public long getRowCountApproximation(SessionLocal session) {
-    return kv.getRowCountApproximation(session);
-  }
-
-  // --- H2's storage hooks, unused here ---
-
-  @Override
-  public void remove(SessionLocal session) {}
+  // --- H2's storage hook, unused here ---
 
   @Override
   public void truncate(SessionLocal session) {
     throw DbException.getInternalError("tables truncate themselves");
   }
-
-  @Override
-  public boolean needRebuild() {
-    return false;
-  }
-
-  @Override
-  public void close(SessionLocal session) {}
 }
