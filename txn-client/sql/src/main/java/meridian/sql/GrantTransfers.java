@@ -13,8 +13,6 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -104,11 +102,6 @@ final class GrantTransfers {
   }
 
   private static List<Long> sequences(Catalog catalog, long table) {
-    return catalog.table(table).stream()
-        .flatMap(found -> found.columns().stream())
-        .map(ColumnDefinition::filling)
-        .filter(Filling.Identity.class::isInstance)
-        .map(filling -> ((Filling.Identity) filling).sequence())
-        .toList();
+    return catalog.table(table).map(TableDefinition::identitySequences).orElse(List.of());
   }
 }

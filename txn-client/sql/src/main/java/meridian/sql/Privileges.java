@@ -15,8 +15,6 @@ import meridian.model.AccessChange;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
@@ -148,19 +146,8 @@ record Privileges(Database kv, SearchPath path) {
   /// because inserting or importing rows writes those keys.
   static List<Key> prefixes(Definition.Named named) {
     return switch (named) {
-      case TableDefinition table -> {
-        var all =
-            new ArrayList<>(
-                List.of(
-                    Key.wrap(SqlKeyLayout.table(table.number())),
-                    SqlKeyLayout.notesOf(table.number())));
-        for (ColumnDefinition column : table.columns()) {
-          if (column.filling() instanceof Filling.Identity(long sequence, boolean isAlways)) {
-            all.add(SqlKeyLayout.counter(sequence));
-          }
-        }
-        yield all;
-      }
+      case TableDefinition table ->
+          SqlKeyLayout.grantPrefixes(table.number(), table.identitySequences());
       case Definition.Sequence sequence -> List.of(SqlKeyLayout.counter(sequence.number()));
       case ViewDefinition view -> List.of();
       case Definition.Unknown unknown -> List.of();

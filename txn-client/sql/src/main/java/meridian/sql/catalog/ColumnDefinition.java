@@ -26,11 +26,6 @@ public record ColumnDefinition(
     return type.contains(" ARRAY");
   }
 
-  /// Whether it is the identity column that draws from a sequence.
-  public boolean hasIdentity(Definition.Sequence sequence) {
-    return filling instanceof Filling.Identity identity && identity.sequence() == sequence.number();
-  }
-
   public ColumnDefinition with(ColumnDeclaration other) {
     return new ColumnDefinition(
         name, place, type, isNullable, filling, onUpdate, comment, added, other);

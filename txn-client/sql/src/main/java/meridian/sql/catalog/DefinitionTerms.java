@@ -64,12 +64,8 @@ final class DefinitionTerms {
     table.indexes().forEach(index -> addName(index.name()));
     table.constraints().forEach(constraint -> addName(constraint.name()));
     table.parents().forEach(this::addNumber);
-    for (ColumnDefinition column : table.columns()) {
-      column.declared().ownedSequences().forEach(this::addNumber);
-      if (column.filling() instanceof ColumnDefinition.Filling.Identity identity) {
-        addNumber(identity.sequence());
-      }
-    }
+    table.identitySequences().forEach(this::addNumber);
+    table.columns().forEach(column -> column.declared().ownedSequences().forEach(this::addNumber));
     if (table.isMaterializedView()) {
       addName(MaterializedViews.queryName(table.name()));
     }

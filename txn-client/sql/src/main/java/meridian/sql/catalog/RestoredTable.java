@@ -50,7 +50,7 @@ public final class RestoredTable {
   }
 
   public boolean isIdentity(Definition.Sequence sequence) {
-    return table.columns().stream().anyMatch(column -> column.hasIdentity(sequence));
+    return table.identitySequences().contains(sequence.number());
   }
 
   private boolean isInDefault(Definition.Sequence sequence) {

@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -240,6 +241,13 @@ public final class SqlKeyLayout {
   public static Key notesOf(long table) {
     byte[] whole = note(table, "").unsafeBytes();
     return Key.wrap(Arrays.copyOf(whole, whole.length - 1)); // drop the string terminator
+  }
+
+  /// Returns the prefixes that a grant on a table covers, starting with the prefix of its rows.
+  public static List<Key> grantPrefixes(long table, List<Long> identitySequences) {
+    var all = new ArrayList<>(List.of(Key.wrap(table(table)), notesOf(table)));
+    identitySequences.forEach(sequence -> all.add(counter(sequence)));
+    return all;
   }
 
   /// Returns the prefix of advisory locks and notifications.

@@ -292,11 +292,20 @@ public record TableDefinition(
     return expressions().anyMatch(sql -> sql.contains("SELECT") && sql.contains("\"main\"."));
   }
 
+  /// The numbers of the sequences of its identity columns.
+  public List<Long> identitySequences() {
+    return columns.stream()
+        .map(ColumnDefinition::filling)
+        .filter(ColumnDefinition.Filling.Identity.class::isInstance)
+        .map(filling -> ((ColumnDefinition.Filling.Identity) filling).sequence())
+        .toList();
+  }
+
   /// Whether one of its columns may draw values from a sequence.
   boolean uses(Definition.Sequence sequence) {
     return expressions()
             .anyMatch(sql -> sql.contains(sequence.name()) || sql.contains("VALUE FOR \"main\".U&"))
-        || columns.stream().anyMatch(column -> column.hasIdentity(sequence));
+        || identitySequences().contains(sequence.number());
   }
 
   public boolean isMaterializedView() {

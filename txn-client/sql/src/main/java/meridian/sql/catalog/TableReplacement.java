@@ -1,6 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -46,13 +45,11 @@ public record TableReplacement(long from, long to, List<Long> sequences) {
 
   /// Returns the prefixes whose grants are revoked, starting with the prefix of the rows.
   public List<Key> oldPrefixes() {
-    return List.of(Key.wrap(SqlKeyLayout.table(from)), SqlKeyLayout.notesOf(from));
+    return SqlKeyLayout.grantPrefixes(from, List.of());
   }
 
   /// The prefixes that a grant on the new table covers.
   public List<Key> newPrefixes() {
-    var all = new ArrayList<>(List.of(Key.wrap(SqlKeyLayout.table(to)), SqlKeyLayout.notesOf(to)));
-    sequences.forEach(sequence -> all.add(SqlKeyLayout.counter(sequence)));
-    return all;
+    return SqlKeyLayout.grantPrefixes(to, sequences);
   }
 }
