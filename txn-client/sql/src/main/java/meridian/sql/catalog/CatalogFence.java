@@ -294,9 +294,8 @@ public final class CatalogFence {
   /// Advances a sequence beyond a value that is in use, and returns whether that was necessary.
   public static boolean advancePast(Database kv, Definition.Sequence sequence, long used) {
     long needed =
-        BigInteger.valueOf(used)
-            .subtract(BigInteger.valueOf(sequence.first()))
-            .divide(BigInteger.valueOf(sequence.step()))
+        sequence
+            .positionOf(used)
             .add(BigInteger.ONE)
             .max(BigInteger.ZERO)
             .min(BigInteger.valueOf(Long.MAX_VALUE))

@@ -83,10 +83,14 @@ public sealed interface Definition {
 
     /// Returns the total number of values that the sequence can generate.
     public BigInteger count() {
-      return BigInteger.valueOf(last())
+      return positionOf(last()).add(BigInteger.ONE);
+    }
+
+    /// Returns the number of whole steps from the first value to another.
+    public BigInteger positionOf(long value) {
+      return BigInteger.valueOf(value)
           .subtract(BigInteger.valueOf(first))
-          .divide(BigInteger.valueOf(step))
-          .add(BigInteger.ONE);
+          .divide(BigInteger.valueOf(step));
     }
   }
 

@@ -225,11 +225,7 @@ public final class Sequences {
   /// Turns an identity column's sequence into a standalone sequence.
   void detach(Sequence sequence) {
     sequence.setBelongsToTable(false);
-    known.computeIfPresent(
-        sequence,
-        (same, old) ->
-            new Definition.Sequence(
-                old.number(), old.name(), old.first(), old.step(), old.least(), old.most(), false));
+    known.computeIfPresent(sequence, (same, old) -> old.ofColumn(false));
   }
 
   Optional<Definition.Sequence> definition(Sequence sequence) {
@@ -343,11 +339,7 @@ public final class Sequences {
 
     /// Returns all values of the statement's block from `first` on.
     private void giveBack(Definition.Sequence is, long first) {
-      long before =
-          BigInteger.valueOf(first)
-              .subtract(BigInteger.valueOf(is.first()))
-              .divide(BigInteger.valueOf(is.step()))
-              .longValue();
+      long before = is.positionOf(first).longValue();
       Optional.ofNullable(taken.remove(is))
           .ifPresent(values -> values.returner().accept(values.end() - before));
     }
@@ -385,7 +377,7 @@ public final class Sequences {
             && !ended.contains(is)) {
           // Borrow the values that follow the last one used: they are the least likely to collide
           // with known rows.
-          long bound = is.step() > 0 ? is.most() : is.least();
+          long bound = is.last();
           boolean hasNext = Math.abs((double) bound - last(sequence)) >= Math.abs(is.step());
           long next = hasNext ? last(sequence) + is.step() : is.first();
           borrowed.put(is, new Block(start.getOrDefault(is, new Block(next, next)).first(), bound));
