@@ -9,7 +9,6 @@ import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintReferential;
-import org.h2.constraint.ConstraintUnique;
 import org.h2.index.Index;
 import org.h2.index.IndexType;
 import org.h2.message.DbException;
@@ -42,7 +41,7 @@ record KeyConstraintDropHandler(Engine engine, KvSchema schema) {
           if (index.getIndexType().getBelongsToConstraint()
               && old.constraints(Unique.class).stream()
                   .anyMatch(key -> key.index() == index.number())
-              && !isOfKey(table, index)) {
+              && table.keyOf(index).isEmpty()) {
             engine.withMeta(
                 () -> {
                   moveForeignKeysOff(index);
@@ -110,15 +109,6 @@ record KeyConstraintDropHandler(Engine engine, KvSchema schema) {
     return engine.table(old.name()).stream()
         .filter(table -> table.layout().number() == old.number())
         .toList();
-  }
-
-  private static boolean isOfKey(KvTable table, KvIndex index) {
-    for (Constraint constraint : table.getConstraints()) {
-      if (constraint instanceof ConstraintUnique && constraint.usesIndex(index)) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /// Gives each foreign key that uses an index a plain index of its own.

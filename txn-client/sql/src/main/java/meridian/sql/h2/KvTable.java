@@ -177,17 +177,23 @@ public final class KvTable extends TableBase {
     return false;
   }
 
+  /// Returns the name of a UNIQUE or PRIMARY KEY constraint that an index enforces.
+  Optional<String> keyOf(KvIndex index) {
+    for (Constraint constraint : getConstraints()) {
+      if (constraint instanceof ConstraintUnique && constraint.usesIndex(index)) {
+        return Optional.of(constraint.getName());
+      }
+    }
+    return Optional.empty();
+  }
+
   /// Describes a unique index for error messages, by its constraint if it has one. Names that H2
   /// generated are omitted, since they mean nothing to the user.
   String nameOf(KvIndex index) {
-    for (Constraint constraint : getConstraints()) {
-      if (constraint instanceof ConstraintUnique && constraint.usesIndex(index)) {
-        String kind = index.getIndexType().isPrimaryKey() ? "primary key" : "unique constraint";
-        boolean isDrawn = constraint.getName().matches("CONSTRAINT_\\p{XDigit}+(_\\d+)?");
-        return isDrawn ? kind : kind + " " + constraint.getName();
-      }
-    }
-    return index.getName();
+    String kind = index.getIndexType().isPrimaryKey() ? "primary key" : "unique constraint";
+    return keyOf(index)
+        .map(name -> name.matches("CONSTRAINT_\\p{XDigit}+(_\\d+)?") ? kind : kind + " " + name)
+        .orElse(index.getName());
   }
 
   boolean hasManyRows() {

@@ -1,6 +1,7 @@
 package meridian.sql.h2;
 
 import java.util.Arrays;
+import java.util.Optional;
 import meridian.client.Wanted;
 import org.h2.constraint.Constraint;
 import org.h2.constraint.ConstraintActionType;
@@ -8,6 +9,7 @@ import org.h2.constraint.ConstraintReferential;
 import org.h2.engine.SessionLocal;
 import org.h2.expression.Expression;
 import org.h2.index.Cursor;
+import org.h2.index.Index;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.IndexColumn;
@@ -61,14 +63,23 @@ final class ReferencingRowChecks {
       defaults.setValue(part.column.getColumnId(), part.column.convert(session, value));
     }
     child.lock(session, Table.READ_LOCK);
-    for (Cursor found = key.getIndex().find(session, defaults, defaults, false); found.next(); ) {
+    rowLike(key.getIndex(), key.getColumns(), defaults)
+        .ifPresent(row -> key.checkRow(session, child, null, row));
+  }
+
+  /// Returns a row of an index that agrees with another in some columns.
+  static Optional<Row> rowLike(Index index, IndexColumn[] columns, Row like) {
+    var table = (KvTable) index.getTable();
+    int[] ids = Arrays.stream(columns).mapToInt(part -> part.column.getColumnId()).toArray();
+    Row sought = table.getTemplateRow();
+    Arrays.stream(ids).forEach(id -> sought.setValue(id, like.getValue(id)));
+    for (Cursor found = index.find(table.session(), sought, sought, false); found.next(); ) {
       Row row = found.get();
-      if (Arrays.stream(key.getColumns())
-          .map(part -> part.column.getColumnId())
-          .allMatch(id -> session.areEqual(row.getValue(id), defaults.getValue(id)))) {
-        key.checkRow(session, child, null, row);
-        return;
+      if (Arrays.stream(ids)
+          .allMatch(id -> table.session().areEqual(row.getValue(id), like.getValue(id)))) {
+        return Optional.of(row);
       }
     }
+    return Optional.empty();
   }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.h2;
 
+import static meridian.sql.h2.ReferencingRowChecks.rowLike;
+
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,8 +11,6 @@ import java.util.stream.Stream;
 import meridian.sql.h2.internals.H2Field;
 import org.h2.constraint.ConstraintActionType;
 import org.h2.constraint.ConstraintReferential;
-import org.h2.index.Cursor;
-import org.h2.index.Index;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.table.IndexColumn;
@@ -55,7 +55,8 @@ record Violation(
               key,
               now ->
                   failure(now.getTable(), now, null, child)
-                      .filter(any -> exists(now.getIndex(), now.getColumns(), child))));
+                      .filter(
+                          any -> rowLike(now.getIndex(), now.getColumns(), child).isPresent())));
     }
     if (old != null && key.getRefTable().equals(table)) {
       Row next = changed == null ? null : asParentOnly(key, changed);
@@ -85,7 +86,7 @@ record Violation(
   }
 
   private static boolean isGone(ConstraintReferential key, Row parent) {
-    return !exists(key.getReferencedConstraint().getIndex(), key.getRefColumns(), parent);
+    return rowLike(key.getReferencedConstraint().getIndex(), key.getRefColumns(), parent).isEmpty();
   }
 
   /// Removes a row's own reference, which H2 would check too if the table references itself.
@@ -126,21 +127,5 @@ record Violation(
     } finally {
       action(changed).set(key, declared);
     }
-  }
-
-  /// Whether an index has a row that agrees with another in some columns.
-  private static boolean exists(Index index, IndexColumn[] columns, Row like) {
-    var table = (KvTable) index.getTable();
-    int[] ids = Arrays.stream(columns).mapToInt(part -> part.column.getColumnId()).toArray();
-    Row sought = table.getTemplateRow();
-    Arrays.stream(ids).forEach(id -> sought.setValue(id, like.getValue(id)));
-    for (Cursor found = index.find(table.session(), sought, sought, false); found.next(); ) {
-      Row row = found.get();
-      if (Arrays.stream(ids)
-          .allMatch(id -> table.session().areEqual(row.getValue(id), like.getValue(id)))) {
-        return true;
-      }
-    }
-    return false;
   }
 }
