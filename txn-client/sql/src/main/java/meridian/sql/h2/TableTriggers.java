@@ -90,10 +90,7 @@ final class TableTriggers {
   }
 
   boolean callsVolatileFunction() {
-    Optional<ClassifiedStatement> plan = engine.triggers().plan();
-    return plan.isPresent()
-        && plan.get().translation().callsVolatileFunction()
-        && !engine.isDefining();
+    return engine.triggers().callsVolatileFunction() && !engine.isDefining();
   }
 
   boolean precedeAny() {

@@ -5,14 +5,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import meridian.sql.h2.internals.PassThroughException;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 
 /// What the triggers of one statement still have to do, and which rows they have skipped.
 final class TriggerQueue {
-  private Optional<ClassifiedStatement> plan = Optional.empty();
+  private boolean callsVolatileFunction;
 
   /// The work for the end of the statement, in the order in which it runs.
   final List<Runnable> ofRows = new ArrayList<>();
@@ -23,12 +22,12 @@ final class TriggerQueue {
   private final Map<List<Value>, Integer> skipped = new HashMap<>();
 
   void begin(ClassifiedStatement statement) {
-    plan = Optional.of(statement);
+    callsVolatileFunction = statement.translation().callsVolatileFunction();
     forgetSkipped();
   }
 
-  Optional<ClassifiedStatement> plan() {
-    return plan;
+  boolean callsVolatileFunction() {
+    return callsVolatileFunction;
   }
 
   void fireAll() throws SQLException {
