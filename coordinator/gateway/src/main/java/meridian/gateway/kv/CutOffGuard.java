@@ -45,6 +45,6 @@ record CutOffGuard(Supplier<Optional<String>> whyCutOff) {
   /// Whether the nearest replica may be able to answer alone.
   private static boolean isLocal(Message request) {
     return isRead(request)
-        && MessageFields.text(request, "reads").filter(mode -> !mode.equals("strict")).isPresent();
+        && MessageFields.text(request, "reads").filter(mode -> !mode.equalsIgnoreCase("strict")).isPresent();
   }
 }

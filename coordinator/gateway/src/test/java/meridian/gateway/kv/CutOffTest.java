@@ -36,6 +36,7 @@ class CutOffTest {
       port.whyCutOff = CUT_OFF;
       api.fails(503, "n1 is cut off", "put", "{'key': 'k', 'value': 'refused'}");
       api.fails(503, "n1 is cut off", "get", "{'keys': ['k']}");
+      api.fails(503, "n1 is cut off", "get", "{'keys': ['k'], 'reads': 'STRICT'}");
       api.fails(503, "n1 is cut off", "status", "{}"); // the probe of clients
       assertEquals(
           List.of("v"),
