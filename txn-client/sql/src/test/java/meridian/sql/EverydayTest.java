@@ -102,6 +102,13 @@ class EverydayTest extends Cases {
   }
 
   @Test
+  void aCheckHasTheDefaultNameOfAColumnBeyondAscii() throws SQLException {
+    run("create table t(é int check (é > 0))");
+    run("alter table t drop constraint t_é_check");
+    run("insert into t values (-1)");
+  }
+
+  @Test
   void aTableStoresNoAddedFunctionThatDependsOnTheSession() {
     fails("0A000", "format", "create table t(s text check (format('%s', s) <> ''))");
     fails("0A000", "to_timestamp", "create table t(n int check (to_timestamp(n) is not null))");

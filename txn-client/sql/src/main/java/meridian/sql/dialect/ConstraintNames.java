@@ -1,5 +1,6 @@
 package meridian.sql.dialect;
 
+import meridian.sql.syntax.Profile;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -144,12 +145,15 @@ public final class ConstraintNames {
   /// Returns the name of the column that a CHECK reads, or an empty string unless it reads exactly
   /// one. H2 stores column names in quotes.
   private static String onlyColumn(TableDefinition table, ConstraintDefinition.Check check) {
-    List<Token> tokens = Lexer.verbatim(check.expression()).remaining();
+    List<String> quoted =
+        Lexer.tokens(check.expression(), Profile.JDBC).stream()
+            .filter(token -> token.category() == Token.Category.QUOTED)
+            .map(Token::value)
+            .toList();
     List<String> read =
         table.columns().stream()
             .map(ColumnDefinition::name)
-            .filter(
-                name -> tokens.stream().anyMatch(token -> token.value().equals(Token.quoted(name))))
+            .filter(quoted::contains)
             .toList();
     return read.size() == 1 ? read.getFirst() : "";
   }
