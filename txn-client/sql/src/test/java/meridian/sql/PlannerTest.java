@@ -61,6 +61,13 @@ class PlannerTest {
     return cost;
   }
 
+  private void checkThatExplainShowsTheUnionOfAGroupedQuery() throws SQLException {
+    String query = "select state, count(*) from sale where buyer = 8 or id = 1 group by state";
+    check("1 4", 3, query);
+    String plan = rows(c, "explain " + query);
+    assertTrue(plan.contains("INDEX_UNION"), plan);
+  }
+
   private void checkIndexedQueries() throws SQLException {
     check("3", 2, "select sum(total) from sale where state = 1 and buyer = 8");
     check(
@@ -87,6 +94,7 @@ class PlannerTest {
     c = MeridianDriver.connect(local.database().newSession()); // has only the stored statistics
     check("0", 1, "select count(*) from sale where state = 7 and id > 5");
     check("1;2", 4, "select s.id from buyer b join sale s on s.buyer = b.id order by s.id limit 2");
+    checkThatExplainShowsTheUnionOfAGroupedQuery();
     assertEquals("42S02", Local.state(c, "analyze missing"));
   }
 

@@ -146,10 +146,10 @@ final class PlanCorrector implements DatabaseEventListener {
           case Call call -> apply(call);
           case Explain explain -> {
             ComputedIndexSearch.apply(explain.getCommand());
-            IndexUnion.apply(explain.getCommand());
-            if (explain.getCommand() instanceof Select select && corrected.add(select)) {
-              NeedlessReads.ofGroupOrder(select);
-              IndexOrder.apply(select);
+            if (!(explain.getCommand() instanceof Select select)) {
+              IndexUnion.apply(explain.getCommand());
+            } else if (corrected.add(select)) {
+              chooseIndex(select);
             }
             refineSearches(PlanTree.parts(explain.getCommand()));
           }
@@ -356,9 +356,7 @@ final class PlanCorrector implements DatabaseEventListener {
         convertOperands(union);
       }
     } else if (query instanceof Select select) {
-      NeedlessReads.ofGroupOrder(select);
-      IndexUnion.apply(select);
-      IndexOrder.apply(select);
+      chooseIndex(select);
       CorrelatedColumnsCondition.install(select);
       correctGroups(select);
       ForUpdateClause.install(select, engine);
@@ -366,6 +364,12 @@ final class PlanCorrector implements DatabaseEventListener {
     for (int i = 0; isDistinct && i < query.getColumnCount(); i++) {
       unifyJson(query, i);
     }
+  }
+
+  private static void chooseIndex(Select select) {
+    NeedlessReads.ofGroupOrder(select);
+    IndexUnion.apply(select);
+    IndexOrder.apply(select);
   }
 
   /// Converts the operands of a UNION ALL to its result types. When streaming, H2 would return each
