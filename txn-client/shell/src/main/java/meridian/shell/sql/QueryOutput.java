@@ -9,12 +9,15 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import meridian.shell.RowPrinter;
 import meridian.shell.RowPrinter.Column;
 import meridian.shell.RowPrinter.Kind;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
 
 /// Prints the result of a query.
 ///
@@ -25,6 +28,12 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, Str
   private static final String NAMELESS = "?column?";
 
   private static final int NAME_LENGTH_MAX = 40;
+
+  private static final Set<String> CLAUSES =
+      Token.words("FROM WHERE GROUP HAVING ORDER LIMIT OFFSET FETCH UNION EXCEPT INTERSECT");
+
+  /// The tokens after which a keyword starts no clause, as in `IS DISTINCT FROM`.
+  private static final Set<String> WITHIN_ITEM = Token.words("DISTINCT WITHIN AS .");
 
   /// Returns an output of CSV that PostgreSQL's COPY can also read.
   static QueryOutput forCopy(PrintWriter out) {
@@ -96,23 +105,29 @@ record QueryOutput(RowOutputMode mode, PrintWriter out, boolean isForPeople, Str
 
   /// Returns the items of a query's select list as written, such as `count(*)` and `a + 1`.
   private static List<String> selected(String sql) {
-    List<Token> tokens = Lexer.verbatim(sql).remaining();
-    var texts = new ArrayList<String>();
-    for (int i = 1, start = 1, depth = 0;
-        tokens.getFirst().is("SELECT") && i < tokens.size();
-        i++) {
-      Token token = tokens.get(i);
-      depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-      if (i == tokens.size() - 1 || (depth == 0 && (token.is(",") || token.is("FROM")))) {
-        if (start < i) {
-          texts.add(sql.substring(tokens.get(start).start(), tokens.get(i - 1).end()));
-        }
-        if (token.is("FROM")) {
-          break;
-        }
-        start = i + 1;
-      }
+    var in = new Tokens(Lexer.tokens(sql, Profile.JDBC), Profile.JDBC);
+    if (!in.take("SELECT")) {
+      return List.of();
     }
-    return texts;
+    if (in.takeAny("DISTINCT ON", "DISTINCT", "ALL").equals("DISTINCT ON")) {
+      in.skip();
+    }
+    return in.list(() -> item(in, sql));
+  }
+
+  private static String item(Tokens in, String sql) {
+    int start = in.offset();
+    int end = start;
+    int brackets = 0;
+    while (!in.is(Token.Category.END) && (brackets > 0 || !isAfterItem(in))) {
+      brackets += in.is("[") ? 1 : in.is("]") ? -1 : 0;
+      in.skip();
+      end = in.peek(-1).end();
+    }
+    return sql.substring(start, end);
+  }
+
+  private static boolean isAfterItem(Tokens in) {
+    return in.is(",") || (in.peek().isAny(CLAUSES) && !in.peek(-1).isAny(WITHIN_ITEM));
   }
 }

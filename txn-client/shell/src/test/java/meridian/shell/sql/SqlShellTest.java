@@ -125,6 +125,15 @@ class SqlShellTest {
   }
 
   @Test
+  void anUnnamedExpressionIsLabelledWithItsOwnText() {
+    assertEquals("{\"1+1\":2}\n", run(".mode jsonl\nselect distinct 1+1;"));
+    assertEquals("{\"1+1\":2}\n", run("select distinct on (area > 9) 1+1 from city"));
+    assertEquals("{\"1+1\":2}\n", run("select 1+1 union select 2"));
+    assertEquals("{\"array[1,2][1] + 1\":2,\"2+2\":4}\n", run("select array[1,2][1] + 1, 2+2"));
+    assertEquals("{\"1 is distinct from 2\":true}\n", run("select 1 is distinct from 2"));
+  }
+
+  @Test
   void showsWhatTablesAreAndWhere(@TempDir Path folder) throws IOException {
     assertTrue(run(".tables").contains("city  table"), out::toString);
     assertEquals(
