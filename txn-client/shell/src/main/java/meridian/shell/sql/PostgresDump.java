@@ -88,7 +88,9 @@ final class PostgresDump implements DumpDialect {
               "^((?:CREATE|ALTER) TABLE .*\\)) WITH \\((?!replicated|tablespace_)\\w+=[^()]*\\)$",
               "$1"),
           spelling(" NOT VALID$", ""),
-          spelling("::(?:text|character varying|bpchar)\\[]|::bpchar", ""),
+          // PostgreSQL adds this cast to the list of an IN. Other casts to arrays affect the value.
+          spelling("(?<=]\\))::(?:text|character varying|bpchar)\\[]", ""),
+          spelling("::bpchar(?!\\[)", ""),
           spelling(" !~~\\* ", " NOT ILIKE "),
           spelling(" !~~ ", " NOT LIKE "),
           spelling(" ~~\\* ", " ILIKE "),

@@ -323,6 +323,22 @@ class ForeignDumpTest {
   }
 
   @Test
+  void aCastToAnArrayOfTextsKeepsItsMeaning() throws IOException {
+    sql.run(
+        PG_DUMP
+            + """
+            CREATE TABLE public.t (tags text[] DEFAULT '{a}'::text[], n integer[]);
+            CREATE VIEW public.v AS
+             SELECT cardinality((t.tags || '{b,c}'::text[])) AS size,
+                array_to_string('{a,b}'::text[], '-'::text) AS joined,
+                jsonb_typeof((to_jsonb((t.n)::text[]) -> 0)) AS kind
+               FROM public.t;
+            INSERT INTO public.t(n) VALUES ('{1}');
+            """);
+    assertEquals("3,a-b,string\n", rows("select size, joined, kind from v"));
+  }
+
+  @Test
   void aPgDumpWithAllNamesInQuotesLoads() throws IOException {
     sql.run(
         PG_DUMP
