@@ -74,16 +74,11 @@ final class PgDumpExpressions {
       return Optional.of(name + "(" + list + ")"); // unquote the function name
     }
     List<String> arguments = MaskedStatement.split(list);
-    if (arguments.size() != 2) {
+    if (!name.equals("like_escape") || arguments.size() != 2) {
       return Optional.empty();
     }
-    String first = arguments.getFirst();
-    String second = arguments.getLast();
-    return switch (name) {
-      case "timezone" -> Optional.of("(" + second + " AT TIME ZONE " + first + ")");
-      case "like_escape" -> Optional.of(first + " ESCAPE " + second.replaceFirst("::text$", ""));
-      default -> Optional.empty();
-    };
+    String escape = arguments.getLast().replaceFirst("::text$", "");
+    return Optional.of(arguments.getFirst() + " ESCAPE " + escape);
   }
 
   /// The position of the parenthesis that ends a list, or the end of the text.

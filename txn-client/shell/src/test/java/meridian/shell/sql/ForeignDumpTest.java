@@ -339,6 +339,15 @@ class ForeignDumpTest {
   }
 
   @Test
+  void aFunctionMayBeNamedTimezone() throws IOException {
+    sql.run(
+        PG_DUMP
+            + "CREATE FUNCTION public.timezone(a integer, b integer) RETURNS integer"
+            + " LANGUAGE sql AS $$select a + b$$;");
+    assertEquals("3\n", rows("select public.timezone(1, 2)"));
+  }
+
+  @Test
   void aPgDumpWithAllNamesInQuotesLoads() throws IOException {
     sql.run(
         PG_DUMP
