@@ -91,6 +91,8 @@ final class PostgresDump implements DumpDialect {
           // PostgreSQL adds this cast to the list of an IN. Other casts to arrays affect the value.
           spelling("(?<=]\\))::(?:text|character varying|bpchar)\\[]", ""),
           spelling("::bpchar(?!\\[)", ""),
+          // The driver would take JSONB's operators ?, ?| and ?& for parameters.
+          spelling(" (\\?[|&]?) ", " ?$1 "),
           spelling(" !~~\\* ", " NOT ILIKE "),
           spelling(" !~~ ", " NOT LIKE "),
           spelling(" ~~\\* ", " ILIKE "),

@@ -348,6 +348,22 @@ class ForeignDumpTest {
   }
 
   @Test
+  void theQuestionMarksOfJsonbOperatorsAreNoParameters() throws IOException {
+    sql.run(
+        PG_DUMP
+            + """
+            CREATE TABLE public.t (j jsonb, CONSTRAINT c CHECK ((j ? 'a'::text)));
+            CREATE VIEW public.v AS
+             SELECT (t.j ?| ARRAY['a'::text, 'b'::text]) AS has_any,
+                (t.j ?& ARRAY['a'::text, 'b'::text]) AS has_all,
+                ' ? '::text AS mark
+               FROM public.t;
+            INSERT INTO public.t VALUES ('{"a": 1}');
+            """);
+    assertEquals("1,0,3\n", rows("select has_any::int, has_all::int, length(mark) from v"));
+  }
+
+  @Test
   void aPgDumpWithAllNamesInQuotesLoads() throws IOException {
     sql.run(
         PG_DUMP
