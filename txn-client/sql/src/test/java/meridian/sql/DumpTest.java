@@ -90,6 +90,22 @@ class DumpTest {
     assertTrue(dumps.get(2).matches("(?s).*INCREMENT BY 5.*varchar_pattern_ops.*"), dumps.get(2));
   }
 
+  @Test
+  void aDeferredForeignKeyKeepsItsRestriction() throws SQLException {
+    each(
+        a,
+        "create table p(id int primary key)",
+        "create table c(p int references p on delete restrict deferrable initially deferred)",
+        "insert into p values (1)",
+        "insert into c values (1)");
+    try (var store = new Local(1_000);
+        Connection copy = store.connect()) {
+      each(copy, dump(a, SqlDumpWriter::all).strip().split(";\n", -1));
+      each(copy, "begin", "update p set id = 2", "update p set id = 1");
+      assertEquals("23503", Local.state(copy, "delete from p"));
+    }
+  }
+
   private static String declaredTypes(TableDefinition table) {
     return table.columns().stream().map(column -> column.declared().type()).toList().toString();
   }

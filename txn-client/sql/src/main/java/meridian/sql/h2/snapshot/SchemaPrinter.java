@@ -1,5 +1,6 @@
 package meridian.sql.h2.snapshot;
 
+import meridian.sql.syntax.ConstraintTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -445,8 +446,8 @@ public record SchemaPrinter(Catalog catalog) {
                     columns(table, key.places()),
                     name(parent.name()),
                     columns(parent, key.parentPlaces()),
-                    action(" ON DELETE ", key.onDelete()),
-                    action(" ON UPDATE ", key.onUpdate()));
+                    action(" ON DELETE ", key.onDelete(), key.timing()),
+                    action(" ON UPDATE ", key.onUpdate(), key.timing()));
           }
         };
     return (constraint.name().startsWith(NAMED_BY_H2)
@@ -460,9 +461,11 @@ public record SchemaPrinter(Catalog catalog) {
     return kind(table.index(constraint.index()).orElseThrow()).strip();
   }
 
-  private static String action(String when, ConstraintDefinition.Action action) {
+  private static String action(String when, ConstraintDefinition.Action action, ConstraintTiming timing) {
     return switch (action) {
-      case RESTRICT, NO_ACTION -> "";
+      case NO_ACTION -> "";
+      // RESTRICT differs from the default only in that it cannot be deferred.
+      case RESTRICT -> timing.isDeferrable() ? when + "RESTRICT" : "";
       case CASCADE, SET_DEFAULT, SET_NULL -> when + action.name().replace('_', ' ');
     };
   }
