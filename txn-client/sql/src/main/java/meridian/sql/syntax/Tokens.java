@@ -105,7 +105,7 @@ public final class Tokens {
     return peek().start();
   }
 
-  boolean isAtEnd() {
+  public boolean isAtEnd() {
     return is(Category.END);
   }
 
@@ -160,7 +160,7 @@ public final class Tokens {
     }
   }
 
-  String string() {
+  public String string() {
     if (!is(Category.STRING)) {
       throw expected("a string");
     }
@@ -193,9 +193,18 @@ public final class Tokens {
 
   /// Reads a name with an optional database and schema, in a position where even reserved words are
   /// names.
-  List<String> relation() {
+  public List<String> relation() {
     var parts = new ArrayList<>(List.of(label()));
     while (parts.size() < 3 && take(".")) {
+      parts.add(label());
+    }
+    return parts;
+  }
+
+  /// Like [#relation], but for any number of parts.
+  public List<String> dottedLabels() {
+    var parts = new ArrayList<>(List.of(label()));
+    while (take(".")) {
       parts.add(label());
     }
     return parts;
@@ -241,7 +250,7 @@ public final class Tokens {
     return items;
   }
 
-  <T> List<T> enclosedList(Supplier<T> item) {
+  public <T> List<T> enclosedList(Supplier<T> item) {
     return enclosed(() -> is(")") ? List.<T>of() : list(item));
   }
 
@@ -304,7 +313,7 @@ public final class Tokens {
   }
 
   /// Skips a pair of parentheses with their content, and returns whether one came next.
-  boolean skipGroup() {
+  public boolean skipGroup() {
     boolean isNext = is("(");
     if (isNext) {
       skip();

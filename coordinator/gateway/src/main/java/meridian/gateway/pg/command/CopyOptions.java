@@ -3,16 +3,14 @@ package meridian.gateway.pg.command;
 import java.sql.SQLException;
 import java.time.ZoneOffset;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.CopyFormat;
 import meridian.gateway.pg.wire.PgType;
 import meridian.gateway.pg.wire.TextInput;
-import meridian.sql.syntax.Node;
-import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
 import org.h2.value.Value;
 
 /// The options of COPY.
@@ -22,22 +20,24 @@ public record CopyOptions(CopyFormat format, boolean hasHeader) {
   private static final Set<String> FLAGS = Token.words("header freeze");
 
   /// Parses what follows FROM or TO, in the current syntax or the one without parentheses.
-  static CopyOptions parse(CommandTokenReader in) throws SQLException {
-    if (!in.acceptAny("stdin", "stdout")) {
+  static CopyOptions parse(Tokens in) throws SQLException {
+    if (in.takeAny("STDIN", "STDOUT").isEmpty()) {
       throw SqlStates.unsupported(
           "COPY with a file or a program", "use STDIN, STDOUT or psql's \\copy");
     }
-    in.accept("with");
+    in.take("WITH");
+    var values = new SettingParser(in);
     var given = new HashMap<String, String>();
-    for (List<Node> nodes : SqlTree.split(in.group(), ",")) {
-      var option = new CommandTokenReader(nodes);
-      put(given, name(option), option.remaining() == 0 ? "true" : option.value());
-      option.end();
+    if (in.take("(") && !in.take(")")) {
+      do {
+        put(given, name(in), in.is(",") || in.is(")") ? "true" : values.constant());
+      } while (in.take(","));
+      in.expect(")");
     }
-    while (in.remaining() > 0) {
-      String name = in.peek().is("csv") || in.peek().is("binary") ? "format" : name(in);
-      in.accept("as");
-      put(given, name, FLAGS.contains(name) ? "true" : in.value());
+    while (!in.isAtEnd()) {
+      String name = in.is("CSV") || in.is("BINARY") ? "format" : name(in);
+      in.take("AS");
+      put(given, name, FLAGS.contains(name) ? "true" : values.constant());
     }
     if (!given.getOrDefault("encoding", "utf8").matches("(?i)utf-?8")) {
       throw SqlStates.unsupported("an encoding other than UTF8", "convert the data");
@@ -47,8 +47,8 @@ public record CopyOptions(CopyFormat format, boolean hasHeader) {
     return new CopyOptions(checked(format(given)), header.getBoolean());
   }
 
-  private static String name(CommandTokenReader in) throws SQLException {
-    String name = in.name();
+  private static String name(Tokens in) throws SQLException {
+    String name = in.label();
     if (!KNOWN.contains(name)) {
       throw SqlStates.unsupported(
           "the COPY option " + name, "use FORMAT, HEADER, DELIMITER, NULL, QUOTE or ESCAPE");

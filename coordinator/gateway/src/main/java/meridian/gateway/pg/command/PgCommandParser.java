@@ -7,9 +7,14 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import meridian.gateway.pg.dialect.SqlStates;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.sql.syntax.Node;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.SqlTree;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
 
 /// Parses a statement into a [Command].
 public final class PgCommandParser {
@@ -21,53 +26,74 @@ public final class PgCommandParser {
       Token.words(
           "table index view sequence schema type domain extension function trigger database tablespace");
 
-  private PgCommandParser() {}
+  private final StatementText text;
+  private final Tokens in;
+  private final SettingParser settings;
+
+  private PgCommandParser(StatementText text) throws SQLException {
+    this.text = text;
+    this.in = new Tokens(text.tokens(), Profile.GATEWAY);
+    this.settings = new SettingParser(in);
+  }
 
   public static Command parse(List<Node> nodes) throws SQLException {
     if (nodes.isEmpty()) {
       return new Command.Empty();
     }
-    var in = new CommandTokenReader(nodes);
-    Node verb = in.next();
+    Node verb = nodes.getFirst();
+    if (verb.isAny(DATA_STATEMENTS)) {
+      return switch (verb.text()) {
+        case "select" -> SetConfigCalls.select(nodes);
+        case "with" -> SetConfigCalls.with(nodes);
+        default -> new Command.Sql(nodes);
+      };
+    }
+    StatementText text = WrittenStatement.text(nodes);
+    try {
+      return new PgCommandParser(text).command(nodes);
+    } catch (SqlError invalid) {
+      throw invalid.in(text.sql());
+    }
+  }
+
+  private Command command(List<Node> nodes) throws SQLException {
     Command command =
-        switch (verb.kind() == Token.Category.WORD ? verb.text() : "") {
-          case "begin" -> {
-            in.acceptAny("work", "transaction");
-            yield new Command.Begin("BEGIN", SettingCommands.modes(in, true));
+        switch (in.next().key()) {
+          case "BEGIN" -> {
+            in.takeAny("WORK", "TRANSACTION");
+            yield new Command.Begin("BEGIN", settings.modes(true));
           }
-          case "start" -> {
-            in.expect("transaction");
-            yield new Command.Begin("START TRANSACTION", SettingCommands.modes(in, true));
+          case "START" -> {
+            in.expect("TRANSACTION");
+            yield new Command.Begin("START TRANSACTION", settings.modes(true));
           }
-          case "commit", "end" -> end(in, true);
-          case "rollback", "abort" -> end(in, false);
-          case "savepoint" -> new Command.Savepoint(in.name());
-          case "release" -> new Command.Release(savepoint(in));
-          case "set" -> in.accept("constraints") ? new Command.Sql(nodes) : SettingCommands.set(in);
-          case "reset" -> SettingCommands.reset(in);
-          case "show" -> in.accept("grants") ? new Command.Sql(nodes) : SettingCommands.show(in);
-          case "discard" -> discard(in);
-          case "listen" -> new Command.Listen(in.name());
-          case "unlisten" ->
-              new Command.Unlisten(in.accept("*") ? Optional.empty() : Optional.of(in.name()));
-          case "notify" -> notification(in);
-          case "prepare" -> prepare(in);
-          case "execute" -> new Command.Execute(in.name(), in.group());
-          case "deallocate" -> {
-            in.accept("prepare");
-            yield new Command.Deallocate(nameOrAll(in));
+          case "COMMIT", "END" -> end(true);
+          case "ROLLBACK", "ABORT" -> end(false);
+          case "SAVEPOINT" -> new Command.Savepoint(in.label());
+          case "RELEASE" -> new Command.Release(savepoint());
+          case "SET" -> in.is("CONSTRAINTS") ? new Command.Sql(nodes) : settings.set();
+          case "RESET" -> settings.reset();
+          case "SHOW" -> in.is("GRANTS") ? new Command.Sql(nodes) : settings.show();
+          case "DISCARD" -> discard();
+          case "LISTEN" -> new Command.Listen(in.label());
+          case "UNLISTEN" -> new Command.Unlisten(nameUnless("*"));
+          case "NOTIFY" -> notification();
+          case "PREPARE" -> prepare();
+          case "EXECUTE" -> new Command.Execute(in.label(), group());
+          case "DEALLOCATE" -> {
+            in.take("PREPARE");
+            yield new Command.Deallocate(nameUnless("ALL"));
           }
-          case "declare" -> declare(in);
-          case "fetch", "move" -> fetch(in, verb.is("fetch"));
-          case "close" -> new Command.Close(nameOrAll(in));
-          case "copy" -> copy(in);
-          case "select" -> SettingCommands.select(nodes);
-          case "with" -> SettingCommands.with(nodes);
-          case "lock" -> lock(in);
+          case "DECLARE" -> declare();
+          case "FETCH" -> fetch(true);
+          case "MOVE" -> fetch(false);
+          case "CLOSE" -> new Command.Close(nameUnless("ALL"));
+          case "COPY" -> copy();
+          case "LOCK" -> lock();
           default -> new Command.Sql(nodes);
         };
-    if (!(command instanceof Command.Sql || command instanceof Command.SetConfig)) {
-      in.end();
+    if (!(command instanceof Command.Sql)) {
+      in.expectEnd();
     }
     return command;
   }
@@ -100,47 +126,39 @@ public final class PgCommandParser {
     return tag.toUpperCase(Locale.ROOT);
   }
 
-  private static Command end(CommandTokenReader in, boolean commits) throws SQLException {
-    if (in.accept("prepared")) {
+  private Command end(boolean commits) throws SQLException {
+    if (in.is("PREPARED")) {
       throw twoPhase();
     }
-    in.acceptAny("work", "transaction");
-    if (!commits && in.accept("to")) {
-      return new Command.RollbackTo(savepoint(in));
+    in.takeAny("WORK", "TRANSACTION");
+    if (!commits && in.take("TO")) {
+      return new Command.RollbackTo(savepoint());
     }
-    return new Command.End(commits, !in.accept("and", "no", "chain") && in.accept("and", "chain"));
+    return new Command.End(commits, in.takeAny("AND NO CHAIN", "AND CHAIN").equals("AND CHAIN"));
   }
 
-  private static Command notification(CommandTokenReader in) throws SQLException {
-    Node channel = Node.string(in.name());
-    boolean hasPayload = in.accept(",");
-    if (hasPayload && in.peek().kind() != Token.Category.STRING) {
-      throw in.unexpected();
-    }
+  private Command notification() throws SQLException {
+    Node channel = Node.string(in.label());
+    Node payload = Node.string(in.take(",") ? in.string() : "");
     return new Command.Notify(
-        SqlTree.sql(
-            "select pg_notify($1, $2)",
-            List.of(channel),
-            List.of(hasPayload ? in.next() : Node.string(""))));
+        SqlTree.sql("select pg_notify($1, $2)", List.of(channel), List.of(payload)));
   }
 
-  private static Command lock(CommandTokenReader in) throws SQLException {
-    in.accept("table");
+  private Command lock() throws SQLException {
+    in.take("TABLE");
     var probes = new ArrayList<List<Node>>();
     do {
-      in.accept("only");
-      List<Node> name = List.of(Node.quoted(in.name()));
-      name = in.accept(".") ? SqlTree.sql("$1 . $2", name, List.of(Node.quoted(in.name()))) : name;
+      in.take("ONLY");
+      List<Node> name = List.of(Node.quoted(in.label()));
+      name = in.take(".") ? SqlTree.sql("$1 . $2", name, List.of(Node.quoted(in.label()))) : name;
       probes.add(SqlTree.sql("select from $1 limit 0", name));
-    } while (in.accept(","));
-    if (!in.accept("in", "access", "share")
-        && !in.accept("in", "row", "share")
-        && !in.accept("in", "row", "exclusive")) {
+    } while (in.take(","));
+    if (in.takeAny("IN ACCESS SHARE", "IN ROW SHARE", "IN ROW EXCLUSIVE").isEmpty()) {
       throw SqlStates.unsupported(
           "LOCK in a mode above ROW EXCLUSIVE", "use pg_advisory_xact_lock or SELECT FOR UPDATE");
     }
-    in.expect("mode");
-    in.accept("nowait");
+    in.expect("MODE");
+    in.take("NOWAIT");
     return new Command.Lock(probes);
   }
 
@@ -148,86 +166,100 @@ public final class PgCommandParser {
     return SqlStates.unsupported("PREPARE TRANSACTION", "use COMMIT");
   }
 
-  private static String savepoint(CommandTokenReader in) throws SQLException {
-    if (in.remaining() > 1) {
-      in.expect("savepoint");
+  private String savepoint() {
+    if (!isAtLastToken()) {
+      in.expect("SAVEPOINT");
     }
-    return in.name();
+    return in.label();
   }
 
-  private static Optional<String> nameOrAll(CommandTokenReader in) throws SQLException {
-    return in.accept("all") ? Optional.empty() : Optional.of(in.name());
+  private boolean isAtLastToken() {
+    return in.peek(1).category() == Token.Category.END;
   }
 
-  private static Command discard(CommandTokenReader in) throws SQLException {
-    if (in.acceptAny("temp", "temporary")) {
-      return new Command.NoOp("DISCARD TEMP");
-    }
-    if (in.accept("plans")) {
-      return new Command.NoOp("DISCARD PLANS");
-    }
-    in.expect("all");
-    return new Command.DiscardAll();
+  private Optional<String> nameUnless(String wildcard) {
+    return in.take(wildcard) ? Optional.empty() : Optional.of(in.label());
   }
 
-  private static Command prepare(CommandTokenReader in) throws SQLException {
-    if (in.accept("transaction")) {
+  private Command discard() {
+    return switch (in.expectAny("ALL", "PLANS", "TEMP", "TEMPORARY")) {
+      case "ALL" -> new Command.DiscardAll();
+      case "PLANS" -> new Command.NoOp("DISCARD PLANS");
+      default -> new Command.NoOp("DISCARD TEMP");
+    };
+  }
+
+  private Command prepare() throws SQLException {
+    if (in.is("TRANSACTION")) {
       throw twoPhase();
     }
-    String name = in.name();
-    List<List<Node>> types = SqlTree.split(in.group(), ",");
-    in.expect("as");
-    return new Command.Prepare(name, types, in.statement(DATA_STATEMENTS));
+    String name = in.label();
+    List<List<Node>> types = SqlTree.split(group(), ",");
+    in.expect("AS");
+    return new Command.Prepare(name, types, statement(rest(), DATA_STATEMENTS));
   }
 
-  private static Command declare(CommandTokenReader in) throws SQLException {
-    String name = in.name();
-    in.acceptAny("insensitive", "asensitive");
-    if (in.acceptAny("binary", "scroll")) {
+  private Command declare() throws SQLException {
+    String name = in.label();
+    in.takeAny("INSENSITIVE", "ASENSITIVE");
+    if (in.is("BINARY") || in.is("SCROLL")) {
       throw SqlStates.unsupported("a BINARY or SCROLL cursor", "omit that option");
     }
-    in.accept("no", "scroll");
-    in.expect("cursor");
-    boolean isHeld = !in.accept("without", "hold") && in.accept("with", "hold");
-    in.expect("for");
-    List<Node> query = in.statement(QUERIES);
+    in.take("NO", "SCROLL");
+    in.expect("CURSOR");
+    boolean isHeld = in.takeAny("WITHOUT HOLD", "WITH HOLD").equals("WITH HOLD");
+    in.expect("FOR");
+    List<Node> query = statement(rest(), QUERIES);
     if (!tag(query).equals("SELECT")) {
       throw SqlStates.unsupported("a cursor that changes rows", "use SELECT");
     }
     return new Command.Declare(name, isHeld, query);
   }
 
-  private static Command fetch(CommandTokenReader in, boolean returnsRows) throws SQLException {
-    in.acceptAny("next", "forward");
-    if (in.remaining() > 1
-        && in.acceptAny("prior", "first", "last", "absolute", "relative", "backward", "-")) {
+  private Command fetch(boolean returnsRows) throws SQLException {
+    in.takeAny("NEXT", "FORWARD");
+    if (!isAtLastToken()
+        && in.peek().isAny(Token.words("PRIOR FIRST LAST ABSOLUTE RELATIVE BACKWARD -"))) {
       throw new SQLException("cursor can only scan forward: use NEXT, FORWARD or a count", "55000");
     }
-    boolean isCount =
-        in.peek().kind() == Token.Category.NUMBER && in.peek().text().matches("\\d{1,18}");
-    long count = isCount ? Long.parseLong(in.next().text()) : in.accept("all") ? Long.MAX_VALUE : 1;
-    in.acceptAny("from", "in");
-    return new Command.Fetch(in.name(), count, returnsRows);
+    boolean isCount = in.is(Token.Category.NUMBER) && in.peek().value().matches("\\d{1,18}");
+    long count = isCount ? Long.parseLong(in.next().value()) : in.take("ALL") ? Long.MAX_VALUE : 1;
+    in.takeAny("FROM", "IN");
+    return new Command.Fetch(in.label(), count, returnsRows);
   }
 
-  private static Command copy(CommandTokenReader in) throws SQLException {
-    if (in.peek().is("(")) {
-      List<Node> query = new CommandTokenReader(in.group()).statement(DATA_STATEMENTS);
-      in.expect("to");
+  private Command copy() throws SQLException {
+    if (in.is("(")) {
+      List<Node> query = statement(group(), DATA_STATEMENTS);
+      in.expect("TO");
       return new Command.CopyQuery(query, CopyOptions.parse(in));
     }
-    var table = new ArrayList<>(List.of(in.name()));
-    while (table.size() < 3 && in.accept(".")) {
-      table.add(in.name());
-    }
-    var columns = new ArrayList<String>();
-    for (List<Node> column : SqlTree.split(in.group(), ",")) {
-      var name = new CommandTokenReader(column);
-      columns.add(name.name());
-      name.end();
-    }
-    boolean isIn = in.peek().is("from");
-    in.expect(isIn ? "from" : "to");
+    List<String> table = in.relation();
+    List<String> columns = in.is("(") ? in.enclosedList(in::label) : List.of();
+    boolean isIn = in.expectAny("FROM", "TO").equals("FROM");
     return new Command.CopyTable(isIn, table, columns, CopyOptions.parse(in));
+  }
+
+  /// Reads the contents of parentheses; none if no parentheses come next.
+  private List<Node> group() throws SQLException {
+    int start = in.index();
+    return in.skipGroup() ? WrittenStatement.nodes(text, start + 1, in.index() - 1) : List.of();
+  }
+
+  private List<Node> rest() throws SQLException {
+    int start = in.index();
+    in.seek(text.tokens().size() - 1);
+    return WrittenStatement.nodes(text, start, in.index());
+  }
+
+  /// Checks that a nested statement starts with one of the verbs.
+  private List<Node> statement(List<Node> nodes, Set<String> verbs) throws SQLException {
+    if (nodes.isEmpty()) {
+      throw in.expected("a query");
+    }
+    if (!nodes.getFirst().isAny(verbs)) {
+      throw SqlStates.syntaxAt(nodes.getFirst().text());
+    }
+    return nodes;
   }
 }

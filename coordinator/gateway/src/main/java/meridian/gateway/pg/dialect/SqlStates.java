@@ -35,7 +35,7 @@ public final class SqlStates {
     return Conditions.ofEngine(String.valueOf(error.getSQLState())).equals("42601");
   }
 
-  static SQLException syntaxAt(String token) {
+  public static SQLException syntaxAt(String token) {
     return syntax(
         "syntax error at or near \""
             + token.substring(0, Math.min(token.length(), QUOTED_CHARS_MAX))

@@ -47,7 +47,12 @@ public final class WrittenStatement extends AbstractList<Node> {
 
   public static List<Node> nodes(StatementText statement) throws SQLException {
     PgTokens.check(statement);
-    return SqlTree.of(statement.sql(), statement.tokens(), DEPTH_MAX);
+    return nodes(statement, 0, statement.tokens().size() - 1);
+  }
+
+  /// Returns the nodes of the tokens from `start` up to, but excluding, `end`.
+  public static List<Node> nodes(StatementText statement, int start, int end) throws SQLException {
+    return SqlTree.of(statement.sql(), statement.tokens().subList(start, end + 1), DEPTH_MAX);
   }
 
   /// Returns the client's text of a statement, or an equivalent one if the gateway has composed it.
