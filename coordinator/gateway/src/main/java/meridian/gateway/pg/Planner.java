@@ -223,7 +223,7 @@ final class Planner implements AutoCloseable {
         statement.readsSettings() ? Optional.of(session.facts()) : Optional.empty();
     TruncateOrder.Steps truncation =
         statement.startsWith("TRUNCATE")
-            ? TruncateOrder.translate(statement.nodes(), sql.searchPath().in(sql.catalog()))
+            ? TruncateOrder.translate(statement.text(), sql.searchPath().in(sql.catalog()))
             : new TruncateOrder.Steps("", Set.of());
     Optional<Script> script =
         truncation.tables().isEmpty()

@@ -1,8 +1,5 @@
 package meridian.gateway.pg.dialect;
 
-import static meridian.sql.syntax.SqlTree.at;
-import static meridian.sql.syntax.SqlTree.has;
-
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -14,8 +11,11 @@ import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.syntax.Node;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
 
 /// Orders the tables of a TRUNCATE so that referencing tables come first. The SQL engine truncates
 /// one table at a time, and refuses a table that rows still reference.
@@ -33,36 +33,28 @@ public final class TruncateOrder {
 
   /// Translates a TRUNCATE, with referencing tables first. Includes the tables that CASCADE
   /// implies.
-  public static Steps translate(List<Node> nodes, SearchPath path) throws SQLException {
+  public static Steps translate(StatementText statement, SearchPath path) throws SQLException {
+    var in = new Tokens(statement.tokens(), Profile.GATEWAY);
+    return SqlError.checked(statement.sql(), () -> translate(in, path));
+  }
+
+  private static Steps translate(Tokens in, SearchPath path) {
     Catalog catalog = path.catalog();
     var order = new TruncateOrder(catalog);
     var listed = new HashSet<Long>();
-    int end = has(nodes, 1, "table") ? 1 : 0;
+    in.expectAny("TRUNCATE TABLE", "TRUNCATE");
     do {
-      end += has(nodes, end + 1, "only") ? 1 : 0;
-      var parts = new ArrayList<String>();
-      for (; has(nodes, end + 2, "."); end += 2) {
-        parts.add(nodes.get(end + 1).text());
-      }
-      Node name = at(nodes, end + 1);
-      parts.add(name.text());
-      if (!name.isName()) {
-        throw SqlStates.syntaxAt(name.text());
-      }
-      if (!(catalog.named(path.relation(parts)).orElse(null) instanceof TableDefinition table)) {
-        throw new SQLException("table \"" + name.text() + "\" does not exist", "42P01");
+      in.take("ONLY");
+      List<String> name = in.dottedLabels();
+      if (!(catalog.named(path.relation(name)).orElse(null) instanceof TableDefinition table)) {
+        throw new SqlError("42P01", "table \"" + name.getLast() + "\" does not exist");
       }
       listed.add(table.number());
       order.visit(table);
-      end += 2;
-    } while (has(nodes, end, ","));
-    boolean restarts = has(nodes, end, "restart", "identity");
-    end += restarts || has(nodes, end, "continue", "identity") ? 2 : 0;
-    boolean cascades = has(nodes, end, "cascade");
-    end += cascades || has(nodes, end, "restrict") ? 1 : 0;
-    if (end < nodes.size()) {
-      throw SqlStates.syntaxAt(nodes.get(end).text());
-    }
+    } while (in.take(","));
+    boolean restarts = in.takeAny("RESTART IDENTITY", "CONTINUE IDENTITY").startsWith("RESTART");
+    boolean cascades = in.takeAny("CASCADE", "RESTRICT").equals("CASCADE");
+    in.expectEnd();
     order.ordered.removeIf(table -> !cascades && !listed.contains(table.number()));
     return new Steps(
         String.join("; ", order.statements(restarts)),
