@@ -55,7 +55,8 @@ record CopyProtocol(
     String table = "public." + Token.quoted(stored);
     List<String> names = copy.columns().isEmpty() ? storedColumns(stored) : copy.columns();
     String list = names.stream().map(Token::quoted).collect(Collectors.joining(", "));
-    List<Node> query = WrittenStatement.parse("select " + list + " from " + table).getFirst();
+    var query =
+        EngineStatement.of(WrittenStatement.parse("select " + list + " from " + table).getFirst());
     if (!copy.isIn()) {
       return out(query, copy.options(), zone, isLast);
     }
@@ -155,10 +156,10 @@ record CopyProtocol(
     };
   }
 
-  Result out(List<Node> query, CopyOptions options, ZoneId zone, boolean isLast)
+  Result out(EngineStatement query, CopyOptions options, ZoneId zone, boolean isLast)
       throws SQLException {
     transaction.prepareExport();
-    var job = planner.job(EngineStatement.of(query), new ParameterBinding.Fixed(List.of()));
+    var job = planner.job(query, new ParameterBinding.Fixed(List.of()));
     try (Result result =
         transaction.run(job, isLast && job.effect() == ExecutableStatement.Effect.READS)) {
       List<Column> columns = result.columns();

@@ -14,11 +14,10 @@ record Cursors(StatementRegistry names, TransactionBlock transaction, Planner pl
       transaction.requireExplicit("DECLARE CURSOR");
     }
     var command = new Command.Sql(declare.query());
-    var query = new PgPreparedStatement(command, List.of(), declare.query());
+    var query = new PgPreparedStatement(command, List.of(), declare.query().text());
     var portal = new Portal(query, new ParameterBinding.Fixed(values), List.of());
     names.add(declare.name(), portal, declare.isHeld());
-    try (Result rows =
-        transaction.run(planner.job(command.statement(), portal.binding()), isLast)) {
+    try (Result rows = transaction.run(planner.job(declare.query(), portal.binding()), isLast)) {
       names.retain(declare.name(), rows);
       portal.started(rows, rows.columns());
     }

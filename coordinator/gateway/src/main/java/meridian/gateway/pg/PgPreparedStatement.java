@@ -9,7 +9,6 @@ import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.Column;
-import meridian.sql.syntax.Node;
 import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.WeakCache;
 
@@ -36,11 +35,9 @@ final class PgPreparedStatement {
   private final WeakCache<Command> parsed;
   private Optional<Description> description = Optional.empty();
 
-  PgPreparedStatement(Command command, List<Integer> types, List<Node> source) throws SQLException {
-    this.text =
-        command instanceof Command.Sql(var statement)
-            ? statement.text()
-            : WrittenStatement.text(source);
+  PgPreparedStatement(Command command, List<Integer> types, StatementText text)
+      throws SQLException {
+    this.text = text;
     this.fingerprint = Fingerprint.of(text);
     this.small =
         switch (command) {

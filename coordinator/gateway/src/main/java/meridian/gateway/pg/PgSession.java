@@ -19,6 +19,7 @@ import meridian.gateway.pg.command.Assignment;
 import meridian.gateway.pg.command.Command;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.SqlStates;
+import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.TextStyle;
@@ -174,7 +175,7 @@ final class PgSession implements AutoCloseable {
   PgPreparedStatement prepare(List<Node> nodes, List<Integer> types) throws SQLException {
     Command command = PgCommandParser.parse(nodes);
     transaction.checkAllowed(command);
-    var statement = new PgPreparedStatement(command, types, nodes);
+    var statement = new PgPreparedStatement(command, types, WrittenStatement.text(nodes));
     describer.inferTypes(statement, types);
     return statement;
   }

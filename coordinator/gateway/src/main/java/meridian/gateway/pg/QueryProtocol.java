@@ -186,8 +186,8 @@ final class QueryProtocol {
         case Command.Sql sql -> Planner.checkSyntax(sql.statement());
         case Command.Prepare prepare ->
             Planner.checkSyntax(EngineStatement.of(prepare.statement()));
-        case Command.Declare declare -> Planner.checkSyntax(EngineStatement.of(declare.query()));
-        case Command.CopyQuery copy -> Planner.checkSyntax(EngineStatement.of(copy.query()));
+        case Command.Declare declare -> Planner.checkSyntax(declare.query());
+        case Command.CopyQuery copy -> Planner.checkSyntax(copy.query());
         default -> {} // the gateway has parsed the whole command
       }
     }

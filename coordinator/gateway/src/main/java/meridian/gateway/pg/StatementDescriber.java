@@ -26,7 +26,7 @@ record StatementDescriber(SqlSession sql, Planner planner, StatementRegistry nam
     Optional<EngineStatement> query =
         switch (command) {
           case Command.Sql(var own) -> Optional.of(own);
-          case Command.Declare declare -> Optional.of(EngineStatement.of(declare.query()));
+          case Command.Declare declare -> Optional.of(declare.query());
           case Command.SetConfig config ->
               Optional.of(
                   EngineStatement.of(

@@ -76,7 +76,7 @@ public sealed interface Command {
   /// DEALLOCATE of the named prepared statement, or of all if `name` is empty.
   record Deallocate(Optional<String> name) implements Command {}
 
-  record Declare(String name, boolean isHeld, List<Node> query) implements Command {}
+  record Declare(String name, boolean isHeld, EngineStatement query) implements Command {}
 
   /// FETCH or MOVE.
   record Fetch(String name, long count, boolean returnsRows) implements Command {}
@@ -90,5 +90,5 @@ public sealed interface Command {
   record CopyTable(boolean isIn, List<String> table, List<String> columns, CopyOptions options)
       implements Command {}
 
-  record CopyQuery(List<Node> query, CopyOptions options) implements Command {}
+  record CopyQuery(EngineStatement query, CopyOptions options) implements Command {}
 }

@@ -209,8 +209,8 @@ public final class PgCommandParser {
     in.expect("CURSOR");
     boolean isHeld = in.takeAny("WITHOUT HOLD", "WITH HOLD").equals("WITH HOLD");
     in.expect("FOR");
-    List<Node> query = statement(rest(), QUERIES);
-    if (!tag(query).equals("SELECT")) {
+    var query = EngineStatement.of(statement(rest(), QUERIES));
+    if (!query.tag().equals("SELECT")) {
       throw SqlStates.unsupported("a cursor that changes rows", "use SELECT");
     }
     return new Command.Declare(name, isHeld, query);
@@ -230,7 +230,7 @@ public final class PgCommandParser {
 
   private Command copy() throws SQLException {
     if (in.is("(")) {
-      List<Node> query = statement(group(), DATA_STATEMENTS);
+      var query = EngineStatement.of(statement(group(), DATA_STATEMENTS));
       in.expect("TO");
       return new Command.CopyQuery(query, CopyOptions.parse(in));
     }
