@@ -12,6 +12,8 @@ enum Setting {
   APPLICATION_NAME("", text -> text),
   BYTEA_OUTPUT("hex", oneOf("hex")),
   CLIENT_ENCODING("UTF8", Setting::encoding),
+  CLIENT_MIN_MESSAGES(
+      "notice", oneOf("debug", "log", "notice", "warning", "error", "fatal", "panic")),
   DATESTYLE("ISO, MDY", Setting::dateStyle),
   DEFAULT_TABLESPACE("", text -> text),
   DEFAULT_TRANSACTION_DEFERRABLE("off", Setting::bool),
@@ -42,8 +44,6 @@ enum Setting {
 
   // The following settings have no effect, but drivers and dumps set them.
   CHECK_FUNCTION_BODIES("on", Setting::bool),
-  CLIENT_MIN_MESSAGES(
-      "notice", oneOf("debug", "log", "notice", "warning", "error", "fatal", "panic")),
   DEFAULT_TABLE_ACCESS_METHOD("heap", oneOf("heap")),
   DEFAULT_WITH_OIDS("off", text -> oneOf("off").apply(bool(text))),
   ENABLE_BITMAPSCAN("on", Setting::bool),
@@ -209,8 +209,7 @@ enum Setting {
     return text;
   }
 
-  /// Checks a read level only enough to prevent SQL injection into `SET READS`. The SQL engine
-  /// validates the level itself.
+  /// Checks only the characters of a read level. The SQL engine validates the level itself.
   private static String reads(String text) {
     require(text, "[\\w -]+", "use a read level, such as 'stale 5s'");
     return text.toLowerCase(Locale.ROOT);
