@@ -1,6 +1,5 @@
 package meridian.federation.replica;
 
-import java.util.OptionalLong;
 import static meridian.federation.validate.TestParts.CONFIGURATION;
 import static meridian.federation.validate.TestParts.DOMAIN;
 import static meridian.federation.validate.TestParts.START_MILLIS;
@@ -13,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;

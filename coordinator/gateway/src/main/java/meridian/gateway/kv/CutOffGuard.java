@@ -45,6 +45,8 @@ record CutOffGuard(Supplier<Optional<String>> whyCutOff) {
   /// Whether the nearest replica may be able to answer alone.
   private static boolean isLocal(Message request) {
     return isRead(request)
-        && MessageFields.text(request, "reads").filter(mode -> !mode.equalsIgnoreCase("strict")).isPresent();
+        && MessageFields.text(request, "reads")
+            .filter(mode -> !mode.equalsIgnoreCase("strict"))
+            .isPresent();
   }
 }

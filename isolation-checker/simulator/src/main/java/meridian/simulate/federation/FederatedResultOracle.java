@@ -1,9 +1,9 @@
 package meridian.simulate.federation;
 
-import java.util.stream.Stream;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.RequestResults;

@@ -1,6 +1,5 @@
 package meridian.simulate.federation;
 
-import meridian.model.RequestResults;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -10,6 +9,7 @@ import meridian.entry.LogEntry;
 import meridian.federation.replica.FederatedReplica;
 import meridian.model.Invariant;
 import meridian.model.NodeId;
+import meridian.model.RequestResults;
 import meridian.model.ShardId;
 import meridian.simulate.cluster.ClusterProfile;
 import meridian.simulate.federation.byzantine.AttackKind;

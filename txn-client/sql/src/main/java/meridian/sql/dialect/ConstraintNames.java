@@ -1,6 +1,5 @@
 package meridian.sql.dialect;
 
-import meridian.sql.syntax.Profile;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -17,6 +16,7 @@ import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
@@ -151,10 +151,7 @@ public final class ConstraintNames {
             .map(Token::value)
             .toList();
     List<String> read =
-        table.columns().stream()
-            .map(ColumnDefinition::name)
-            .filter(quoted::contains)
-            .toList();
+        table.columns().stream().map(ColumnDefinition::name).filter(quoted::contains).toList();
     return read.size() == 1 ? read.getFirst() : "";
   }
 

@@ -1,6 +1,5 @@
 package meridian.sql.h2.snapshot;
 
-import meridian.sql.syntax.ConstraintTiming;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import meridian.sql.catalog.Tablespaces;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.dialect.Dialect;
 import meridian.sql.h2.Engine;
+import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.Token;
 import org.h2.util.ParserUtil;
 
@@ -461,7 +461,8 @@ public record SchemaPrinter(Catalog catalog) {
     return kind(table.index(constraint.index()).orElseThrow()).strip();
   }
 
-  private static String action(String when, ConstraintDefinition.Action action, ConstraintTiming timing) {
+  private static String action(
+      String when, ConstraintDefinition.Action action, ConstraintTiming timing) {
     return switch (action) {
       case NO_ACTION -> "";
       // RESTRICT differs from the default only in that it cannot be deferred.
