@@ -599,8 +599,10 @@ public final class Simulation {
     // keep up anyway, since it may not depend on any single machine's clock (rule K3).
     long aheadMicros = !plan.clocks().isKnown() && clocks.flip() ? 10 * SECONDS : 0;
     load.beginEpisodes(cluster);
-    awaitUnderLoad(load.backlog(cluster));
+    Supplier<Optional<String>> backlog = load.backlog(cluster);
+    // An episode stops the feed's reader until a repair ends, which rightly prevents collection.
     awaitUnderLoad(load::unfinishedEpisode);
+    awaitUnderLoad(backlog);
     clock.step(aheadMicros);
     awaitUnderLoad(load.backlog(cluster));
     clock.step(-aheadMicros);
