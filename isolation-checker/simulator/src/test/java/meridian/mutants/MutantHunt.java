@@ -10,6 +10,8 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -21,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Runs tests or random simulations against a mutant to see whether they detect it.
 final class MutantHunt {
+  /// Swarm seeds that differ by a multiple of this number have the same workload.
+  private static final long WORKLOAD_PERIOD = 20;
+
   /// The result of running random seeds against a mutant.
   ///
   /// @param seed the seed that detected the mutant, or the highest one tried
@@ -55,15 +60,17 @@ final class MutantHunt {
 
   /// Runs random seeds, from 1 up to a number, until one catches the mutant.
   ///
-  /// @param first the seed to try before the others
+  /// @param first the seed to try before the others; those with its workload come next
   /// @param kind the method of [Judge] that runs a seed
   static Result bySeeds(Mutant mutant, long first, long seedsMax, String kind) {
     ClassLoader loader = MutantLoader.of(mutant);
-    long[] seeds =
-        LongStream.concat(
-                LongStream.of(Math.min(first, seedsMax)), LongStream.rangeClosed(1, seedsMax))
-            .distinct()
-            .toArray();
+    List<Long> seeds =
+        LongStream.rangeClosed(1, seedsMax)
+            .boxed()
+            .sorted(
+                Comparator.comparing((Long seed) -> seed != first)
+                    .thenComparing(seed -> (seed - first) % WORKLOAD_PERIOD != 0))
+            .toList();
     for (long seed : seeds) {
       Optional<String> how = judge(loader, kind, seed);
       if (how.isPresent()) {

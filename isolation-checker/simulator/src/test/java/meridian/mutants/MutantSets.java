@@ -28,7 +28,7 @@ final class MutantSets {
           entry("entries in flight keep a copy from being ready", 52),
           entry("a stalled split is never withdrawn", 60),
           entry("an old reader stops collection for ever", 121),
-          entry("a transfer loses the horizon of its source", 4),
+          entry("a transfer loses the horizon of its source", 5),
           entry("a snapshot deletes only keys that it lacks", 39),
           entry("a replica whose state is in pieces does not run for leader", 22),
           entry("an empty disk passes for an old one at its second start", 20),
