@@ -10,8 +10,6 @@ import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -28,7 +26,7 @@ final class MutantHunt {
 
   /// The result of running random seeds against a mutant.
   ///
-  /// @param seed the seed that detected the mutant, or the highest one tried
+  /// @param seed the seed that detected the mutant, or the number of seeds tried
   /// @param how the failure message, or empty if the mutant survived all seeds
   record Result(Mutant mutant, long seed, Optional<String> how) {
     private static final int SHOWN_MAX = 110;
@@ -58,19 +56,19 @@ final class MutantHunt {
     return test(MutantLoader.of(mutant), mutant.test().orElseThrow());
   }
 
-  /// Runs random seeds, from 1 up to a number, until one catches the mutant.
+  /// Runs a limited number of random seeds, until one catches the mutant.
   ///
-  /// @param first the seed to try before the others; those with its workload come next
+  /// @param first the seed to try first; a fifth of the runs have its workload
   /// @param kind the method of [Judge] that runs a seed
-  static Result bySeeds(Mutant mutant, long first, long seedsMax, String kind) {
+  static Result bySeeds(Mutant mutant, long first, long runsMax, String kind) {
     ClassLoader loader = MutantLoader.of(mutant);
-    List<Long> seeds =
-        LongStream.rangeClosed(1, seedsMax)
-            .boxed()
-            .sorted(
-                Comparator.comparing((Long seed) -> seed != first)
-                    .thenComparing(seed -> (seed - first) % WORKLOAD_PERIOD != 0))
-            .toList();
+    LongStream ofWorkload =
+        LongStream.iterate(first, seed -> seed + WORKLOAD_PERIOD).limit(Math.ceilDiv(runsMax, 5));
+    long[] seeds =
+        LongStream.concat(ofWorkload, LongStream.rangeClosed(1, runsMax))
+            .distinct()
+            .limit(runsMax)
+            .toArray();
     for (long seed : seeds) {
       Optional<String> how = judge(loader, kind, seed);
       if (how.isPresent()) {
@@ -82,7 +80,7 @@ final class MutantHunt {
         return new Result(mutant, seed, how);
       }
     }
-    return new Result(mutant, seedsMax, Optional.empty());
+    return new Result(mutant, runsMax, Optional.empty());
   }
 
   /// Runs a test on the classes of `loader`, and returns its failure, if any.

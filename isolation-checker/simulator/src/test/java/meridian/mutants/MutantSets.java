@@ -7,7 +7,7 @@ import java.util.Map;
 /// The mutants that random seeds must catch without a written schedule.
 ///
 /// Each has the seed that its hunt tries first. That only saves time: if a change has altered the
-/// seed's run, the hunt tries all other seeds, and prints the one to record here.
+/// seed's run, the hunt tries other seeds, and prints the one to record here.
 final class MutantSets {
   /// Mutants of different kinds of rules that a few seeds detect, cheap enough for every build.
   private static final Map<String, Integer> SAMPLE =
@@ -32,7 +32,7 @@ final class MutantSets {
           entry("a snapshot deletes only keys that it lacks", 39),
           entry("a replica whose state is in pieces does not run for leader", 22),
           entry("an empty disk passes for an old one at its second start", 20),
-          entry("servers of different clusters admit each other", 20),
+          entry("servers of different clusters admit each other", 60),
           entry("a coordinator goes on after its cluster is lost", 60),
           entry("a starting node waits for the clocks of servers that are gone", 160),
           entry("a server is retired while an order names it", 320),
@@ -58,9 +58,9 @@ final class MutantSets {
   private static final Map<String, Integer> MODES =
       Map.ofEntries(
           entry("READ COMMITTED does not validate the ranges of constraint checks", 8),
-          entry("a read returns the oldest unlogged commit", 14),
+          entry("a read returns the oldest unlogged commit", 1334),
           entry("a row lock leaves no mark", 148),
-          entry("a statement trusts any answer of a leader", 108));
+          entry("a statement trusts any answer of a leader", 308));
 
   static final Map<String, Map<String, Integer>> SETS =
       Map.of(
