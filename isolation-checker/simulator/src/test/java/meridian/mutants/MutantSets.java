@@ -24,7 +24,7 @@ final class MutantSets {
           entry("votes on two divisions among initial shards are added up", 78),
           entry("a program in a batch is refused under its own id", 30),
           entry("a change waits for a member that stays", 6),
-          entry("the next leader sends new members no log", 37),
+          entry("the next leader sends new members no log", 278),
           entry("entries in flight keep a copy from being ready", 52),
           entry("a stalled split is never withdrawn", 60),
           entry("an old reader stops collection for ever", 121),
