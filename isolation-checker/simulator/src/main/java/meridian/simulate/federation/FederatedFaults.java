@@ -30,6 +30,7 @@ final class FederatedFaults {
   private final World world;
   private final SeededRandom chance;
   private final Nemesis nemesis;
+  private final SlowSender slowSender;
   private final AgreementMessageLoss losses;
   private final FaultPlan faults;
   private final SimNetwork.Rule backgroundNetworkFaults;
@@ -45,7 +46,8 @@ final class FederatedFaults {
     this.chance = world.chance("federated faults");
     this.servers = cluster.servers();
     this.victim = chance.pick(cluster.honest());
-    this.losses = new AgreementMessageLoss(world, new LimitedBandwidth(cluster));
+    this.slowSender = new SlowSender(world, new LimitedBandwidth(cluster));
+    this.losses = new AgreementMessageLoss(world, slowSender);
     this.nemesis = new Nemesis(world, _ -> corruptState());
     List<NodeId> everyone = Stream.concat(servers.stream(), clients.stream()).toList();
     List<List<NodeId>> sites =
@@ -116,8 +118,7 @@ final class FederatedFaults {
   /// and returns when that ends.
   long slowDownLeader() {
     long micros = 8 * SECONDS;
-    var rule = new SimNetwork.Rule(List.of(new NodeId(2)), servers, 0, 0, SECONDS, 0, false);
-    inject(new Fault.Links("slow leader", rule, micros));
+    slowSender.begin(new NodeId(2), micros);
     return world.nowMicros() + micros;
   }
 

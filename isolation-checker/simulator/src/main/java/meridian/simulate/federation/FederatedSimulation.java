@@ -3,6 +3,8 @@ package meridian.simulate.federation;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.entry.LogEntry;
@@ -59,6 +61,7 @@ public final class FederatedSimulation {
   private final FederatedLearnerChecks learner;
   private final FederatedOperator operator;
   private final FederatedClients clients;
+  private final Set<NodeId> slowLeaders = new TreeSet<>();
 
   private FederatedSimulation(FederatedPlan plan, Trace trace) {
     this.plan = plan;
@@ -147,11 +150,7 @@ public final class FederatedSimulation {
     if (plan.first().managesSpace() && (plan.seed() % 5 == 3 || plan.toleratesLoss())) {
       new FederatedPruning(cluster, this::await).run();
     }
-    cluster.honest().stream()
-        .flatMap(site -> site.replicas().stream())
-        .flatMap(replica -> replica.slowLeaders().stream())
-        .distinct()
-        .forEach(_ -> cluster.count(FederatedCoveragePoint.SLOW_LEADERS));
+    noteSlowLeaders();
     EventCounters counters = world.tally();
     counters.count(FederatedCoveragePoint.SNAPSHOT_READS.label(), isolationOracle.snapshots());
     return new Summary(
@@ -170,17 +169,27 @@ public final class FederatedSimulation {
 
   /// Returns the only server whose stored data may have been damaged.
   private FederatedMachine workAmidFaults() {
-    long endMicros = world.nowMicros() + (plan.isSwarm() ? chance.between(2, 5) : 42) * SECONDS;
     var faults = new FederatedFaults(cluster, clients.ids());
-    if (plan.seed() % 4 == 2) {
-      endMicros = Math.max(endMicros, faults.slowDownLeader());
+    if (plan.seed() % 8 == 2) {
+      // This comes first, since most other faults would end the leader's view too early.
+      awaitTime(faults.slowDownLeader());
+      noteSlowLeaders();
     }
+    long endMicros = world.nowMicros() + (plan.isSwarm() ? chance.between(2, 5) : 42) * SECONDS;
     faults.injectUntil(endMicros);
     notes.submitUntil(endMicros);
     operator.schedule(endMicros, faults.victim());
     awaitTime(endMicros);
     faults.heal();
     return faults.victim();
+  }
+
+  private void noteSlowLeaders() {
+    cluster.honest().stream()
+        .flatMap(site -> site.replicas().stream())
+        .flatMap(replica -> replica.slowLeaders().stream())
+        .filter(slowLeaders::add)
+        .forEach(_ -> cluster.count(FederatedCoveragePoint.SLOW_LEADERS));
   }
 
   private void awaitTime(long micros) {
