@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The first two minutes of `meridian soak`, as a user runs it.
+/// The first seven minutes of `meridian soak`, as a user runs it.
 @Timeout(400)
 class SoakIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -24,19 +24,19 @@ class SoakIT {
     arguments.addAll(List.of(more));
     try (Processes processes = new Processes(folder)) {
       processes.start("soak", arguments.toArray(String[]::new));
-      int ended = processes.exitCode("soak", 360);
+      int ended = processes.exitCode("soak", 660);
       String said = processes.said("soak");
       assertEquals(code, ended, said);
       return said;
     }
   }
 
-  /// A server retains some data for a minute, so its usage levels off within the warm-up. The pause
-  /// limit of 30 s detects a shard without a leader, but tolerates a slow machine.
+  /// This is the shortest run that judges the state on disk. The pause limit of 30 s detects a
+  /// shard without a leader, but tolerates a slow machine.
   @Test
   @Tag("extended")
   void aDeadNodeAFullDiskAndFrozenClientsLetNothingGrowAndNoWriteWait() throws Exception {
-    soak(0, "--minutes", "1.75", "--warm-up", "70", "--freeze-every", "15", "--pause-max", "30");
+    soak(0, "--minutes", "7", "--warm-up", "180", "--freeze-every", "60", "--pause-max", "30");
   }
 
   @Test

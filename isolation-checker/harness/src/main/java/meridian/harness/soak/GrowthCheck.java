@@ -1,5 +1,6 @@
 package meridian.harness.soak;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -10,6 +11,14 @@ import java.util.stream.Collectors;
 /// Checks a server's samples for resource growth and leaks.
 final class GrowthCheck {
   private static final int SHOWN_MAX = 3;
+
+  /// Garbage stays on disk for about a minute, and the reserve file follows the state's peak.
+  private static final Duration STATE_SETTLING = Duration.ofMinutes(3);
+
+  private static final Duration MIXED_STATE_SETTLING = Duration.ofMinutes(10);
+
+  /// The state grows between collections, so its trend shows only over several of them.
+  private static final Duration STATE_CYCLES = Duration.ofMinutes(4);
 
   /// Matches the classes exempt from the leak check: arrays, `java.*` classes such as collections,
   /// Meridian's own classes, and the entries of weight-bounded caches.
@@ -35,9 +44,17 @@ final class GrowthCheck {
     return rows;
   }
 
-  private static SoakCheckResult row(
-      String node, Gauge gauge, IntervalMinima parts, Settings settings) {
+  static SoakCheckResult row(String node, Gauge gauge, IntervalMinima parts, Settings settings) {
     String remark = gauge.unit.format(parts.first()) + " to " + gauge.unit.format(parts.last());
+    Duration settling = settings.isMixed() ? MIXED_STATE_SETTLING : STATE_SETTLING;
+    if (gauge == Gauge.STATE
+        && (settings.warmUp().compareTo(settling) < 0
+            || settings.time().minus(settings.warmUp()).compareTo(STATE_CYCLES) < 0)) {
+      String why =
+          "%s; needs a warm-up of %d minutes, and %d more"
+              .formatted(remark, settling.toMinutes(), STATE_CYCLES.toMinutes());
+      return SoakCheckResult.unknown(node, gauge.label, gauge.unit, why);
+    }
     double allowed = gauge.allowance(parts.first(), settings);
     return SoakCheckResult.atMost(node, gauge.label, gauge.unit, parts.growth(), allowed, remark);
   }
