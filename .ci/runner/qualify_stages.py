@@ -34,7 +34,8 @@ TORTURE_RUNS = (
     (330, 100, f"--nemesis {NEMESES},replace-disk --clients 6 --rate 1000"),
     (210, 10, "--network"),
 )
-SOAK_SECONDS, SOAK_RATE_MIN = 1200, 30
+# The queues offer at most 30 commits per second, and do not make up for the pauses of heap samples.
+SOAK_SECONDS, SOAK_RATE_MIN = 1200, 27
 EX_TEMPFAIL = 75
 # The launcher tunes `simulate` for short runs. These are the JVM's default limits of inlining.
 SIMULATOR_JVM = (
