@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The first seven minutes of `meridian soak`, as a user runs it.
-@Timeout(400)
+@Timeout(700)
 class SoakIT {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
