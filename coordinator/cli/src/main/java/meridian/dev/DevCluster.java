@@ -144,6 +144,7 @@ public final class DevCluster implements AutoCloseable {
   }
 
   private HostedNode start(Cluster.Member member) throws IOException {
+    int port = member.port() == 0 ? FreePorts.take(1).getFirst() : member.port();
     NodeConfig config =
         new NodeConfig(
             plan.cluster(),
@@ -151,7 +152,7 @@ public final class DevCluster implements AutoCloseable {
             member.region(),
             Optional.of(folder(plan.data(), member.id())),
             Optional.empty(),
-            new HostPort(host(member), member.port()),
+            new HostPort(host(member), port),
             Optional.empty(),
             DevCredentials.of(plan.data()).map(own -> own.tls(member.id())).orElse(TlsConfig.NONE),
             RightsConfig.NONE,

@@ -1,12 +1,12 @@
 package meridian.dev;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import meridian.federation.config.FederationSection;
 import meridian.federation.membership.Configuration;
 import meridian.federation.server.FederatedDataDirectory;
@@ -31,12 +31,6 @@ public record FederationPlan(
     List<Path> procedures) {
   private static final String CLUSTER = "dev";
   private static final String HOST = "127.0.0.1";
-
-  /// The lowest port to choose. Chosen ports lie below the ephemeral range, so that no outgoing
-  /// connection takes a stopped server's port.
-  private static final int PORT_MIN = 12_000;
-
-  private static final int PORT_MAX = 28_000;
 
   /// Creates the keys, the data directories and the cluster file in a folder.
   public void create(Path folder) throws IOException {
@@ -92,11 +86,11 @@ public record FederationPlan(
   /// Finds `count` consecutive free client ports whose default peer ports are also free, and
   /// returns the first.
   public static int freePorts(int count) {
-    return ThreadLocalRandom.current()
-        .ints(PORT_MIN, PORT_MAX)
-        .filter(first -> arePortsFree(first, count))
-        .findFirst()
-        .orElseThrow();
+    try {
+      return FreePorts.find(first -> arePortsFree(first, count));
+    } catch (IOException none) {
+      throw new UncheckedIOException(none);
+    }
   }
 
   static boolean arePortsFree(int first, int count) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DamagedStoresTest {
   private static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+  private static final int FIRST_EPHEMERAL_PORT = 32_768;
 
   /// A node whose store is too damaged to open copies all data from its peers, and then forms a
   /// majority with one of them.
@@ -46,6 +47,9 @@ class DamagedStoresTest {
         NodeId victim = NODES.get(0);
         Path data = DevCluster.folder(folder, victim);
         cluster.kill(victim);
+        assertTrue(
+            cluster.members().getFirst().port() < FIRST_EPHEMERAL_PORT,
+            "the kernel may assign the port of the stopped node to another socket");
         Files.write(data.resolve("log/HEAD"), new byte[0], StandardOpenOption.TRUNCATE_EXISTING);
         cluster.restart(victim);
         assertTrue(Files.exists(data.resolve("damaged/WHY")));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 @Isolated("binds ports that other tests have reserved")
 class FreePortsTest {
-  /// Over this many calls, Linux alone would assign several ports twice.
+  /// Over this many calls, a random choice would return several ports twice.
   @Test
   void separateCallsReturnDifferentPorts() throws IOException {
     int calls = FreePorts.REMEMBERED_MAX / 2;

@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +45,7 @@ import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
+import meridian.dev.FreePorts;
 import meridian.directory.ClusterMap;
 import meridian.directory.RecoveryFinding;
 import meridian.directory.RecoveryState;
@@ -109,14 +108,7 @@ class ServersComeAndGoTest {
 
   @BeforeEach
   void choosePorts() throws IOException {
-    List<ServerSocket> sockets = new ArrayList<>();
-    for (int i = 0; i < 5; i++) {
-      sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-      ports.add(sockets.getLast().getLocalPort());
-    }
-    for (ServerSocket socket : sockets) {
-      socket.close();
-    }
+    ports.addAll(FreePorts.take(5));
   }
 
   @AfterEach

@@ -3,12 +3,10 @@ package meridian.harness.jdbc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.ThreadLocalRandom;
+import meridian.dev.FreePorts;
 
 /// A temporary directory in which database servers run. They refuse to run as root.
 record ServerHome(Path path) {
@@ -23,21 +21,8 @@ record ServerHome(Path path) {
     return new ServerHome(path);
   }
 
-  /// A port below the ephemeral range, so that no connection takes it while its server restarts.
   static int freePort() throws IOException {
-    for (int tries = 1; ; tries++) {
-      try (var socket =
-          new ServerSocket(
-              ThreadLocalRandom.current().nextInt(22_000, 23_000),
-              1,
-              InetAddress.getLoopbackAddress())) {
-        return socket.getLocalPort();
-      } catch (IOException taken) {
-        if (tries == 100) {
-          throw taken;
-        }
-      }
-    }
+    return FreePorts.take(1).getFirst();
   }
 
   /// A shell command that runs a program here.
