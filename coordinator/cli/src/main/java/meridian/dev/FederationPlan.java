@@ -86,8 +86,13 @@ public record FederationPlan(
   /// Finds `count` consecutive free client ports whose default peer ports are also free, and
   /// returns the first.
   public static int freePorts(int count) {
+    List<Integer> offsets = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      offsets.add(i);
+      offsets.add(i + FederationSection.PEER_PORT_OFFSET);
+    }
     try {
-      return FreePorts.find(first -> arePortsFree(first, count));
+      return FreePorts.takeAtOffsets(offsets);
     } catch (IOException none) {
       throw new UncheckedIOException(none);
     }

@@ -6,7 +6,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.IntPredicate;
 
 /// Finds free loopback ports for servers that start or restart later. The ports lie below the
 /// ephemeral range, so the kernel does not assign the port of a stopped server to another socket.
@@ -22,28 +21,29 @@ public final class FreePorts {
 
   private FreePorts() {}
 
-  public static synchronized List<Integer> take(int count) throws IOException {
+  public static List<Integer> take(int count) throws IOException {
     List<Integer> ports = new ArrayList<>();
     while (ports.size() < count) {
-      int port = find(other -> !RECENT.contains(other) && DevOptions.areFree(other, 1));
-      RECENT.add(port);
-      ports.add(port);
-    }
-    while (RECENT.size() > REMEMBERED_MAX) {
-      RECENT.removeFirst();
+      ports.add(takeAtOffsets(List.of(0)));
     }
     return ports;
   }
 
-  static int find(IntPredicate isFree) throws IOException {
-    return ThreadLocalRandom.current()
-        .ints(ATTEMPTS_MAX, PORT_MIN, PORT_MAX)
-        .filter(isFree)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "found no free port on 127.0.0.1 between %d and %d: stop the processes that use them"
-                        .formatted(PORT_MIN, PORT_MAX)));
+  /// Takes the ports at the given offsets from a base port, and returns the base.
+  static synchronized int takeAtOffsets(List<Integer> offsets) throws IOException {
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      int base = ThreadLocalRandom.current().nextInt(PORT_MIN, PORT_MAX);
+      List<Integer> ports = offsets.stream().map(offset -> base + offset).toList();
+      if (ports.stream().allMatch(port -> !RECENT.contains(port) && DevOptions.areFree(port, 1))) {
+        RECENT.addAll(ports);
+        while (RECENT.size() > REMEMBERED_MAX) {
+          RECENT.removeFirst();
+        }
+        return base;
+      }
+    }
+    throw new IOException(
+        "found no free port on 127.0.0.1 between %d and %d: stop the processes that use them"
+            .formatted(PORT_MIN, PORT_MAX));
   }
 }
