@@ -3,6 +3,7 @@ package meridian;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.ChangesCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
@@ -93,8 +95,21 @@ public final class Main implements Runnable {
             .toList();
     CommandLine line = new CommandLine(new Main());
     (named.isEmpty() ? all : named).forEach(line::addSubcommand);
+    disableFooterWrapping(line);
     CommandGroup.listInHelp(line, groups);
     return line.setParameterExceptionHandler(Main::refuse);
+  }
+
+  /// A footer holds examples, and a wrapped example cannot be pasted into a shell.
+  private static void disableFooterWrapping(CommandLine root) {
+    var sections = root.getHelpSectionMap();
+    sections.put(
+        UsageMessageSpec.SECTION_KEY_FOOTER,
+        help ->
+            Stream.of(help.commandSpec().usageMessage().footer())
+                .map(text -> (text + "%n").formatted())
+                .collect(Collectors.joining()));
+    root.setHelpSectionMap(sections); // copies the sections to every subcommand
   }
 
   private static List<CommandGroup> groups() {

@@ -112,6 +112,21 @@ class CommandTreeTest {
     assertTrue(help.contains("Back up and move data:\n  backup "), help);
   }
 
+  @Test
+  void theHelpPrintsEveryExampleOnOneLine() {
+    int longExamples = 0;
+    for (CommandLine command : commands(ROOT).toList()) {
+      List<String> help = command.getUsageMessage(CommandLine.Help.Ansi.OFF).lines().toList();
+      for (String text : command.getCommandSpec().usageMessage().footer()) {
+        for (String example : text.formatted().lines().toList()) {
+          assertTrue(help.contains(example), example);
+          longExamples += example.length() > command.getUsageHelpWidth() ? 1 : 0;
+        }
+      }
+    }
+    assertTrue(longExamples > 0, "no example is long enough to be wrapped");
+  }
+
   private static Object convert(String name, String text) throws Exception {
     return options(ROOT)
         .filter(option -> name(option).equals(name))
@@ -141,8 +156,12 @@ class CommandTreeTest {
   }
 
   private static Stream<OptionSpec> options(CommandLine command) {
+    return commands(command).flatMap(each -> each.getCommandSpec().options().stream());
+  }
+
+  private static Stream<CommandLine> commands(CommandLine command) {
     return Stream.concat(
-        command.getCommandSpec().options().stream(),
-        command.getSubcommands().values().stream().flatMap(CommandTreeTest::options));
+        Stream.of(command),
+        command.getSubcommands().values().stream().flatMap(CommandTreeTest::commands));
   }
 }
