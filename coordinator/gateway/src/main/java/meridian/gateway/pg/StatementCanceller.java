@@ -112,7 +112,8 @@ final class StatementCanceller {
     return new SQLException(
         "canceling statement due to "
             + (deadline.hasPassed()
-                ? "statement timeout (statement_timeout is " + timeout.toMillis() + " ms)"
+                ? "statement timeout (statement_timeout is %d ms): raise it, or set it to 0 for none"
+                    .formatted(timeout.toMillis())
                 : "user request"),
         CANCELLED);
   }

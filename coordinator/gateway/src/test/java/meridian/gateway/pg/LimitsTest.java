@@ -151,6 +151,28 @@ class LimitsTest {
   }
 
   @Test
+  void valuesOutOfRangeHaveTheStatesOfPostgres() throws Exception {
+    try (var gateway = new TestGateway();
+        var client = WireClient.login(gateway)) {
+      client.ask("create table bounded(n numeric(4, 2), whole numeric(3), v varchar(2), d date)");
+      Map<String, String> states =
+          Map.of(
+              "select 1e9::numeric(10, 2)", "22003",
+              "insert into bounded(n) values (100)", "22003",
+              "insert into bounded(whole) values (1000)", "22003",
+              "insert into bounded(v) values ('x NUMERIC(3)\": ')", "22001",
+              "insert into bounded(d) values ('2023-02-29')", "22008",
+              "select '2023-13-01 00:00:00+00'::timestamptz", "22008",
+              "select '25:00:01'::time", "22008",
+              "select '2023-02-20 soon'::timestamp", "22007",
+              "select 'soon'::date", "22007");
+      for (var state : states.entrySet()) {
+        assertEquals("E " + state.getValue() + ", Z I", client.ask(state.getKey()), state.getKey());
+      }
+    }
+  }
+
+  @Test
   void badStatementsLeaveTheSessionUsable() throws Exception {
     try (var gateway = new TestGateway();
         var client = WireClient.login(gateway)) {

@@ -19,6 +19,11 @@ public final class SqlStates {
   private static final Pattern DUPLICATE =
       Pattern.compile(
           "(?s)^[^\"]*+\"(?>(.+?) on )([^(]++)(?>(\\(.*?\\)): (?=\\())(\\(.*\\)) already exists");
+  private static final Pattern NUMERIC_OVERFLOW =
+      Pattern.compile("Value too long for column \"([^\"]* )?NUMERIC\\([0-9, ]+\\)\": ");
+  private static final Pattern DATETIME_OVERFLOW =
+      Pattern.compile(
+          "Cannot parse \"[A-Z ]+\" constant \"(\\d{4}-\\d\\d-\\d\\d[ T\"]|\\d\\d:\\d\\d)[0-9:.+Z\"-]*");
 
   private SqlStates() {}
 
@@ -49,6 +54,13 @@ public final class SqlStates {
     Report report = Report.of(error);
     String state = report.state();
     String message = report.message();
+    // H2 reports a number that is too large like a long string, and 30 February like bad syntax.
+    if (state.equals("22001") && NUMERIC_OVERFLOW.matcher(message).lookingAt()) {
+      return new PgError("22003", "numeric field overflow", Map.of('D', message));
+    }
+    if (state.equals("22007") && DATETIME_OVERFLOW.matcher(message).matches()) {
+      return new PgError("22008", "date/time field value out of range", Map.of('D', message));
+    }
     Matcher duplicate = DUPLICATE.matcher(message);
     if (state.equals("23505") && duplicate.find()) {
       return duplicate(duplicate, catalog);
