@@ -6,7 +6,7 @@
 
   <groupId>dev.meridian</groupId>
   <artifactId>meridian</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
 
   <name>Meridian</name>
@@ -32,39 +32,43 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
 
-    <spdx.version>2.0.1</spdx.version>
+    <spdx.version>2.0.5</spdx.version>
     <vertx.version>5.0.7</vertx.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <caffeine.version>3.2.2</caffeine.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <opentelemetry.version>1.62.0</opentelemetry.version>
+    <!-- The newest release of the gRPC client and server that the build can resolve. -->
+    <vertx-grpc.version>5.0.7</vertx-grpc.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <lmdbjava.version>0.10.0</lmdbjava.version>
+    <caffeine.version>3.3.1</caffeine.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
-    <jline.version>4.5.0</jline.version>
+    <jline.version>4.7.1</jline.version>
     <!-- SQL is built on its inner classes: take a new version only when all tests of txn-client/sql pass. -->
     <h2.version>2.5.252</h2.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
     <pgjdbc.version>42.7.15</pgjdbc.version>
-    <jackson.version>2.23.0</jackson.version>
-    <!-- What this Jackson was built against. -->
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Vert.x parses JSON with the core of Jackson 2. Our code uses Jackson 3. -->
+    <jackson2.version>2.23.1</jackson2.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <slf4j.version>2.0.20</slf4j.version>
     <tink.version>1.24.0</tink.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ycsb.version>0.17.0</ycsb.version>
-    <clojure.version>1.12.6</clojure.version>
+    <clojure.version>1.12.8</clojure.version>
     <uplot.version>1.6.30</uplot.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
     <junit.version>6.1.3</junit.version>
-    <bytebuddy.version>1.18.17</bytebuddy.version>
-    <jspecify.version>1.0.0</jspecify.version>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <surefire.version>3.5.5</surefire.version>
+    <bytebuddy.version>1.18.18</bytebuddy.version>
+    <jspecify.version>1.0.1</jspecify.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <surefire.version>3.7.0</surefire.version>
+    <!-- Release 2 has another layout, and would rewrite a third of the sources and their history. -->
     <google-java-format.version>1.37.0</google-java-format.version>
 
     <!-- Below each module; the profile lint has its own. -->
@@ -76,7 +80,6 @@
     <excludedIntegrationGroups>extended</excludedIntegrationGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <format.action>apply</format.action>
-    <formatter.java>${java.home}/bin/java</formatter.java>
     <!-- Most tests end before the optimizing compiler would pay. A module whose tests compute for long says 4. -->
     <meridian.test.tier>1</meridian.test.tier>
     <meridian.test.threads>3</meridian.test.threads>
@@ -191,11 +194,16 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
+        <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson2.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -212,7 +220,21 @@
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
       </dependency>
-      <!-- 5.0.7 is the newest for which every module we use is there. -->
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-common</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-client</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-grpc-server</artifactId>
+        <version>${vertx-grpc.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
         <artifactId>vertx-dependencies</artifactId>
@@ -260,7 +282,7 @@
         <groupId>io.prometheus</groupId>
         <artifactId>prometheus-metrics-exposition-textformats</artifactId>
         <!-- The version that Micrometer uses. -->
-        <version>1.4.3</version>
+        <version>1.10.0</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
@@ -460,21 +482,15 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
-            <!-- For a toolchain's compiler, which ends before its optimizing compiler would pay. -->
-            <compilerArgs>
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseParallelGC</arg>
-              <arg>-J${meridian.pages}</arg>
-            </compilerArgs>
           </configuration>
         </plugin>
         <plugin>
@@ -512,14 +528,14 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
         </plugin>
         <!-- What the editors of those show whose applications depend on a module; javadoc for the modules that name
              it, which are for applications. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <phase>verify</phase>
@@ -550,48 +566,72 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
-          <!-- 4.x wants a newer Maven than distributions ship. -->
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
         </plugin>
       </plugins>
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>require-tools</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Meridian needs JDK 25 or newer, but Maven runs on ${java.version}: set JAVA_HOME to a newer JDK.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>Meridian needs Maven 3.10 or newer, but this is ${maven.version}: install it from https://maven.apache.org.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- When this build began: the launcher runs what came out of it only if no source is newer. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -732,41 +772,6 @@
       </build>
     </profile>
 
-    <!-- Maven runs on an older JDK: compiler, tests and formatter use the one found here. That starts a compiler
-         for each module, so the launcher gives Maven the right JDK instead. Keep forkCount at 1: with more,
-         Surefire loads the tests in Maven's own JVM.
-
-         The goal is not marked as thread-safe, and .mvn/maven.config hides Maven's banner about that. Its shared
-         state is the list of JDKs, which the root module fills before any other module starts. -->
-    <profile>
-      <id>toolchain</id>
-      <activation>
-        <jdk>(,25)</jdk>
-      </activation>
-      <properties>
-        <formatter.java>java</formatter.java>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-toolchains-plugin</artifactId>
-            <version>3.2.0</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>select-jdk-toolchain</goal>
-                </goals>
-                <configuration>
-                  <version>[25,)</version>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-
     <!-- As in the launcher. Only a JVM for Linux knows the option. -->
     <profile>
       <id>huge-pages</id>
@@ -792,28 +797,13 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <!-- Error Prone needs the compiler's internals. The -J options open those of a toolchain's
-                   compiler, and .mvn/jvm.config those of Maven's own. -->
+              <!-- Error Prone needs the compiler's internals, which .mvn/jvm.config opens. -->
               <compilerArgs>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <!-- javac 25 otherwise drops type annotations that NullAway reads from class files. -->
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <!-- This JVM ends before its optimizing compiler would pay. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
-                <arg>-J${meridian.pages}</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -857,7 +847,7 @@
       </build>
     </profile>
 
-    <!-- `mvn -q -N -Pformat validate` formats all sources, in a JVM of the toolchain's JDK. -->
+    <!-- `mvn -q -N -Pformat validate` formats all sources. -->
     <profile>
       <id>format</id>
       <build>
@@ -902,7 +892,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${formatter.java}</executable>
+                  <executable>${java.home}/bin/java</executable>
                   <arguments>
                     <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-XX:+UseParallelGC</argument>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-coordination</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-gateway</artifactId>
@@ -104,7 +104,7 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
         </configuration>
         <executions>
           <execution>

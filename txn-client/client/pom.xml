@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-txn-client</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <!-- Applications use the artifact that txn-client/published makes from this one. -->
@@ -16,11 +16,6 @@
   <packaging>jar</packaging>
   <name>Meridian: client library</name>
   <description>Keys, timestamps, transactions, and the public API over the wire contracts.</description>
-
-  <properties>
-    <maven.compiler.release>21</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-  </properties>
 
   <dependencies>
     <dependency>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-txn-client</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-examples</artifactId>
@@ -26,7 +26,7 @@
     <dependency>
       <groupId>org.jetbrains.kotlin</groupId>
       <artifactId>kotlin-compiler-embeddable</artifactId>
-      <version>2.3.0</version>
+      <version>2.5.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-txn-client</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-published</artifactId>
@@ -69,7 +69,7 @@
                 <goal>exec</goal>
               </goals>
               <configuration>
-                <executable>${formatter.java}</executable>
+                <executable>${java.home}/bin/java</executable>
                 <arguments>
                   <argument>-XX:TieredStopAtLevel=1</argument>
                   <argument>-cp</argument>
@@ -136,6 +136,14 @@
                   <relocation>
                     <pattern>com.fasterxml.jackson</pattern>
                     <shadedPattern>meridian.shaded.com.fasterxml.jackson</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>tools.jackson</pattern>
+                    <shadedPattern>meridian.shaded.tools.jackson</shadedPattern>
+                  </relocation>
+                  <relocation>
+                    <pattern>org.snakeyaml</pattern>
+                    <shadedPattern>meridian.shaded.org.snakeyaml</shadedPattern>
                   </relocation>
                   <relocation>
                     <pattern>com.github.benmanes.caffeine</pattern>

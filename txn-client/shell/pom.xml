@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-txn-client</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-shell</artifactId>
@@ -41,7 +41,7 @@
       <artifactId>jline-terminal-ffm</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
+      <groupId>tools.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
     <!-- For the fake server of the client's tests. -->

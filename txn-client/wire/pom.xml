@@ -7,26 +7,18 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-txn-client</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-wire</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: wire contracts</name>
-  <description>Descriptors of all messages, and stubs of the control service, generated from src/main/protobuf.</description>
+  <description>Descriptors of all messages, and the messages of the control service, generated from src/main/protobuf.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.vertx</groupId>
-      <artifactId>vertx-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-grpc-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.vertx</groupId>
-      <artifactId>vertx-grpc-server</artifactId>
+      <artifactId>vertx-grpc-common</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.protobuf</groupId>
@@ -58,11 +50,11 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <protocVersion>${protobuf.version}</protocVersion>
+          <protoc>${protobuf.version}</protoc>
         </configuration>
         <executions>
           <execution>
-            <id>control-service</id>
+            <id>control-messages</id>
             <goals>
               <goal>generate</goal>
             </goals>
@@ -70,19 +62,6 @@
               <includes>
                 <include>meridian/wire/control.proto</include>
               </includes>
-              <jvmMavenPlugins>
-                <jvmMavenPlugin>
-                  <groupId>io.vertx</groupId>
-                  <artifactId>vertx-grpc-protoc-plugin2</artifactId>
-                  <version>${vertx.version}</version>
-                  <mainClass>io.vertx.grpc.plugin.VertxGrpcGenerator</mainClass>
-                  <jvmConfigArgs>
-                    <jvmConfigArg>-XX:TieredStopAtLevel=1</jvmConfigArg>
-                    <jvmConfigArg>-XX:+IgnoreUnrecognizedVMOptions</jvmConfigArg>
-                    <jvmConfigArg>--sun-misc-unsafe-memory-access=allow</jvmConfigArg>
-                  </jvmConfigArgs>
-                </jvmMavenPlugin>
-              </jvmMavenPlugins>
             </configuration>
           </execution>
           <!-- The other messages have hand-written codecs, which tests compare with these descriptors. -->

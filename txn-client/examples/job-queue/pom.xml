@@ -17,7 +17,7 @@
 
   <properties>
     <java.version>21</java.version>
-    <meridian.version>0.5.0</meridian.version>
+    <meridian.version>0.6.0</meridian.version>
   </properties>
 
   <dependencies>

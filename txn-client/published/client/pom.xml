@@ -7,13 +7,13 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-published</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-client</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: Java client</name>
-  <description>The client library, for Java 21 or newer.</description>
+  <description>The client library, for Java 25 or newer.</description>
 
   <properties>
     <module.name>meridian.client</module.name>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-published</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-harness</artifactId>

@@ -7,13 +7,13 @@
   <parent>
     <groupId>dev.meridian</groupId>
     <artifactId>meridian-published</artifactId>
-    <version>0.5.0</version>
+    <version>0.6.0</version>
   </parent>
 
   <artifactId>meridian-sql</artifactId>
   <packaging>jar</packaging>
   <name>Meridian: JDBC driver</name>
-  <description>The JDBC driver, for Java 21 or newer. The classifier standalone also contains the client.</description>
+  <description>The JDBC driver, for Java 25 or newer. The classifier standalone also contains the client.</description>
 
   <properties>
     <module.name>meridian.sql</module.name>
@@ -35,31 +35,6 @@
 
   <build>
     <plugins>
-      <!-- Java 17 must be able to load the driver class, which then reports the version that it needs. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>driver-class</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <release>17</release>
-              <compileSourceRoots>
-                <root>${module.sources}/meridian/jdbc</root>
-              </compileSourceRoots>
-              <includes>
-                <include>MeridianDriver.java</include>
-              </includes>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -81,14 +56,6 @@
                   <include>com.h2database:h2</include>
                 </includes>
               </artifactSet>
-              <filters combine.children="append">
-                <filter>
-                  <artifact>dev.meridian.internal:meridian-sql</artifact>
-                  <excludes>
-                    <exclude>meridian/jdbc/MeridianDriver.class</exclude>
-                  </excludes>
-                </filter>
-              </filters>
             </configuration>
           </execution>
           <execution>

@@ -9,7 +9,7 @@
 
   <groupId>dev.meridian</groupId>
   <artifactId>meridian-peers</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>jar</packaging>
   <name>Meridian: peers to measure against</name>
 

@@ -11,16 +11,14 @@ import java.util.stream.Collectors;
 import meridian.client.Version;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
-import meridian.wire.proto.ControlGrpcService;
-import meridian.wire.proto.ControlService;
-import meridian.wire.proto.PingRequest;
+import meridian.wire.proto.ControlMethods;
 import meridian.wire.proto.PingResponse;
 import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;
 
 /// Serves [DevShellCommands] over gRPC to other processes on this machine. Any node accepts
 /// commands about any other node.
-final class RemoteCommands extends ControlService {
+final class RemoteCommands {
   private final DevShellCommands commands;
 
   private RemoteCommands(DevShellCommands commands) {
@@ -28,16 +26,17 @@ final class RemoteCommands extends ControlService {
   }
 
   static Service of(DevCluster cluster) {
-    return ControlGrpcService.of(new RemoteCommands(new DevShellCommands(cluster)));
+    var remote = new RemoteCommands(new DevShellCommands(cluster));
+    var version = PingResponse.newBuilder().setVersion(Version.CURRENT).build();
+    return Service.service(ControlMethods.SERVICE, ControlMethods.DESCRIPTOR)
+        .bind(ControlMethods.SERVE_PING, call -> call.handler(_ -> call.response().end(version)))
+        .bind(
+            ControlMethods.SERVE_RUN,
+            call -> call.last().compose(remote::run).onSuccess(call.response()::end))
+        .build();
   }
 
-  @Override
-  public Future<PingResponse> ping(PingRequest request) {
-    return Future.succeededFuture(PingResponse.newBuilder().setVersion(Version.CURRENT).build());
-  }
-
-  @Override
-  public Future<RunResponse> run(RunRequest request) {
+  private Future<RunResponse> run(RunRequest request) {
     Context loop = Vertx.currentContext();
     Promise<RunResponse> promise = Promise.promise();
     // Never run on an event loop: starting a node is slow, and crashing one waits for its event

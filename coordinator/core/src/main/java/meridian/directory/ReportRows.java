@@ -1,9 +1,5 @@
 package meridian.directory;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -22,6 +18,10 @@ import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.paxos.RoundTripMatrix;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /// Stores each node's report as a JSON row in the directory. Reports are not part of the map, and
 /// do not advance its change counter.
@@ -34,7 +34,9 @@ public final class ReportRows {
   /// Shard numbers are field names here, and a default parser would retain every name that it sees.
   private static final ObjectReader READER =
       new ObjectMapper(
-              JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build())
+              JsonFactory.builder()
+                  .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
+                  .build())
           .readerForMapOf(Object.class);
 
   private ReportRows() {}
@@ -71,7 +73,7 @@ public final class ReportRows {
   private static JsonObject parse(Value row) {
     try {
       return new JsonObject(READER.<Map<String, Object>>readValue(row.toUtf8()));
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonException malformed) {
       throw new DecodeException("a node's report is not valid JSON", malformed);
     }
   }

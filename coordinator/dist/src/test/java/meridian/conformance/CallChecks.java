@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +18,7 @@ import meridian.conformance.Driver.Failed;
 import meridian.conformance.Driver.Handle;
 import meridian.model.Key;
 import meridian.model.Value;
+import tools.jackson.databind.JsonNode;
 
 /// Checks the results of one client's calls, and compares them with the Java client's.
 ///
@@ -38,7 +38,7 @@ record CallChecks(Handle db, Database java, String base) {
     db.call("delete", "key", base + "a");
     assertEquals("9223372036854775807", db.add(base + "a", Long.MAX_VALUE));
     db.transact(tx -> tx.add(base + "a", -2));
-    assertEquals("9223372036854775805", db.call("getNumber", "key", base + "a").asText());
+    assertEquals("9223372036854775805", db.call("getNumber", "key", base + "a").asString());
     assertThrows(Failed.class, () -> db.add(base + "a", 3));
     assertThrows(Failed.class, () -> db.call("deleteRange", "prefix", ""));
     assertEquals("9223372036854775805", db.get(base + "a"));
@@ -104,7 +104,7 @@ record CallChecks(Handle db, Database java, String base) {
           tx.call("delete", "key", base + "b");
           tx.call("deleteRange", "prefix", base, "start", base + "c");
           tx.put(base + "c", "new");
-          assertEquals("3", tx.call("get", "key", base + "a", "forUpdate", true).asText());
+          assertEquals("3", tx.call("get", "key", base + "a", "forUpdate", true).asString());
           assertEquals("absent", tx.get(base + "d"));
           assertEquals(expected, tx.scan("prefix", base));
           assertEquals(expected.reversed(), tx.scan("prefix", base, "reverse", true));
@@ -155,19 +155,19 @@ record CallChecks(Handle db, Database java, String base) {
 
   void electionsAndClosing() {
     Handle observer = db.open("observe", "key", base);
-    assertEquals("absent", observer.call("nextLeader").asText());
+    assertEquals("absent", observer.call("nextLeader").asString());
     Handle first = db.open("campaign", "key", base, "value", "ada", "ttl", TTL);
-    String leader = "ada@" + first.call("token").asText();
-    assertEquals(leader, observer.call("nextLeader").asText());
-    assertEquals(leader, db.call("leader", "key", base).asText());
+    String leader = "ada@" + first.call("token").asString();
+    assertEquals(leader, observer.call("nextLeader").asString());
+    assertEquals(leader, db.call("leader", "key", base).asString());
     assertEquals(Optional.of(Value.utf8("ada")), java.election(Key.utf8(base)).leader());
     for (int wait : List.of(0, 1)) {
       assertEquals(
           "absent",
-          db.open("tryLock", "key", base, "ttl", TTL, "wait", wait).call("token").asText());
+          db.open("tryLock", "key", base, "ttl", TTL, "wait", wait).call("token").asString());
     }
     first.call("close");
-    assertEquals("absent", observer.call("nextLeader").asText());
+    assertEquals("absent", observer.call("nextLeader").asString());
     Handle second = db.open("tryLock", "key", base, "ttl", TTL);
     assertTrue(second.isHeld(), "a waiter that gives up must leave the queue");
     db.call("close");

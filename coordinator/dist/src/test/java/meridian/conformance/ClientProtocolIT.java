@@ -57,7 +57,7 @@ class ClientProtocolIT {
               response(200, "{}\n"),
               response(200, "{'session':'s1','value':'1"),
               success("'value':'7'"));
-          assertEquals("7", add.result().asText());
+          assertEquals("7", add.result().asString());
           assertEquals(1, id.size());
           assertEquals(id, gateway.values("add", "requestId"));
           assertEquals(Set.of("first"), gateway.values("add", "firstEpoch"));
@@ -129,8 +129,8 @@ class ClientProtocolIT {
                 }
               });
           Handle watch = db.open("watch", "key", "k");
-          assertEquals("1", watch.call("nextRevision").path("version").asText());
-          assertEquals("2", watch.call("nextRevision").path("version").asText());
+          assertEquals("1", watch.call("nextRevision").path("version").asString());
+          assertEquals("2", watch.call("nextRevision").path("version").asString());
           assertFails("SNAPSHOT_TOO_OLD", () -> watch.call("nextRevision"));
           assertEquals(Set.of("", "t0", "t1", "t2"), gateway.values("watch", "after"));
           assertEquals(
@@ -184,14 +184,14 @@ class ClientProtocolIT {
               success("'acquired':false"),
               success("'acquired':true,'token':'9007199254740993'"));
           Handle lock = db.open("campaign", "key", "k", "value", "v", "ttl", 1000);
-          assertEquals("9007199254740993", lock.call("token").asText());
+          assertEquals("9007199254740993", lock.call("token").asString());
           assertEquals(1, gateway.values("campaign", "claim").size());
           assertTrue(lock.isHeld());
           gateway.on(
               "keepalive",
               request -> {
                 boolean namesLock =
-                    request.body().at("/locks/0/token").asText().equals("9007199254740993");
+                    request.body().at("/locks/0/token").asString().equals("9007199254740993");
                 (namesLock ? failure("LOCK_LOST", "'retry':'never'") : success(LONG_LEASE))
                     .to(request);
               });

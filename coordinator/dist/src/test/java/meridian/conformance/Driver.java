@@ -3,8 +3,6 @@ package meridian.conformance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.function.ThrowingConsumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// A process that makes one call of a client for each command, concurrently.
 ///
@@ -78,7 +78,7 @@ final class Driver implements AutoCloseable {
 
   static List<String> texts(JsonNode array) {
     List<String> texts = new ArrayList<>();
-    array.forEach(element -> texts.add(element.asText()));
+    array.forEach(element -> texts.add(element.asString()));
     return texts;
   }
 
@@ -125,7 +125,7 @@ final class Driver implements AutoCloseable {
         for (long second = 0; second < Tasks.PATIENCE.toSeconds() && !reader.isDone(); second++) {
           JsonNode reply = repliesTo(id).poll(1, TimeUnit.SECONDS);
           if (reply != null && reply.has("error")) {
-            throw new Failed(reply.path("error").asText(), reply.path("message").asText());
+            throw new Failed(reply.path("error").asString(), reply.path("message").asString());
           } else if (reply != null) {
             return reply;
           }
@@ -151,7 +151,7 @@ final class Driver implements AutoCloseable {
     }
 
     String get(Object key) {
-      return call("get", "key", key).asText();
+      return call("get", "key", key).asString();
     }
 
     void put(Object key, String value) {
@@ -159,7 +159,7 @@ final class Driver implements AutoCloseable {
     }
 
     String add(String key, long delta) {
-      return call("add", "key", key, "number", String.valueOf(delta)).asText();
+      return call("add", "key", key, "number", String.valueOf(delta)).asString();
     }
 
     List<String> scan(Object... arguments) {

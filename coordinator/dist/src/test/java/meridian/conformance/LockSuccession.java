@@ -28,7 +28,7 @@ final class LockSuccession {
   void takeTurn(Handle db) {
     Handle lock = db.open("campaign", "key", key, "value", "", "ttl", 30);
     try {
-      long token = Long.parseLong(lock.call("token").asText());
+      long token = Long.parseLong(lock.call("token").asString());
       Optional<Long> previous = register(token, lock);
       append(db, token);
       if (previous.isPresent()) {

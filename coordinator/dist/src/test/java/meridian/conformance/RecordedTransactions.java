@@ -72,7 +72,7 @@ final class RecordedTransactions {
       }
       default -> {
         String key = "load/" + random.nextInt(KEYS) + "/" + run;
-        String list = tx.call("get", "key", key, "forUpdate", random.nextInt(4) == 0).asText();
+        String list = tx.call("get", "key", key, "forUpdate", random.nextInt(4) == 0).asString();
         // The first word of every list is "absent".
         long[] elements = Stream.of(list.split(" ")).skip(1).mapToLong(Long::parseLong).toArray();
         operations.add(builder -> builder.readList(key, elements));

@@ -1,6 +1,5 @@
 package meridian.conformance;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import tools.jackson.databind.JsonNode;
 
 /// Two addresses with scripted answers, whose JSON is written with single quotes.
 ///
@@ -33,7 +33,7 @@ final class ScriptedGateway implements AutoCloseable {
 
   record Request(String call, int port, JsonNode body, HttpExchange exchange) {
     String field(String name) {
-      return body.path(name).asText();
+      return body.path(name).asString();
     }
 
     /// Begins a response, and leaves it open.

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import org.junit.jupiter.api.function.Executable;
+import tools.jackson.databind.JsonNode;
 
 /// Runs transactions, additions, a lock and a watch in each client, on keys that all of them share.
 /// An activity that has reached its goal pauses, so that it cannot starve others on a slow machine.
@@ -78,7 +78,9 @@ final class Workload implements AutoCloseable {
           installation.toString(),
           () -> {
             JsonNode revision = watch.nextChanges();
-            return revision.path("version").asText() + " " + Driver.texts(revision.path("changes"));
+            return revision.path("version").asString()
+                + " "
+                + Driver.texts(revision.path("changes"));
           });
     }
     for (Driver driver : drivers) {

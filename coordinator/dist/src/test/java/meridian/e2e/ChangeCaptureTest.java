@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -60,6 +58,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Feeds, `changes`, continuous backup and point-in-time restore, by the commands.
 @Tag("slow")
@@ -318,7 +318,7 @@ class ChangeCaptureTest {
     db.put(Key.utf8("repair/1"), ONE);
     db.put(Key.utf8("repair/2"), ONE);
     run(0, new ChangesCommand(), read);
-    String token = JSON.readTree(Files.readAllLines(file).getFirst()).get("token").asText();
+    String token = JSON.readTree(Files.readAllLines(file).getFirst()).get("token").asString();
     var marker = new TruncationMarker(Files.writeString(file, ""));
     marker.write(Optional.of(token));
 
@@ -387,7 +387,7 @@ class ChangeCaptureTest {
     var events = new ArrayList<String>();
     for (String line : Files.readAllLines(file)) {
       var event = JSON.readTree(line);
-      events.add(event.get("op").asText() + event.at("/before/id").asText());
+      events.add(event.get("op").asString() + event.at("/before/id").asString());
     }
     assertEquals(List.of("r", "r", "d1", "d2"), events);
   }
@@ -629,7 +629,7 @@ class ChangeCaptureTest {
         "INSERT INTO u VALUES ('2026-01-02', '2026-01-02 03:00:00+01', X'ff', '{1,NULL}')",
         "DROP TABLE t",
         "ALTER TABLE u RENAME TO t");
-    String token = JSON.readTree(Files.readString(file)).at("/source/token").asText();
+    String token = JSON.readTree(Files.readString(file)).at("/source/token").asString();
     run(0, new ChangesCommand(), "-c", at, "--table=t", "--after", token, "--to", file);
     assertEquals(
         """

@@ -8,6 +8,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ import meridian.model.Value;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.NodeServer;
 import meridian.shell.ShellCommand;
-import meridian.wire.proto.ControlGrpcClient;
+import meridian.wire.proto.ControlMethods;
 import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;
 import org.junit.jupiter.api.Tag;
@@ -199,8 +200,10 @@ class LedgerPageTest {
       var client =
           GrpcClient.client(vertx, new HttpClientOptions().setHttp2ClearTextUpgrade(false));
       RunResponse response =
-          ControlGrpcClient.create(client, node)
-              .run(RunRequest.newBuilder().setCommand(command).build())
+          client
+              .request(node, ControlMethods.CALL_RUN)
+              .compose(call -> call.send(RunRequest.newBuilder().setCommand(command).build()))
+              .compose(GrpcClientResponse::last)
               .await();
       client.close().await();
       assertTrue(response.getDone(), response::getSaid);

@@ -1,14 +1,15 @@
 package meridian.admin;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.vertx.core.MultiMap;
-import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Rejects the parts of a request that decoding would ignore, so that a route never confirms a
 /// different change than the caller intended.
@@ -33,12 +34,12 @@ final class RequestFieldValidator {
   }
 
   private static void checkBody(Route<?, ?> route, String body) {
-    try (JsonParser parser = JSON.createParser(body)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), body)) {
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         throw unexpected(route, "body");
       }
       Set<String> seen = new HashSet<>();
-      while (parser.nextToken() == JsonToken.FIELD_NAME) {
+      while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
         String name = parser.currentName();
         if (!route.hasBody() || !route.parameters().contains(name)) {
           throw unexpected(route, "body field '" + name + "'");
@@ -54,7 +55,7 @@ final class RequestFieldValidator {
       if (parser.nextToken() != null) {
         throw unexpected(route, "text after the JSON object");
       }
-    } catch (IOException malformed) {
+    } catch (JacksonException malformed) {
       throw new IllegalArgumentException("the body is not valid JSON: " + usage(route), malformed);
     }
   }

@@ -1,9 +1,5 @@
 package meridian.config;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.yaml.YAMLAnchorReplayingFactory;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -16,6 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.dataformat.yaml.YAMLAnchorReplayingFactory;
 
 /// A YAML node with its source location. Scalars are kept as written; the reader converts them to
 /// the types that it expects.
@@ -71,7 +72,8 @@ public sealed interface Yaml {
   /// @param name the source's name for error messages
   /// @throws BadConfig if it is not YAML, or has a duplicate key
   static Fields parse(String text, String name, Path folder) throws BadConfig {
-    try (JsonParser parser = new YAMLAnchorReplayingFactory().createParser(text)) {
+    try (JsonParser parser =
+        new YAMLAnchorReplayingFactory().createParser(ObjectReadContext.empty(), text)) {
       TreeBuilder parsing = new TreeBuilder(parser, name, folder);
       JsonToken first = parser.nextToken();
       if (first == null) {
@@ -93,7 +95,7 @@ public sealed interface Yaml {
                     + InvisibleCharacters.hint(text)));
       }
       return fields;
-    } catch (JsonProcessingException bad) {
+    } catch (JacksonException bad) {
       int line = bad.getLocation() == null ? 0 : bad.getLocation().getLineNr();
       throw new BadConfig(
           List.of(
@@ -101,13 +103,11 @@ public sealed interface Yaml {
                   + ": not YAML: "
                   + problem(bad)
                   + InvisibleCharacters.hint(text)));
-    } catch (IOException impossible) {
-      throw new IllegalStateException("reading from a string failed", impossible);
     }
   }
 
   /// Returns the parser's context and error, without the location, which the caller adds.
-  private static String problem(JsonProcessingException bad) {
+  private static String problem(JacksonException bad) {
     return bad.getOriginalMessage()
         .lines()
         .takeWhile(line -> !line.startsWith(" in "))
@@ -132,17 +132,17 @@ public sealed interface Yaml {
       return new ConfigLocation(name, parser.currentTokenLocation().getLineNr(), folder);
     }
 
-    private Yaml value(JsonToken token) throws IOException {
+    private Yaml value(JsonToken token) {
       ConfigLocation place = here();
       return switch (token) {
         case START_OBJECT -> fields(place);
         case START_ARRAY -> items(place);
         case VALUE_NULL -> new Text("", place);
-        default -> new Text(parser.getText(), place);
+        default -> new Text(parser.getString(), place);
       };
     }
 
-    private Fields fields(ConfigLocation place) throws IOException {
+    private Fields fields(ConfigLocation place) {
       Map<String, Yaml> fields = new LinkedHashMap<>();
       while (parser.nextToken() != JsonToken.END_OBJECT) {
         String key = parser.currentName();
@@ -155,7 +155,7 @@ public sealed interface Yaml {
       return new Fields(fields, place);
     }
 
-    private Items items(ConfigLocation place) throws IOException {
+    private Items items(ConfigLocation place) {
       List<Yaml> items = new ArrayList<>();
       for (JsonToken next = parser.nextToken();
           next != JsonToken.END_ARRAY;

@@ -2,12 +2,12 @@ package meridian.checker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.util.Map;
 import java.util.TreeMap;
 import meridian.checker.certificate.Certificate;
 import meridian.checker.format.Json;
 import meridian.checker.verifier.Verifier;
+import tools.jackson.core.JacksonException;
 
 /// Runs the checker, and has the independent verifier confirm every verdict.
 final class Proofs {
@@ -26,7 +26,7 @@ final class Proofs {
       var refuted = new TreeMap<>(Verifier.verify(report.history(), certificate));
       refuted.values().removeIf(String::isEmpty);
       return refuted;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       throw new AssertionError(e);
     }
   }

@@ -1,12 +1,12 @@
 package meridian.shell;
 
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import tools.jackson.databind.node.StringNode;
 
 /// Prints rows as one JSON array of objects.
 public final class JsonPrinter implements RowPrinter {
@@ -60,6 +60,6 @@ public final class JsonPrinter implements RowPrinter {
   }
 
   private static String text(String text) {
-    return '"' + new String(JsonStringEncoder.getInstance().quoteAsString(text)) + '"';
+    return StringNode.valueOf(text).toString();
   }
 }

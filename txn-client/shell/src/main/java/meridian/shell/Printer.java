@@ -1,8 +1,5 @@
 package meridian.shell;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +8,9 @@ import java.util.stream.Collectors;
 import meridian.client.Result;
 import meridian.terminal.CsvFields;
 import meridian.terminal.DisplayWidth;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+import tools.jackson.databind.util.RawValue;
 
 /// Prints the results and errors of the key-value shell's commands.
 ///

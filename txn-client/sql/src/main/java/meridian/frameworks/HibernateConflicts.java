@@ -108,6 +108,11 @@ public final class HibernateConflicts implements ServiceContributor {
     }
 
     @Override
+    public void markRollbackOnly() {
+      jdbc.markRollbackOnly();
+    }
+
+    @Override
     public TransactionStatus getStatus() {
       return jdbc.getStatus();
     }

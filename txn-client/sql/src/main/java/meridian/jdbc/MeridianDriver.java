@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Credentials in the URL take precedence over the `user` and `password` properties.
 public final class MeridianDriver implements Driver {
-  private static final int JAVA_MIN = 21;
   private static final String PREFIX = "jdbc:meridian:";
   private static final Pattern LOGIN = Pattern.compile("(?<=^jdbc:meridian://)[^?]*@");
 
@@ -72,12 +71,6 @@ public final class MeridianDriver implements Driver {
     if (!acceptsURL(url)) {
       return null; // required by JDBC: another driver may accept the URL
     }
-    // The published jar compiles this class for Java 17, so that an older JVM reaches this check.
-    int java = Runtime.version().feature();
-    if (java < JAVA_MIN) {
-      throw new SQLException(
-          "the Meridian driver needs Java 21 or newer, but this is Java " + java, "08001");
-    }
     String plain =
         url.endsWith(DIALECT_HINT) ? url.substring(0, url.length() - DIALECT_HINT.length()) : url;
     String shown = LOGIN.matcher(plain).replaceFirst(""); // hide the login: tools print the URL
@@ -95,12 +88,11 @@ public final class MeridianDriver implements Driver {
     try {
       Database store = lease.database();
       return open(store, Databases.open(store, name, false), shown, lease::close);
+    } catch (MeridianException unreachable) {
+      lease.close();
+      throw SqlErrorTranslator.translated(unreachable);
     } catch (SQLException | RuntimeException e) {
       lease.close();
-      // A catch clause would make the verifier load this class, which Java 17 cannot read.
-      if (e instanceof MeridianException unreachable) {
-        throw SqlErrorTranslator.translated(unreachable);
-      }
       throw e;
     }
   }
@@ -125,19 +117,12 @@ public final class MeridianDriver implements Driver {
 
   @Override
   public int getMajorVersion() {
-    return version(0);
+    return JdbcMetadata.version(0);
   }
 
   @Override
   public int getMinorVersion() {
-    return version(1);
-  }
-
-  /// Returns one part of the driver's version, or 0 on a JVM that is too old to load the other
-  /// classes. Tools ask for the version first, and failing here would hide the clear error from
-  /// [#connect].
-  private static int version(int part) {
-    return Runtime.version().feature() < JAVA_MIN ? 0 : JdbcMetadata.version(part);
+    return JdbcMetadata.version(1);
   }
 
   /// Returns `false`: the SQL engine, H2, does not implement the whole SQL standard.

@@ -148,7 +148,7 @@ final class GrpcMessageReader implements AutoCloseable {
   /// Sets the size to which the stream's window is renewed. What the sender has been granted
   /// remains valid.
   private void setWindow(int bytes) {
-    Http2Stream stream = connection.stream(request.streamId());
+    Http2Stream stream = connection.stream(Math.toIntExact(request.streamId()));
     if (stream == null || !stream.state().remoteSideOpen()) {
       return;
     }

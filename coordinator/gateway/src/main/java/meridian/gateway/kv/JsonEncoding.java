@@ -1,8 +1,5 @@
 package meridian.gateway.kv;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
@@ -16,6 +13,11 @@ import java.io.OutputStream;
 import java.io.OutputStreamWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /// Protobuf's JSON mapping, one message per line. Fields without presence are printed even if
 /// empty, so callers need no defaults.
@@ -40,9 +42,12 @@ record JsonEncoding() implements Encoding {
   @Override
   public void encode(Message message, OutputStream out) throws IOException {
     try (JsonGenerator json =
-        JSON.createGenerator(new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
+        JSON.createGenerator(
+            ObjectWriteContext.empty(), new OutputStreamWriter(out, StandardCharsets.UTF_8))) {
       writeMessage(json, message);
       json.writeRaw('\n');
+    } catch (JacksonIOException unwritable) {
+      throw unwritable.getCause();
     }
   }
 
@@ -70,11 +75,11 @@ record JsonEncoding() implements Encoding {
     return Buffer.buffer(object.encode() + "\n");
   }
 
-  private static void writeMessage(JsonGenerator json, Message message) throws IOException {
+  private static void writeMessage(JsonGenerator json, Message message) {
     json.writeStartObject();
     for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
       if (isPrinted(message, field)) {
-        json.writeFieldName(field.getJsonName());
+        json.writeName(field.getJsonName());
         if (field.isMapField()) {
           writeMap(json, (List<?>) message.getField(field));
         } else {
@@ -92,17 +97,17 @@ record JsonEncoding() implements Encoding {
     return !field.hasPresence() || message.hasField(field);
   }
 
-  private static void writeMap(JsonGenerator json, List<?> entries) throws IOException {
+  private static void writeMap(JsonGenerator json, List<?> entries) {
     json.writeStartObject();
     for (Object each : entries) {
       var entry = (MapEntry<?, ?>) each;
-      json.writeFieldName((String) entry.getKey());
+      json.writeName((String) entry.getKey());
       writeValue(json, entry.getValue());
     }
     json.writeEndObject();
   }
 
-  private static void writeValue(JsonGenerator json, Object content) throws IOException {
+  private static void writeValue(JsonGenerator json, Object content) {
     switch (content) {
       case Message message -> writeMessage(json, message);
       case List<?> list -> {
@@ -114,7 +119,9 @@ record JsonEncoding() implements Encoding {
       }
       case ByteString bytes -> json.writeBinary(bytes.newInput(), bytes.size());
       case Long number -> json.writeString(number.toString()); // JavaScript rounds large numbers
-      default -> json.writeObject(content);
+      case Integer number -> json.writeNumber(number);
+      case Boolean truth -> json.writeBoolean(truth);
+      default -> json.writeString((String) content);
     }
   }
 }

@@ -1,20 +1,11 @@
 package meridian.gateway.kv;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.StreamConstraintsException;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Message;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.io.InputStreamReader;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -26,6 +17,16 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.model.Limits;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.util.JsonRecyclerPools;
 
 /// Parses protobuf's JSON mapping strictly. `JsonFormat` builds an unbounded tree first, and
 /// accepts input that would change a write silently: a repeated name replaces the earlier one, and
@@ -39,7 +40,7 @@ final class JsonReader {
       JsonFactory.builder()
           .recyclerPool(JsonRecyclerPools.sharedBoundedPool())
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-          .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+          .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder().maxStringLength(STRING_CHARS_MAX).build())
           .build();
@@ -56,7 +57,7 @@ final class JsonReader {
   static Message read(byte[] body, Message type, CallMemoryBudget allowance) {
     var text =
         new InputStreamReader(new ByteArrayInputStream(body), StandardCharsets.UTF_8.newDecoder());
-    try (JsonParser parser = JSON.createParser(text)) {
+    try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), text)) {
       parser.nextToken();
       Message message = new JsonReader(parser, allowance).message(type.newBuilderForType());
       if (parser.nextToken() != null) {
@@ -69,18 +70,18 @@ final class JsonReader {
           FailureReason.LIMIT_EXCEEDED,
           "a JSON string, name or number is too long: the limit is %d bytes for a key, and %d for a value"
               .formatted(Limits.KEY_BYTES_MAX, Limits.VALUE_BYTES_MAX));
-    } catch (JsonProcessingException malformed) {
-      throw CallFailure.invalid("the body is not valid JSON: " + malformed.getOriginalMessage());
-    } catch (IOException undecodable) {
+    } catch (JacksonIOException undecodable) {
       throw CallFailure.invalid(
           "the body is not valid UTF-8: send bytes as base64, in fields such as binaryValue");
+    } catch (JacksonException malformed) {
+      throw CallFailure.invalid("the body is not valid JSON: " + malformed.getOriginalMessage());
     }
   }
 
-  private Message message(Message.Builder message) throws IOException {
+  private Message message(Message.Builder message) {
     expect(parser.hasToken(JsonToken.START_OBJECT), "a JSON object");
     Set<GenericDescriptor> given = new HashSet<>();
-    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
       FieldDescriptor field = field(message.getDescriptorForType(), parser.currentName());
       // Reject null, which protobuf's JSON mapping treats as an absent field. A client that sent
       // null for a precondition's token by mistake would otherwise commit unconditionally.
@@ -116,9 +117,9 @@ final class JsonReader {
                             .collect(Collectors.joining(", "))));
   }
 
-  private void map(Message.Builder message, FieldDescriptor field) throws IOException {
+  private void map(Message.Builder message, FieldDescriptor field) {
     expect(parser.hasToken(JsonToken.START_OBJECT), "a JSON object");
-    while (parser.nextToken() == JsonToken.FIELD_NAME) {
+    while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
       Message.Builder entry = message.newBuilderForField(field);
       entry.setField(MessageFields.field(entry, "key"), unicode());
       parser.nextToken();
@@ -127,7 +128,7 @@ final class JsonReader {
     }
   }
 
-  private Object value(Message.Builder parent, FieldDescriptor field) throws IOException {
+  private Object value(Message.Builder parent, FieldDescriptor field) {
     allowance.chargeField();
     return switch (field.getJavaType()) {
       case MESSAGE -> message(parent.newBuilderForField(field));
@@ -150,8 +151,8 @@ final class JsonReader {
     };
   }
 
-  private String unicode() throws IOException {
-    String text = parser.getText();
+  private String unicode() {
+    String text = parser.getString();
     expect(
         text.codePoints()
             .noneMatch(
@@ -160,18 +161,18 @@ final class JsonReader {
     return text;
   }
 
-  private ByteString bytes() throws IOException {
+  private ByteString bytes() {
     expect(parser.hasToken(JsonToken.VALUE_STRING), "a base64 string");
     try {
       return ByteString.copyFrom(
-          Base64.getDecoder().decode(parser.getText().replace('-', '+').replace('_', '/')));
+          Base64.getDecoder().decode(parser.getString().replace('-', '+').replace('_', '/')));
     } catch (IllegalArgumentException malformed) {
       throw expected("a base64 string");
     }
   }
 
-  private BigInteger integer(int bits) throws IOException {
-    return Optional.of(parser.getText())
+  private BigInteger integer(int bits) {
+    return Optional.of(parser.getString())
         .filter(INTEGER.asMatchPredicate())
         .map(BigInteger::new)
         .filter(number -> number.bitLength() < bits)
@@ -185,7 +186,7 @@ final class JsonReader {
   }
 
   private CallFailure expected(String what) {
-    String path = parser.getParsingContext().pathAsPointer().toString();
+    String path = parser.streamReadContext().pathAsPointer().toString();
     return CallFailure.invalid(
         (path.isEmpty() ? "the body" : path.substring(1)) + ": expected " + what);
   }

@@ -1,6 +1,5 @@
 package meridian.bench.cli;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.sql.SQLException;
@@ -13,6 +12,7 @@ import meridian.shell.ShellError;
 import meridian.terminal.CsvFields;
 import meridian.terminal.OutputFormat;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.ObjectMapper;
 
 /// `meridian bench sql`: measures the overhead of SQL.
 @Command(

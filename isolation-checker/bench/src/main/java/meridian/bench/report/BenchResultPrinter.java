@@ -1,6 +1,5 @@
 package meridian.bench.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import java.util.Map;
 import meridian.terminal.CsvFields;
 import meridian.terminal.OutputFormat;
 import meridian.terminal.TableLayout;
+import tools.jackson.databind.ObjectMapper;
 
 /// Prints a benchmark's named results.
 public final class BenchResultPrinter {

@@ -1,8 +1,5 @@
 package meridian.bench.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +22,7 @@ import meridian.terminal.CsvFields;
 import meridian.terminal.OutputFormat;
 import meridian.terminal.TableLayout;
 import org.HdrHistogram.Histogram;
+import tools.jackson.databind.ObjectMapper;
 
 /// The results of a benchmark, printable as a table, JSON or CSV.
 ///
@@ -250,13 +248,7 @@ public record Report(String title, List<RunResult> runs, List<Ratio> ratios) {
     document.put("notes", notes());
     document.put("runs", runs.stream().map(Report::knownFields).toList());
     document.put("ratios", ratios.stream().map(Report::fields).map(Report::withoutBlanks).toList());
-    try {
-      return new ObjectMapper()
-          .enable(SerializationFeature.INDENT_OUTPUT)
-          .writeValueAsString(document);
-    } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException(impossible);
-    }
+    return new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(document);
   }
 
   /// Returns the output columns of a run that have a value.

@@ -1,11 +1,11 @@
 package meridian.bench.report;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import tools.jackson.databind.ObjectMapper;
 
 /// Receives each measurement as it finishes, so that a run that fails later does not lose it.
 public interface ResultLog {

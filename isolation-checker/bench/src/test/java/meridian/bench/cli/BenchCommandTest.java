@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -16,6 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 @Tag("slow")
 final class BenchCommandTest {
@@ -42,13 +42,13 @@ final class BenchCommandTest {
     assertEquals(4, report.get("runs").size());
     assertEquals(
         "off on on off",
-        String.join(" ", report.get("runs").findValuesAsText("delays")),
+        String.join(" ", report.get("runs").findValuesAsString("delays")),
         "the second round goes the other way");
     for (JsonNode one : report.get("runs")) {
       assertTrue(one.has("frames") && one.has("allocated") && one.has("leaders"), one::toString);
       assertEquals(0, one.get("outcomeGc").asDouble());
       assertTrue(one.has("logRecords"), one::toString);
-      assertEquals(one.get("delays").asText().equals("on"), one.has("ofBound"), one::toString);
+      assertEquals(one.get("delays").asString().equals("on"), one.has("ofBound"), one::toString);
     }
     assertEquals(1, report.get("ratios").size());
     JsonNode ratio = report.get("ratios").get(0);
@@ -66,7 +66,7 @@ final class BenchCommandTest {
     JsonNode report = new ObjectMapper().readTree(out.toString());
     assertEquals(
         "interactive programs interactive programs interactive programs",
-        String.join(" ", report.get("runs").findValuesAsText("mode")));
+        String.join(" ", report.get("runs").findValuesAsString("mode")));
     assertEquals(3, report.get("ratios").size());
     String drawn = Files.readString(chart);
     assertEquals(4, drawn.split("<polyline", -1).length - 1, drawn);
@@ -146,13 +146,13 @@ final class BenchCommandTest {
 
     JsonNode runs = new ObjectMapper().readTree(out.toString()).get("runs");
     assertEquals(
-        "get put put get get get get get", String.join(" ", runs.findValuesAsText("workload")));
+        "get put put get get get get get", String.join(" ", runs.findValuesAsString("workload")));
     double median =
         (runs.get(0).get("perSecond").asDouble() + runs.get(3).get("perSecond").asDouble()) / 2;
     assertEquals(4, runs.findValues("rate").size());
     assertEquals(
         List.of("after saturation", "after saturation", "steady", "steady"),
-        runs.findValuesAsText("phase"));
+        runs.findValuesAsString("phase"));
     assertEquals(median / 2, runs.get(5).get("rate").asInt(), 1);
     assertEquals(runs, new ObjectMapper().readTree(Files.readAllLines(log).toString()));
   }

@@ -1,7 +1,5 @@
 package meridian.checker.cli;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -17,6 +15,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The `verify-certificate` command: independently verifies the proofs that `check` wrote.
 @Command(
@@ -63,7 +63,7 @@ public final class VerifyCertificateCommand implements Callable<Integer> {
       // A certificate can turn off the check of internal reads, so report that weaker definition to
       // the user.
       var success =
-          new JsonMapper().readTree(text).path("internalReads").booleanValue()
+          new JsonMapper().readTree(text).path("internalReads").booleanValue(false)
               ? "proved"
               : "proved, with --no-internal-reads";
       for (var entry : verified.entrySet()) {
@@ -73,7 +73,7 @@ public final class VerifyCertificateCommand implements Callable<Integer> {
       }
       out.flush();
       return all && !verified.isEmpty() ? CheckerExitCodes.HOLDS : CheckerExitCodes.VIOLATED;
-    } catch (JsonProcessingException e) {
+    } catch (JacksonException e) {
       var place = e.getLocation();
       return bad(
           "%s: line %d, column %d: invalid certificate: %s"

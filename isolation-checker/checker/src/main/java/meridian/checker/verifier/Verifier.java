@@ -2,8 +2,6 @@ package meridian.checker.verifier;
 
 import module java.base;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,10 +17,12 @@ import meridian.checker.History;
 import meridian.checker.Level;
 import meridian.checker.verifier.Certificate.Claim;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Checks a certificate against the raw history: an execution is evaluated, a refutation replayed.
 public final class Verifier {
-  private static final JsonMapper JSON = new JsonMapper();
+  private static final JsonMapper JSON = JsonMapper.builderWithJackson2Defaults().build();
 
   private final Certificate certificate;
   private final History history;
@@ -42,9 +42,8 @@ public final class Verifier {
   /// Maps each claim, such as `snapshot holds`, to the flaw in its proof, or to an empty string if
   /// it is proved.
   ///
-  /// @throws JsonProcessingException if the text is not a certificate
-  public static Map<String, String> verify(History history, String text)
-      throws JsonProcessingException {
+  /// @throws JacksonException if the text is not a certificate
+  public static Map<String, String> verify(History history, String text) {
     var verifier = new Verifier(history, JSON.readValue(text, Certificate.class));
     var result = new LinkedHashMap<String, String>();
     for (var claim : verifier.certificate.levels().entrySet()) {

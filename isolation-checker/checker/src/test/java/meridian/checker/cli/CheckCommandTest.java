@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import picocli.CommandLine;
+import tools.jackson.databind.json.JsonMapper;
 
 @Isolated("replaces standard input")
 class CheckCommandTest {
@@ -91,7 +91,7 @@ class CheckCommandTest {
     assertEquals(
         Level.weakestFirst().stream().map(Level::label).toList(),
         levels.propertyStream().map(Map.Entry::getKey).toList());
-    assertEquals("violated", levels.required("serializable").textValue());
+    assertEquals("violated", levels.required("serializable").stringValue());
     assertEquals("[\"strong-snapshot\"]", json.required("strongest").toString());
   }
 
@@ -106,7 +106,7 @@ class CheckCommandTest {
     var denied = write("denied", text.replace("LEVEL", "serializable"));
     assertEquals(0, check("--expect", "asked", "--format", "json", got));
     var json = new JsonMapper().readTree(out.toString());
-    assertEquals("holds", json.required("asked").textValue());
+    assertEquals("holds", json.required("asked").stringValue());
     assertEquals(1, check("--level", "asked", denied));
     assertTrue(out.toString().contains("what each transaction asked for was not given"));
     assertTrue(out.toString().contains("    T1 (session 2, line 2): read(x)"), out.toString());
@@ -140,9 +140,9 @@ class CheckCommandTest {
     out.getBuffer().setLength(0);
     check("--format", "json", stale);
     var json = new JsonMapper().readTree(out.toString());
-    assertEquals("stale read (G-single-realtime)", json.at("/anomalies/0/name").textValue());
+    assertEquals("stale read (G-single-realtime)", json.at("/anomalies/0/name").stringValue());
     assertEquals(1, json.at("/anomalies/0/count").intValue());
-    var lines = json.at("/anomalies/0/transactions").findValuesAsText("line");
+    var lines = json.at("/anomalies/0/transactions").findValuesAsString("line");
     assertEquals(List.of("1", "3"), lines.stream().sorted().toList());
     var evidence = json.at("/evidence/strict-serializable/transactions");
     assertEquals(2, evidence.size(), evidence.toString());
@@ -314,8 +314,8 @@ class CheckCommandTest {
     var halves = "w(1,1,1,1)\nw(2,1,1,1)\nw(1,2,2,2)\nw(2,2,2,2)\nr(1,1,3,3)\nr(2,2,3,3)";
     check("--level", "serializable", "--format", "json", write("halves", halves));
     var json = new JsonMapper().readTree(out.toString());
-    assertEquals("unknown", json.at("/levels/read-atomic").textValue());
-    assertEquals("not asked for", json.at("/evidence/read-atomic/text").textValue());
+    assertEquals("unknown", json.at("/levels/read-atomic").stringValue());
+    assertEquals("not asked for", json.at("/evidence/read-atomic/text").stringValue());
   }
 
   @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +15,7 @@ import meridian.checker.HistoryBuilder;
 import meridian.checker.certificate.Certificate;
 import meridian.checker.format.Json;
 import org.junit.jupiter.api.Test;
+import tools.jackson.core.JacksonException;
 
 /// Tests the false certificates that the verifier must reject. A verifier that accepted everything
 /// would pass all other tests.
@@ -45,7 +45,7 @@ class VerifierTest {
   }
 
   private static String verdict(String level, boolean holds, String executions, String lines)
-      throws JsonProcessingException {
+      throws JacksonException {
     return verdict(writeSkew(), level, holds, executions, refutation("", lines));
   }
 
@@ -55,7 +55,7 @@ class VerifierTest {
 
   private static String verdict(
       History history, String level, boolean holds, String executions, String refutation)
-      throws JsonProcessingException {
+      throws JacksonException {
     var certificate =
         "{'internalReads':true,'levels':{'"
             + level
@@ -71,12 +71,12 @@ class VerifierTest {
   }
 
   private static String executed(String level, String order, String snapshot)
-      throws JsonProcessingException {
+      throws JacksonException {
     return verdict(
         level, true, "{'txns':" + order + ",'snapshot':" + snapshot + ",'writers':{}}", "");
   }
 
-  private static String refuted(String level, String... lines) throws JsonProcessingException {
+  private static String refuted(String level, String... lines) throws JacksonException {
     return verdict(level, false, "", String.join(",", lines));
   }
 
@@ -98,7 +98,7 @@ class VerifierTest {
   }
 
   @Test
-  void acceptsWhatTheCheckerSays() throws JsonProcessingException {
+  void acceptsWhatTheCheckerSays() throws JacksonException {
     var certificate = Json.text(Certificate.of(Checker.check(writeSkew())));
     var verified = Verifier.verify(writeSkew(), certificate);
     assertEquals(11, verified.size());
@@ -106,7 +106,7 @@ class VerifierTest {
   }
 
   @Test
-  void refusesAnExecutionThatFailsTheTest() throws JsonProcessingException {
+  void refusesAnExecutionThatFailsTheTest() throws JacksonException {
     assertEquals("", executed("snapshot", "[0,1,2]", "[0,0,2]"));
     assertNotEquals("", executed("serializable", "[0,1,2]", "[0,0,2]"));
     assertNotEquals("", executed("snapshot", "[0,1,2]", "[0,1,2]"));
@@ -115,13 +115,13 @@ class VerifierTest {
 
   @Test
   void refusesAnExecutionThatLeavesACommittedTransactionOutOrTakesItTwice()
-      throws JsonProcessingException {
+      throws JacksonException {
     assertNotEquals("", executed("snapshot", "[0,1]", "[0,0]"));
     assertNotEquals("", executed("snapshot", "[0,0,1,2]", "[0,0,0,2]"));
   }
 
   @Test
-  void refusesACycleThatTheLevelAllows() throws JsonProcessingException {
+  void refusesACycleThatTheLevelAllows() throws JacksonException {
     assertEquals("", refuted("serializable", cycle("", SKEW)));
     for (var level :
         Set.of("strong-snapshot", "parallel-snapshot", "causal", "read-atomic", "read-committed")) {
@@ -130,7 +130,7 @@ class VerifierTest {
   }
 
   @Test
-  void refusesEdgesThatTheHistoryDoesNotShow() throws JsonProcessingException {
+  void refusesEdgesThatTheHistoryDoesNotShow() throws JacksonException {
     var forward = edge("wr", 0, 2, 6);
     var back = edge("wr", 2, 0, 0);
     assertNotEquals("", refuted("read-committed", cycle("", forward + "," + back)));
@@ -145,14 +145,14 @@ class VerifierTest {
   }
 
   @Test
-  void refusesAnOrderThatIsNeitherAssumedNorShown() throws JsonProcessingException {
+  void refusesAnOrderThatIsNeitherAssumedNorShown() throws JacksonException {
     var assumed = edge("ww", 0, 1, -1);
     var back = edge("rw", 1, 0, 3);
     assertNotEquals("", refuted("serializable", cycle("[0,1]", assumed + "," + back)));
   }
 
   @Test
-  void refusesAProofThatLeavesSomethingOpen() throws JsonProcessingException {
+  void refusesAProofThatLeavesSomethingOpen() throws JacksonException {
     assertNotEquals("", refuted("serializable", cycle("[0,1]", SKEW)));
     var step = line("", -1, "", "0");
     assertNotEquals("", refuted("serializable", cycle("[0,1]", SKEW), step));
@@ -163,13 +163,13 @@ class VerifierTest {
   }
 
   @Test
-  void refusesAReadThatHasAnExplanation() throws JsonProcessingException {
+  void refusesAReadThatHasAnExplanation() throws JacksonException {
     assertNotEquals("", refuted("read-committed", read(6)));
   }
 
   /// A case analysis over writers is complete only for a register read, and must refute every case.
   @Test
-  void refusesCasesThatAreNotAll() throws JsonProcessingException {
+  void refusesCasesThatAreNotAll() throws JacksonException {
     var history =
         new HistoryBuilder()
             .begin("t1", 1, 0)
@@ -194,7 +194,7 @@ class VerifierTest {
   }
 
   @Test
-  void refusesToCountWhoNeverCommitted() throws JsonProcessingException {
+  void refusesToCountWhoNeverCommitted() throws JacksonException {
     var history =
         new HistoryBuilder()
             .begin("t1", 1, 0)

@@ -5,6 +5,7 @@ import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClient;
+import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.client.InvalidStatusException;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.NodeServer;
-import meridian.wire.proto.ControlGrpcClient;
+import meridian.wire.proto.ControlMethods;
 import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;
 
@@ -108,9 +109,12 @@ public final class RemoteCluster implements AutoCloseable {
       throws IOException, InterruptedException {
     HostPort where = HostPort.parse(address);
     try {
-      return ControlGrpcClient.create(
-              client, SocketAddress.inetSocketAddress(where.port(), where.urlHost()))
-          .run(RunRequest.newBuilder().setCommand(command).build())
+      return client
+          .request(
+              SocketAddress.inetSocketAddress(where.port(), where.urlHost()),
+              ControlMethods.CALL_RUN)
+          .compose(call -> call.send(RunRequest.newBuilder().setCommand(command).build()))
+          .compose(GrpcClientResponse::last)
           .toCompletionStage()
           .toCompletableFuture()
           .get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);

@@ -1,6 +1,5 @@
 package meridian.harness.jdbc;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -16,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.checker.Outcome;
+import tools.jackson.databind.ObjectMapper;
 
 /// Writes one level's history and SQL to disk, and counts outcomes. Thread-safe.
 final class HistoryJournal implements AutoCloseable {

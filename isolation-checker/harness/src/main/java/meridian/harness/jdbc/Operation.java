@@ -1,10 +1,10 @@
 package meridian.harness.jdbc;
 
-import com.fasterxml.jackson.databind.node.NullNode;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import tools.jackson.databind.node.NullNode;
 
 /// One statement, and its form in a history. Values are literals, so that a proof shows exactly the
 /// SQL that the driver received.

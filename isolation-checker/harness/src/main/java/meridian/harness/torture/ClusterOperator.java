@@ -1,7 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,6 +18,8 @@ import meridian.cli.admin.AdminCommand;
 import meridian.exit.ExitCode;
 import meridian.harness.torture.Servers.Server;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Administers a cluster during fault injection: reads its shard map and runs `meridian admin`,
 /// each time at a random server. Not thread-safe.

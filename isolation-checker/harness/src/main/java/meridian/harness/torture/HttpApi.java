@@ -1,7 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +9,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.function.Supplier;
 import meridian.harness.workload.ClientOutcome;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// Calls the gateways' key-value API. Thread-safe.
 final class HttpApi implements AutoCloseable {

@@ -1,6 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import meridian.harness.workload.Txn;
 import meridian.history.Op;
 import meridian.history.Recorder;
 import meridian.model.Key;
+import tools.jackson.databind.JsonNode;
 
 /// A workload's store over HTTP: each transaction is reads followed by a conditional commit.
 final class HttpStore implements Store {
@@ -130,9 +130,10 @@ final class HttpStore implements Store {
       do {
         page = call("scan", request);
         for (JsonNode row : page.path("rows")) {
-          rows.add(Map.entry(Key.utf8(row.required("key").asText()), row.path("value").asText()));
+          rows.add(
+              Map.entry(Key.utf8(row.required("key").asString()), row.path("value").asString()));
         }
-        request.put("after", page.path("next").asText());
+        request.put("after", page.path("next").asString());
       } while (page.hasNonNull("next") && rows.size() < query.limit());
       return query.record(rows, ops::add);
     }
@@ -162,7 +163,7 @@ final class HttpStore implements Store {
 
     private Optional<String> fetch(String key) {
       return Optional.ofNullable(
-          call("get", Map.of("keys", List.of(key))).at("/rows/0/value").textValue());
+          call("get", Map.of("keys", List.of(key))).at("/rows/0/value").stringValue(null));
     }
 
     /// Sends a read request, and saves the response's `seen` entries so that the commit can

@@ -1,8 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +18,9 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
 
 /// Converts a recording to Jepsen histories for Elle. `history.edn` gets the list operations
 /// (`list-append`) or, if there are none, the register operations (`rw-register`). Elle cannot
@@ -77,8 +77,8 @@ final class JepsenExport {
   /// because Elle takes `nil` for the initial state.
   private static void addDeleted(JsonNode event, Set<String> deleted) {
     for (JsonNode op : event.path("ops")) {
-      if (op.path(0).asText().equals("write") && op.path(2).isNull()) {
-        deleted.add(op.path(1).asText());
+      if (op.path(0).asString().equals("write") && op.path(2).isNull()) {
+        deleted.add(op.path(1).asString());
       }
     }
   }
@@ -86,8 +86,8 @@ final class JepsenExport {
   /// Adds the keys that were used as lists.
   private static void addLists(JsonNode event, Set<String> lists) {
     for (JsonNode op : event.path("ops")) {
-      if (op.path(0).asText().equals("append") || op.path(2).isArray()) {
-        lists.add(op.path(1).asText());
+      if (op.path(0).asString().equals("append") || op.path(2).isArray()) {
+        lists.add(op.path(1).asString());
       }
     }
   }
@@ -102,8 +102,9 @@ final class JepsenExport {
     List<JsonNode> ops = new ArrayList<>();
     event.path("ops").forEach(op -> ops.add(op));
     ops.removeIf(
-        op -> RANGE_OPERATIONS.contains(op.path(0).asText()) || !keys.test(op.path(1).asText()));
-    String type = type(event.path("outcome").asText());
+        op ->
+            RANGE_OPERATIONS.contains(op.path(0).asString()) || !keys.test(op.path(1).asString()));
+    String type = type(event.path("outcome").asString());
     return ops.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -203,7 +204,7 @@ final class JepsenExport {
   /// Formats one micro-operation. A read has a result only if its transaction committed.
   private static String edn(JsonNode op, boolean isKnown) {
     String key = op.path(1).toString();
-    return switch (op.path(0).asText()) {
+    return switch (op.path(0).asString()) {
       case "append" -> "[:append " + key + " " + edn(op.path(2)) + "]";
       case "write" -> "[:w " + key + " " + edn(op.path(2)) + "]";
       default -> "[:r " + key + " " + (isKnown ? edn(op.path(2)) : "nil") + "]";
@@ -211,7 +212,7 @@ final class JepsenExport {
   }
 
   private static String edn(JsonNode value) {
-    if (value.isEmpty() && value.isContainerNode()) {
+    if (value.isEmpty() && value.isContainer()) {
       return "nil"; // as Jepsen's own workloads report an empty list
     }
     if (value.isArray()) {

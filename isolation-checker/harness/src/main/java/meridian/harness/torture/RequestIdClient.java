@@ -1,6 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import meridian.harness.workload.ClientOutcome;
 import meridian.harness.workload.Findings;
 import meridian.model.Key;
 import meridian.model.Value;
+import tools.jackson.databind.JsonNode;
 
 /// Increments its own counter over HTTP. It sends each commit twice at once with one request id,
 /// and repeats that until both have succeeded.
@@ -43,7 +43,7 @@ final class RequestIdClient implements SelfCheckingClient {
       if (!(ended instanceof ClientOutcome.Committed<JsonNode>(JsonNode response))) {
         return ended;
       }
-      versions.add(response.required("version").asText());
+      versions.add(response.required("version").asString());
     }
     completed++;
     if (!versions.getFirst().equals(versions.getLast())) {

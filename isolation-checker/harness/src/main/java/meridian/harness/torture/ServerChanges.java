@@ -1,10 +1,10 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.util.Random;
 import java.util.function.Consumer;
 import meridian.harness.torture.Servers.Server;
+import tools.jackson.databind.JsonNode;
 
 /// Replaces the servers of a cluster, one at a time. Each method returns only when the old server
 /// is retired, which the cluster allows once no shard has a replica on it. This ensures that a
@@ -67,8 +67,8 @@ final class ServerChanges implements AutoCloseable {
 
   private static boolean isRetired(JsonNode map, Server server) {
     for (JsonNode node : map.path("nodes")) {
-      if (node.path("node").asText().equals(server.name())) {
-        return node.path("state").asText().equals("retired");
+      if (node.path("node").asString().equals(server.name())) {
+        return node.path("state").asString().equals("retired");
       }
     }
     return false;

@@ -1,6 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -28,6 +27,7 @@ import meridian.txn.Entry;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
 import meridian.wire.WireReader;
+import tools.jackson.databind.JsonNode;
 
 /// Splits and merges the shards of a cluster, one at a time. A split cuts at a key that a workload
 /// has written, with such keys on both sides.
@@ -117,7 +117,7 @@ final class ShardChanges implements AutoCloseable {
       JsonNode map = operator.awaitMap(isNewer);
       migrations = map.path("cessions").asInt();
       try {
-        byte[] encoded = Base64.getUrlDecoder().decode(map.at("/cuts/shards").asText());
+        byte[] encoded = Base64.getUrlDecoder().decode(map.at("/cuts/shards").asString());
         ShardMap all = WireReader.readAll(encoded, ModelCodec::shardMap);
         shards = all.shards().stream().map(shard -> new Shard(shard.id(), shard.range())).toList();
         keyless = all.keyless().size();

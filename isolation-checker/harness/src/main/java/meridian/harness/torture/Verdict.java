@@ -1,7 +1,5 @@
 package meridian.harness.torture;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -13,6 +11,8 @@ import meridian.checker.Level;
 import meridian.checker.cli.CheckCommand;
 import meridian.harness.torture.TortureResult.InvariantStatus;
 import picocli.CommandLine;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// The result of running `meridian check` on a recorded history.
 ///
@@ -48,7 +48,7 @@ record Verdict(InvariantStatus standing, JsonNode json) {
     JsonNode json = new ObjectMapper().readTree(said.toString());
     InvariantStatus all = InvariantStatus.HOLDS;
     for (Level level : levels) {
-      all = all.and(standing(json.at("/levels/" + level.label()).asText()));
+      all = all.and(standing(json.at("/levels/" + level.label()).asString()));
     }
     return new Verdict(all, json);
   }
@@ -68,21 +68,21 @@ record Verdict(InvariantStatus standing, JsonNode json) {
   /// The strongest levels that hold.
   List<String> strongest() {
     List<String> names = new ArrayList<>();
-    json.path("strongest").forEach(name -> names.add(name.asText()));
+    json.path("strongest").forEach(name -> names.add(name.asString()));
     return names;
   }
 
   String standing(Level level) {
-    return json.at("/levels/" + level.label()).asText();
+    return json.at("/levels/" + level.label()).asString();
   }
 
   /// Whether each transaction got the level that it asked for.
   String asked() {
-    return json.path("asked").asText();
+    return json.path("asked").asString();
   }
 
   /// Why a level is violated.
   String why(Level level) {
-    return json.at("/evidence/" + level.label() + "/text").asText();
+    return json.at("/evidence/" + level.label() + "/text").asString();
   }
 }

@@ -1,7 +1,5 @@
 package meridian.backup.cli;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -32,6 +30,8 @@ import meridian.terminal.OutputFormat;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
 
 /// `meridian import`: loads keys and values from text, or from a running etcd.
 @Command(
@@ -178,7 +178,7 @@ public final class ImportCommand extends ImportExportCommand {
               json.toString(),
               List.of(
                   json.propertyStream().map(Map.Entry::getKey).toList(),
-                  json.valueStream().map(JsonNode::asText).toList()),
+                  json.valueStream().map(JsonNode::asString).toList()),
               spec());
         },
         err);

@@ -1,6 +1,5 @@
 package meridian.backup.cli;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -44,6 +43,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
+import tools.jackson.databind.ObjectMapper;
 
 /// `meridian restore`: writes a backup into a cluster.
 @Command(
@@ -258,7 +258,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 .put("location", folder.toString())
                 .properties()
                 .stream()
-                .map(field -> field.getValue().asText())
+                .map(field -> field.getValue().asString())
                 .toList());
       } catch (BackupException unreadable) {
         failure = Optional.of(unreadable);

@@ -1,10 +1,5 @@
 package meridian.backup.csv;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.dataformat.csv.CsvFactory;
-import com.fasterxml.jackson.dataformat.csv.CsvParser;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.FilterReader;
@@ -17,6 +12,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvReadFeature;
+import tools.jackson.dataformat.csv.CsvSchema;
 
 /// Reads RFC 4180 records below a header line.
 ///
@@ -33,7 +36,14 @@ public final class CsvReader implements Closeable {
   private static final List<Optional<String>> CLOSING_FENCE = List.of(Optional.of(Preamble.FENCE));
   private static final Pattern TOTAL = Pattern.compile("(?i)(grand )?totals?:?|sum:?");
 
-  private final CsvParser parser;
+  private static final ObjectReader READER =
+      CsvMapper.builder()
+          .enable(CsvReadFeature.EMPTY_UNQUOTED_STRING_AS_NULL)
+          .enable(CsvReadFeature.ONLY_UNQUOTED_NULL_VALUES_AS_NULL)
+          .build()
+          .reader();
+
+  private final JsonParser parser;
   private final char separator;
   private final boolean isHeaderQuoted;
   private final List<String> header;
@@ -92,18 +102,15 @@ public final class CsvReader implements Closeable {
             .orElse("");
     separator = options.separator().or(preamble::separator).orElse(separatorOf(names));
     isHeaderQuoted = start.startsWith("\"");
+    CsvSchema schema =
+        CsvSchema.emptySchema()
+            .withColumnSeparator(separator)
+            .withNullValue(options.nullText().orElse(null));
+    ObjectReader reader = READER.with(schema);
     parser =
-        CsvFactory.builder()
-            .enable(CsvParser.Feature.EMPTY_UNQUOTED_STRING_AS_NULL)
-            .enable(CsvParser.Feature.ONLY_UNQUOTED_NULL_VALUES_AS_NULL)
-            .configure(CsvParser.Feature.TRIM_SPACES, isPadded(names))
-            .build()
+        (isPadded(names) ? reader.with(CsvReadFeature.TRIM_SPACES) : reader)
             .createParser(new Bounded(text));
-    parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
     List<String> all = readHeader();
-    if (options.nullText().isPresent()) {
-      parser.setSchema(parser.getSchema().withNullValue(options.nullText().get()));
-    }
     width = all.size();
     while (!all.isEmpty() && all.getLast().isEmpty()) {
       all.removeLast(); // a separator at the end of the line
@@ -155,9 +162,9 @@ public final class CsvReader implements Closeable {
   }
 
   private List<String> readHeader() throws IOException {
-    Optional<List<Optional<String>>> names = record();
+    Optional<List<Optional<String>>> names = record(false);
     while (names.isPresent() && isSpace(names.get())) {
-      names = record();
+      names = record(false);
     }
     var all = new ArrayList<String>();
     names.orElse(List.of()).forEach(name -> all.add(name.orElse("").strip()));
@@ -188,9 +195,9 @@ public final class CsvReader implements Closeable {
   ///
   /// @throws MalformedCsvException if quotes are misplaced
   public Optional<Row> next() throws IOException {
-    Optional<List<Optional<String>>> fields = record();
+    Optional<List<Optional<String>>> fields = record(true);
     while (fields.isPresent() && isFiller(fields.get())) {
-      fields = record();
+      fields = record(true);
     }
     Optional<Row> row = fields.map(this::row);
     if (row.isPresent() && !row.get().isBlank()) {
@@ -250,7 +257,8 @@ public final class CsvReader implements Closeable {
     return new Row(line, fields, problem);
   }
 
-  private Optional<List<Optional<String>>> record() throws IOException {
+  /// @param hasNulls false for the header, in which the text for NULL is an ordinary name
+  private Optional<List<Optional<String>>> record(boolean hasNulls) throws IOException {
     recordChars = 0;
     try {
       if (parser.nextToken() != JsonToken.START_ARRAY) {
@@ -262,15 +270,19 @@ public final class CsvReader implements Closeable {
           token != JsonToken.END_ARRAY && token != null;
           token = parser.nextToken()) {
         fields.add(
-            token == JsonToken.VALUE_NULL ? Optional.empty() : Optional.of(parser.getText()));
+            hasNulls && token == JsonToken.VALUE_NULL
+                ? Optional.empty()
+                : Optional.of(parser.getString()));
       }
       return Optional.of(fields);
-    } catch (JsonProcessingException notCsv) {
+    } catch (JacksonIOException unreadable) {
+      throw unreadable.getCause();
+    } catch (JacksonException notCsv) {
       throw new MalformedCsvException(line, cause(notCsv));
     }
   }
 
-  private String cause(JsonProcessingException notCsv) {
+  private String cause(JacksonException notCsv) {
     String message = notCsv.getOriginalMessage();
     if (message.startsWith("Missing closing quote")) {
       return "a quote is opened and never closed";

@@ -1,10 +1,5 @@
 package meridian.backup.etcd;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -20,6 +15,14 @@ import meridian.backup.text.TextRow;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Value;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Streams the output of `etcdctl get -w json`: whole responses, or their `kvs` as arrays or
 /// separate objects. Keys and values are Base64, even with `--hex`.
@@ -30,7 +33,10 @@ public final class EtcdctlJson implements RowParser {
   /// The number of bytes that [#startsResponse] pushes back.
   public static final int LOOKAHEAD_BYTES = 128;
 
-  private static final ObjectMapper JSON = new ObjectMapper();
+  /// Each entry is read as a tree from the middle of the stream.
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+
   private static final Pattern RESPONSE =
       Pattern.compile("\uFEFF?\\s*\\{\\s*\"header\"\\s*:\\s*\\{\\s*\"cluster_id\"");
   private static final Set<String> RESPONSE_FIELDS = Set.of("header", "kvs", "more", "count");
@@ -59,7 +65,7 @@ public final class EtcdctlJson implements RowParser {
     try {
       for (JsonToken token = in.nextToken(); token != null; token = in.nextToken()) {
         if (token == JsonToken.START_OBJECT) {
-          if (in.nextToken() != JsonToken.FIELD_NAME) {
+          if (in.nextToken() != JsonToken.PROPERTY_NAME) {
             throw notOfGet("an empty object");
           }
           if (!RESPONSE_FIELDS.contains(in.currentName())) {
@@ -67,7 +73,7 @@ public final class EtcdctlJson implements RowParser {
           }
           checkComplete();
           readResponseField();
-        } else if (token == JsonToken.FIELD_NAME) {
+        } else if (token == JsonToken.PROPERTY_NAME) {
           readResponseField();
         } else if (token == JsonToken.END_OBJECT) {
           checkComplete();
@@ -77,7 +83,9 @@ public final class EtcdctlJson implements RowParser {
       }
       checkComplete();
       return Optional.empty();
-    } catch (JsonProcessingException malformed) {
+    } catch (JacksonIOException unreadable) {
+      throw unreadable.getCause();
+    } catch (JacksonException malformed) {
       throw refusal("the input is truncated or not JSON: " + malformed.getOriginalMessage());
     }
   }
@@ -124,7 +132,7 @@ public final class EtcdctlJson implements RowParser {
     try {
       Key key = Key.wrap(bytes(entry.path("key")));
       Value value = entry.has("value") ? Value.wrap(bytes(entry.path("value"))) : Value.EMPTY;
-      if (!entry.path("lease").asText("0").equals("0")) {
+      if (!entry.path("lease").asString("0").equals("0")) {
         return new Parsed.Bad(
             key + " has a lease, whose remaining time only --from-etcd can import");
       }
@@ -138,10 +146,10 @@ public final class EtcdctlJson implements RowParser {
   }
 
   private static byte[] bytes(JsonNode field) {
-    if (!field.isTextual() || field.asText().length() % 4 != 0) {
+    if (!field.isString() || field.asString().length() % 4 != 0) {
       throw new IllegalArgumentException("not padded Base64");
     }
-    return Base64.getDecoder().decode(field.asText());
+    return Base64.getDecoder().decode(field.asString());
   }
 
   private static BackupException notOfGet(String what) {

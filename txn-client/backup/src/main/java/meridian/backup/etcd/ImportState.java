@@ -1,10 +1,12 @@
 package meridian.backup.etcd;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
 import meridian.backup.BackupException;
 import meridian.exit.ExitCode;
 import meridian.model.Value;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// The progress of an import, which the cluster stores as JSON.
 ///
@@ -22,7 +24,8 @@ record ImportState(
     Phase phase,
     long revision,
     long split) {
-  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final ObjectMapper JSON =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
   enum Phase {
     COPYING,
@@ -68,7 +71,7 @@ record ImportState(
   static ImportState decode(Value stored) {
     try {
       return JSON.readValue(stored.unsafeBytes(), ImportState.class);
-    } catch (IOException damaged) {
+    } catch (JacksonException damaged) {
       throw new BackupException(
           ExitCode.DATA,
           "the stored progress of an import is damaged or from a later release: remove it with --forget");

@@ -1,6 +1,5 @@
 package meridian.backup.feed;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.HexFormat;
 import meridian.backup.TimestampText;
@@ -8,6 +7,7 @@ import meridian.backup.text.TextRow;
 import meridian.client.Revision;
 import meridian.model.Change;
 import meridian.model.Timestamp;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Writes one JSON line for each changed key.
 public record KeyEventWriter(EventOutput out) implements EventFormat {

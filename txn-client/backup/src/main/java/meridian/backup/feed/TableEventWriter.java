@@ -1,7 +1,5 @@
 package meridian.backup.feed;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -31,6 +29,8 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.Engine;
 import meridian.sql.h2.snapshot.RowDecoder;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Writes one line in Debezium's envelope for each changed row of the selected SQL tables.
 ///

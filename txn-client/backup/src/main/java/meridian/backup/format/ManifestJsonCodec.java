@@ -1,9 +1,5 @@
 package meridian.backup.format;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +13,10 @@ import meridian.base.Sha256;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Encodes a [Manifest] as JSON lines: the head, one line per file, and then the seal.
 final class ManifestJsonCodec {
@@ -140,7 +140,7 @@ final class ManifestJsonCodec {
   private static JsonNode json(String line, int number) throws Malformed {
     try {
       return JSON.readTree(line);
-    } catch (JsonProcessingException notJson) {
+    } catch (JacksonException notJson) {
       throw new Malformed("line " + number + " is not JSON");
     }
   }
@@ -170,13 +170,13 @@ final class ManifestJsonCodec {
         new KeyRange(key(json, "start"), end),
         base,
         metadata,
-        format == FORMAT_ZSTD || json.path("codec").asText().equals("zstd")
+        format == FORMAT_ZSTD || json.path("codec").asString("").equals("zstd")
             ? CompressionCodec.zstd
             : CompressionCodec.gzip);
   }
 
   private static String metadataName(JsonNode json) throws Malformed {
-    String name = json.path("file").asText(MetadataFile.NAME);
+    String name = json.path("file").asString(MetadataFile.NAME);
     if (!name.matches("\\d*metadata\\.jsonl")) {
       throw new Malformed("invalid backup file name '" + name + "'");
     }
@@ -206,10 +206,10 @@ final class ManifestJsonCodec {
 
   private static String text(JsonNode json, String name) throws Malformed {
     JsonNode field = json.path(name);
-    if (!field.isTextual()) {
+    if (!field.isString()) {
       throw new Malformed("a line has no text '" + name + "'");
     }
-    return field.textValue();
+    return field.stringValue();
   }
 
   private static long number(JsonNode json, String name) throws Malformed {

@@ -1,9 +1,5 @@
 package meridian.backup.format;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +15,10 @@ import meridian.exit.ExitCode;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.txn.MetadataRow;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Stores the users, settings and procedures of a backup, as one JSON object per row.
 public final class MetadataFile {
@@ -64,12 +64,12 @@ public final class MetadataFile {
         JsonNode json = JSON.readTree(line);
         rows.add(
             new MetadataRow(
-                json.required("kind").asText(),
-                json.required("name").asText(),
-                Key.wrap(HEX.parseHex(json.required("key").asText())),
-                Value.wrap(HEX.parseHex(json.required("value").asText()))));
+                json.required("kind").asString(),
+                json.required("name").asString(),
+                Key.wrap(HEX.parseHex(json.required("key").asString())),
+                Value.wrap(HEX.parseHex(json.required("value").asString()))));
       }
-    } catch (JsonProcessingException | IllegalArgumentException malformed) {
+    } catch (JacksonException | IllegalArgumentException malformed) {
       throw new BackupException(
           ExitCode.DATA,
           "line %d of %s is damaged: use another copy of this backup"

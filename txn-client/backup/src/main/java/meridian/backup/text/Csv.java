@@ -1,10 +1,5 @@
 package meridian.backup.text;
 
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.SequenceWriter;
-import com.fasterxml.jackson.dataformat.csv.CsvGenerator;
-import com.fasterxml.jackson.dataformat.csv.CsvMapper;
-import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -19,6 +14,11 @@ import meridian.backup.csv.MalformedCsvException;
 import meridian.backup.text.RowParser.Parsed;
 import meridian.exit.ExitCode;
 import meridian.terminal.CsvFields;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.SequenceWriter;
+import tools.jackson.dataformat.csv.CsvMapper;
+import tools.jackson.dataformat.csv.CsvSchema;
+import tools.jackson.dataformat.csv.CsvWriteFeature;
 
 /// Rows as CSV, with a first line that names the columns `key`, `value` and `hex`.
 public final class Csv {
@@ -45,7 +45,7 @@ public final class Csv {
           CSV.writer(
               hasDeadlines ? columns.rebuild().addColumn(TextRow.DEADLINE).build() : columns);
       out =
-          (guardsFormulas ? writer.with(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS) : writer)
+          (guardsFormulas ? writer.with(CsvWriteFeature.ALWAYS_QUOTE_STRINGS) : writer)
               .writeValues(to);
       print(new TextRow(TextRow.KEY, TextRow.VALUE, TextRow.HEX, TextRow.DEADLINE));
     }
@@ -55,12 +55,15 @@ public final class Csv {
       List<String> cells =
           List.of(row.key(), row.value(), row.hex(), row.deadline())
               .subList(0, hasDeadlines ? 4 : 3);
-      out.write(guardsFormulas ? cells.stream().map(CsvFields::escapeFormula).toList() : cells);
+      JacksonIo.run(
+          () ->
+              out.write(
+                  guardsFormulas ? cells.stream().map(CsvFields::escapeFormula).toList() : cells));
     }
 
     @Override
     public void close() throws IOException {
-      out.close();
+      JacksonIo.run(out::close);
     }
   }
 

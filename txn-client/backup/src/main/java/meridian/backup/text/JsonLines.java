@@ -1,12 +1,6 @@
 package meridian.backup.text;
 
-import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.ByteArrayOutputStream;
-import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -14,6 +8,13 @@ import java.util.Optional;
 import meridian.backup.BackupException;
 import meridian.backup.text.RowParser.Parsed;
 import meridian.exit.ExitCode;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.json.JsonMapper;
 
 /// Reads and writes rows as JSON, one object per line.
 final class JsonLines {
@@ -24,28 +25,31 @@ final class JsonLines {
   private static final int LINE_BYTES_MAX = 8 * 1024 * 1024;
 
   private static final ObjectMapper JSON =
-      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+      new JsonMapper(JsonFactory.builder().rootValueSeparator("").build());
 
   private JsonLines() {}
 
   static final class Printer implements RowPrinter {
     private final JsonGenerator out;
 
-    Printer(OutputStream to) throws IOException {
+    Printer(OutputStream to) {
       out = JSON.createGenerator(to);
-      out.setRootValueSeparator(null);
     }
 
     @Override
     public void print(TextRow row) throws IOException {
+      JacksonIo.run(() -> write(row));
+    }
+
+    private void write(TextRow row) {
       out.writeStartObject();
-      out.writeStringField(TextRow.KEY, row.key());
-      out.writeStringField(TextRow.VALUE, row.value());
+      out.writeStringProperty(TextRow.KEY, row.key());
+      out.writeStringProperty(TextRow.VALUE, row.value());
       if (!row.hex().isEmpty()) {
-        out.writeStringField(TextRow.HEX, row.hex());
+        out.writeStringProperty(TextRow.HEX, row.hex());
       }
       if (!row.deadline().isEmpty()) {
-        out.writeStringField(TextRow.DEADLINE, row.deadline());
+        out.writeStringProperty(TextRow.DEADLINE, row.deadline());
       }
       out.writeEndObject();
       out.writeRaw('\n');
@@ -53,7 +57,7 @@ final class JsonLines {
 
     @Override
     public void close() throws IOException {
-      out.close();
+      JacksonIo.run(out::close);
     }
   }
 
@@ -122,7 +126,7 @@ final class JsonLines {
       return line.toByteArray();
     }
 
-    private static Parsed parsed(byte[] line) throws IOException {
+    private static Parsed parsed(byte[] line) {
       try {
         JsonNode json = JSON.readTree(line);
         // Such a row may or may not have been decoded already, and text can be valid Base64.
@@ -137,22 +141,22 @@ final class JsonLines {
         return isText(key) && isText(value)
             ? new Parsed.Good(
                 new TextRow(
-                    key.asText(),
-                    value.asText(),
-                    json.path(TextRow.HEX).asText(),
-                    deadline.isContainerNode() ? deadline.toString() : deadline.asText("")))
+                    key.asString(),
+                    value.asString(),
+                    json.path(TextRow.HEX).asString(""),
+                    deadline.isContainer() ? deadline.toString() : deadline.asString("")))
             : new Parsed.Bad("expected an object like {\"key\":\"a\",\"value\":\"1\"}");
-      } catch (JsonProcessingException notJson) {
-        return new Parsed.Bad("it is not JSON: " + notJson.getOriginalMessage());
-      } catch (CharConversionException notUtf8) {
+      } catch (JacksonIOException notUtf8) {
         return new Parsed.Bad("it is not UTF-8");
+      } catch (JacksonException notJson) {
+        return new Parsed.Bad("it is not JSON: " + notJson.getOriginalMessage());
       }
     }
 
     /// Whether a JSON value is accepted as text. Integers are, because counters may be written as
     /// numbers.
     private static boolean isText(JsonNode node) {
-      return node.isTextual() || node.isIntegralNumber();
+      return node.isString() || node.isIntegralNumber();
     }
 
     @Override
