@@ -1,0 +1,41 @@
+package meridian.sql.engine.functions;
+
+import java.util.Iterator;
+import org.jspecify.annotations.Nullable;
+
+/// The implementation of a row of the function table. A body has no state of its own.
+public sealed interface Body {
+  /// A strict function of one argument. Calling it allocates nothing.
+  non-sealed interface Unary<A, R> extends Body {
+    @Nullable R apply(A a);
+  }
+
+  /// A strict function of two arguments. Calling it allocates nothing.
+  non-sealed interface Binary<A, B, R> extends Body {
+    @Nullable R apply(A a, B b);
+  }
+
+  /// A function of any arguments, their types and the context.
+  non-sealed interface General<R> extends Body {
+    @Nullable R apply(Call call);
+  }
+
+  /// A set-returning function, whose rows are computed on demand.
+  non-sealed interface SetReturning<R> extends Body {
+    Iterator<? extends @Nullable R> apply(Call call);
+  }
+
+  /// An aggregate, which starts an accumulator for each group.
+  non-sealed interface Aggregate<R> extends Body {
+    Accumulator<R> start();
+  }
+
+  /// A window function, which is called for each row of a partition.
+  non-sealed interface Window<R> extends Body {
+    @Nullable R apply(Partition partition);
+  }
+
+  /// A function that PostgreSQL has and Meridian lacks. It takes part in overload resolution, so
+  /// that a call is refused instead of being resolved to another function.
+  record Missing() implements Body {}
+}

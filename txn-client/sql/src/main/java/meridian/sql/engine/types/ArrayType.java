@@ -1,0 +1,177 @@
+package meridian.sql.engine.types;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.types.ArrayValue.Dimension;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// The type of the arrays of one element type, in any number of dimensions. Its modifier applies to
+/// each element. Get it from [Type#array].
+public final class ArrayType extends Type<ArrayValue> {
+  private final Type<Object> element;
+
+  ArrayType(int oid, Type<?> element) {
+    super(
+        new Identity(
+            oid,
+            0,
+            "_" + element.name(),
+            element.sqlName() + "[]",
+            element.category() == Category.PSEUDO ? Category.PSEUDO : Category.ARRAY,
+            false));
+    this.element = element.erased();
+  }
+
+  public Type<Object> element() {
+    return element;
+  }
+
+  @Override
+  public ArrayValue parse(String text, Context context) {
+    return parse(text, NO_MODIFIER, context);
+  }
+
+  @Override
+  public ArrayValue parse(String text, int modifier, Context context) {
+    return ArrayText.parse(text)
+        .map(item -> item == null ? null : element.parse((String) item, modifier, context));
+  }
+
+  @Override
+  public String format(ArrayValue value, Context context) {
+    return ArrayText.format(value.map(item -> item == null ? null : element.format(item, context)));
+  }
+
+  @Override
+  protected ArrayValue receive(ByteBuffer in, Context context) {
+    int count = in.getInt();
+    ArrayValue.checkDimensions(count);
+    if (count < 0 || (in.getInt() & ~1) != 0) {
+      throw invalidBinary();
+    }
+    if (in.getInt() != element.oid()) {
+      throw SqlState.DATATYPE_MISMATCH.error("binary data is not an array of %s", element);
+    }
+    var dimensions = new ArrayList<Dimension>();
+    long size = count == 0 ? 0 : 1;
+    for (int i = 0; i < count; i++) {
+      int length = ArrayValue.checkSize(Integer.toUnsignedLong(in.getInt()));
+      dimensions.add(new Dimension(in.getInt(), length));
+      size = ArrayValue.checkSize(size * length);
+    }
+    var elements = new ArrayList<@Nullable Object>();
+    while (elements.size() < size) {
+      elements.add(Members.receive(in, element, context));
+    }
+    return new ArrayValue(dimensions, elements);
+  }
+
+  @Override
+  public byte[] toBinary(ArrayValue value, Context context) {
+    var out = new Members.Binary();
+    out.putInt(value.dimensions().size());
+    out.putInt(value.elements().stream().anyMatch(item -> item == null) ? 1 : 0);
+    out.putInt(element.oid());
+    for (Dimension dimension : value.dimensions()) {
+      out.putInt(dimension.length());
+      out.putInt(dimension.lower());
+    }
+    value.elements().forEach(item -> out.put(element, item, context));
+    return out.toByteArray();
+  }
+
+  @Override
+  public boolean isComparable() {
+    return element.isComparable();
+  }
+
+  @Override
+  public int compare(ArrayValue left, ArrayValue right) {
+    Members.checkComparable(element);
+    int order = 0;
+    for (int i = 0; order == 0 && i < Math.min(left.size(), right.size()); i++) {
+      order = Members.compare(element, left.elements().get(i), right.elements().get(i));
+    }
+    List<Dimension> a = left.dimensions();
+    List<Dimension> b = right.dimensions();
+    order = order != 0 ? order : Integer.compare(left.size(), right.size());
+    order = order != 0 ? order : Integer.compare(a.size(), b.size());
+    for (int i = 0; order == 0 && i < a.size(); i++) {
+      order = Integer.compare(a.get(i).length(), b.get(i).length());
+    }
+    for (int i = 0; order == 0 && i < a.size(); i++) {
+      order = Integer.compare(a.get(i).lower(), b.get(i).lower());
+    }
+    return order;
+  }
+
+  @Override
+  public boolean equal(ArrayValue left, ArrayValue right) {
+    return left.dimensions().equals(right.dimensions()) && compare(left, right) == 0;
+  }
+
+  @Override
+  public int hash(ArrayValue value) {
+    int hash = 1;
+    for (Object item : value.elements()) {
+      hash = 31 * hash + (item == null ? 0 : element.hash(item));
+    }
+    return hash;
+  }
+
+  @Override
+  public int modifier(List<Integer> arguments) {
+    return element.modifier(arguments);
+  }
+
+  @Override
+  public String sqlName(int modifier) {
+    return element.sqlName(modifier) + "[]";
+  }
+
+  @Override
+  public ArrayValue fit(ArrayValue value, int modifier, boolean isExplicit) {
+    return value.map(item -> item == null ? null : element.fit(item, modifier, isExplicit));
+  }
+
+  @Override
+  public void store(TupleWriter out, ArrayValue value, int modifier) {
+    out.bytes(stored(value, (tuple, item) -> element.store(tuple, item, modifier)));
+  }
+
+  /// A NULL element sorts first in a key, but last in [#compare].
+  @Override
+  public void storeKey(TupleWriter out, ArrayValue value, int modifier) {
+    out.bytes(stored(value, (tuple, item) -> element.storeKey(tuple, item, NO_MODIFIER)));
+  }
+
+  private static byte[] stored(ArrayValue value, java.util.function.BiConsumer<TupleWriter, Object> store) {
+    if (!value.isEmpty() && !value.dimensions().equals(List.of(new Dimension(1, value.size())))) {
+      throw SqlError.unsupported(
+          "storing an array with several dimensions or a lower bound other than 1",
+          "store it as jsonb or text");
+    }
+    var tuple = new TupleWriter();
+    for (Object item : value.elements()) {
+      if (item == null) {
+        tuple.nullValue();
+      } else {
+        store.accept(tuple, item);
+      }
+    }
+    return tuple.toBytes();
+  }
+
+  @Override
+  public ArrayValue load(TupleReader in, int modifier) {
+    var elements = new ArrayList<@Nullable Object>();
+    for (var tuple = new TupleReader(in.bytes()); !tuple.isAtEnd(); ) {
+      elements.add(tuple.skipIfNull() ? null : element.load(tuple, modifier));
+    }
+    return ArrayValue.of(elements);
+  }
+}
