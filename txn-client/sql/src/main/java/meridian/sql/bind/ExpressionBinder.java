@@ -106,6 +106,7 @@ record ExpressionBinder(Binder binder) {
           new SessionCalls(binder).keyword(keyword.name(), keyword.precision());
       case Expr.Extension extension -> extension(extension, scope);
       case Expr.Verbatim verbatim -> Typed.of(Type.OTHER, "#", verbatim.text());
+      case Expr.Exact exact -> throw new IllegalArgumentException("another profile's " + exact);
     };
   }
 

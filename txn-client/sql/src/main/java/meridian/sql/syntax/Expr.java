@@ -132,6 +132,27 @@ public sealed interface Expr {
   /// An operand that is no value, such as the unit of DATEADD or the name of a sequence.
   record Verbatim(int at, String text) implements Expr {}
 
+  /// The forms that only [Profile#EXACT] produces.
+  sealed interface Exact extends Expr {}
+
+  /// Subscripts in a row, such as `a[1][2:]`. If any is a slice, all are.
+  record Subscripts(int at, Expr operand, boolean isSlice, List<Bounds> bounds) implements Exact {}
+
+  /// The bounds of a slice, of which a plain subscript is the upper one.
+  record Bounds(Optional<Expr> lower, Optional<Expr> upper) {}
+
+  /// A COLLATE clause.
+  record Collate(int at, Expr operand, String collation) implements Exact {}
+
+  /// An argument that has a name, or the keyword VARIADIC.
+  record Argument(int at, Optional<String> name, boolean isVariadic, Expr value) implements Exact {}
+
+  /// COALESCE, NULLIF, GREATEST, LEAST or GROUPING, which look like functions but are syntax; or a
+  /// keyword such as CURRENT_DATE, whose one operand is its meaning.
+  ///
+  /// @param keyword in lower case
+  record Special(int at, String keyword, List<Expr> operands) implements Exact {}
+
   /// The clauses of an aggregate or window function.
   ///
   /// @param options H2's FROM LAST and IGNORE NULLS
@@ -154,7 +175,12 @@ public sealed interface Expr {
       List<Expr> partition,
       List<Query.Order> order,
       String frame,
-      List<Expr> offsets) {}
+      List<Expr> offsets) {
+    /// Returns the parts of the frame clause.
+    public WindowFrame frameParts() {
+      return WindowFrame.of(frame);
+    }
+  }
 
   /// Returns the operand within any casts.
   default Expr uncast() {

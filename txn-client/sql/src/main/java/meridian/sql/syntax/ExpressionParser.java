@@ -23,6 +23,7 @@ final class ExpressionParser {
     PRODUCT,
     POWER,
     ZONE,
+    COLLATE,
     SIGN
   }
 
@@ -34,10 +35,12 @@ final class ExpressionParser {
 
   private final Tokens in;
   private final OperandParser operands;
+  private final ExactOperandParser exactOperands;
 
   ExpressionParser(Tokens in, QueryParser queries) {
     this.in = in;
     this.operands = new OperandParser(in, this, queries, new CallParser(in, this, queries));
+    this.exactOperands = new ExactOperandParser(in, this, queries);
   }
 
   Expr expression() {
@@ -55,7 +58,7 @@ final class ExpressionParser {
   }
 
   Expr operand() {
-    return operands.operand();
+    return in.isExact() ? exactOperands.operand() : operands.operand();
   }
 
   Expr.Window window() {
@@ -80,9 +83,19 @@ final class ExpressionParser {
           for (Level level = level(); level.compareTo(floor) > 0; level = level()) {
             in.checkChain(++length);
             left = operation(left, level);
+            if (in.isExact() && level() == level && isNonAssociative(left, level)) {
+              throw in.unexpected();
+            }
           }
           return left;
         });
+  }
+
+  /// Whether an operation ends with an operand, and no other of its level may follow.
+  private static boolean isNonAssociative(Expr operation, Level level) {
+    Expr plain = operation instanceof Expr.Prefix not ? not.operand() : operation;
+    return (level == Level.IS || level == Level.COMPARISON || level == Level.MATCH)
+        && (plain instanceof Expr.Infix || plain instanceof Expr.Between);
   }
 
   private Expr prefixed() {
@@ -96,7 +109,11 @@ final class ExpressionParser {
     if (in.peek().isAny(PREFIXES) || (in.is("@") && !(in.isJdbc() && in.peek(1).isName()))) {
       return new Expr.Prefix(at, in.next().key(), above(Level.OTHER));
     }
-    return operands.operand();
+    if (in.isExact() && level() == Level.OTHER) {
+      String operator = in.take("OPERATOR") ? qualifiedOperator() : in.next().key();
+      return new Expr.Prefix(at, operator, above(Level.OTHER));
+    }
+    return operand();
   }
 
   private Level level() {
@@ -107,14 +124,18 @@ final class ExpressionParser {
       case "IS", "ISNULL", "NOTNULL" -> Level.IS;
       case "=", "<>", "<", "<=", ">", ">=" -> Level.COMPARISON;
       case "NOT" -> in.peek(1).isAny(MATCHES) ? Level.MATCH : Level.NONE;
-      case "BETWEEN", "IN", "LIKE", "ILIKE", "REGEXP" -> Level.MATCH;
+      case "BETWEEN", "IN", "LIKE", "ILIKE" -> Level.MATCH;
+      case "REGEXP" -> in.isExact() ? Level.NONE : Level.MATCH;
       case "SIMILAR" -> in.peek(1).is("TO") ? Level.MATCH : Level.NONE;
       case "OPERATOR", "OVERLAPS" -> in.peek(1).is("(") ? Level.OTHER : Level.NONE;
       case "+", "-" -> Level.SUM;
       case "*", "/", "%" -> Level.PRODUCT;
       case "^" -> Level.POWER;
-      case "AT" -> in.peek(1).is("TIME") || in.peek(1).is("LOCAL") ? Level.ZONE : Level.NONE;
-      case "COLLATE" -> Level.ZONE;
+      case "AT" ->
+          in.peek(1).is("TIME") || (in.peek(1).is("LOCAL") && !in.isExact())
+              ? Level.ZONE
+              : Level.NONE;
+      case "COLLATE" -> in.isExact() ? Level.COLLATE : Level.ZONE;
       default ->
           next.category() == Token.Category.SIGN && !next.isAny(PUNCTUATION)
               ? Level.OTHER
@@ -146,11 +167,16 @@ final class ExpressionParser {
       case "IN" ->
           in.isSubquery()
               ? new Expr.Quantified(at, "=", left, false, operands.subquery(""))
-              : new Expr.In(at, left, in.enclosedList(this::expression));
+              : new Expr.In(
+                  at,
+                  left,
+                  in.isExact()
+                      ? in.enclosed(() -> in.list(this::expression))
+                      : in.enclosedList(this::expression));
       case "LIKE", "ILIKE" -> {
         Expr match = infix(at, operator.equals("LIKE") ? "~~" : "~~*", left, level);
         yield match instanceof Expr.Infix like && in.take("ESCAPE")
-            ? new Expr.Call(at, like.operator(), List.of(left, like.right(), value()))
+            ? escaped(like, value())
             : match;
       }
       case "SIMILAR" -> {
@@ -160,28 +186,40 @@ final class ExpressionParser {
         yield new Expr.Infix(at, "~", left, new Expr.Call(at, "similar_to_escape", pattern));
       }
       case "REGEXP" -> infix(at, "~", left, level);
-      case "OPERATOR" ->
-          infix(
-              at,
-              in.enclosed(
-                  () -> {
-                    in.take("PG_CATALOG", ".");
-                    return in.next().key();
-                  }),
-              left,
-              level);
+      case "OPERATOR" -> infix(at, qualifiedOperator(), left, level);
       case "AT" ->
           in.expectAny("TIME ZONE", "LOCAL").equals("LOCAL")
               ? new Expr.Extension(at, "(# AT LOCAL)", List.of(left))
               : new Expr.Call(at, "timezone", List.of(above(level), left));
       case "COLLATE" -> {
         collation();
-        yield left;
+        yield in.isExact() ? new Expr.Collate(at, left, in.peek(-1).value()) : left;
       }
       // These compare texts in the collation C, like the plain operators.
-      case "~<~", "~<=~", "~>~", "~>=~" -> infix(at, operator.replace("~", ""), left, level);
+      case "~<~", "~<=~", "~>~", "~>=~" -> 
+          infix(at, in.isExact() ? operator : operator.replace("~", ""), left, level);
       default -> infix(at, operator, left, level);
     };
+  }
+
+  private Expr escaped(Expr.Infix like, Expr escape) {
+    int at = like.at();
+    return in.isExact()
+        ? new Expr.Infix(
+            at,
+            like.operator(),
+            like.left(),
+            new Expr.Call(at, "like_escape", List.of(like.right(), escape)))
+        : new Expr.Call(at, like.operator(), List.of(like.left(), like.right(), escape));
+  }
+
+  /// Reads what follows the keyword OPERATOR.
+  private String qualifiedOperator() {
+    return in.enclosed(
+        () -> {
+          in.take("PG_CATALOG", ".");
+          return in.next().key();
+        });
   }
 
   /// Reads the name after COLLATE.
@@ -204,7 +242,7 @@ final class ExpressionParser {
 
   private Expr infix(int at, String operator, Expr left, Level level) {
     if (!in.peek().isAny(QUANTIFIERS) || !in.peek(1).is("(")) {
-      return level == Level.COMPARISON
+      return level == Level.COMPARISON && !in.isExact()
           ? comparison(at, operator, left)
           : new Expr.Infix(at, operator, left, above(level));
     }
@@ -258,7 +296,12 @@ final class ExpressionParser {
       return new Expr.Infix(at, is + "DISTINCT FROM", left, above(Level.IS));
     }
     int start = in.index();
-    if (in.take("OF")) {
+    if (in.isExact()) {
+      for (String form : List.of("DOCUMENT", "NORMALIZED", "NFC", "NFD", "NFKC", "NFKD")) {
+        in.refuse(form, UnsupportedFeatures.MANUAL);
+      }
+      in.expectAny("NULL", "TRUE", "FALSE", "UNKNOWN");
+    } else if (in.take("OF")) {
       in.enclosedList(() -> TypeName.parse(in));
     } else if (in.expectAny("NULL", "TRUE", "FALSE", "UNKNOWN", "JSON").equals("JSON")) {
       in.takeAny("VALUE", "ARRAY", "OBJECT", "SCALAR");

@@ -32,6 +32,12 @@ record FromParser(
       return new From.Join(at, side, left, primary(), isNatural, List.of(), Optional.empty());
     }
     From right = in.nested(this::joined);
+    if (in.isExact() && !in.is("USING") && !in.is("ON")) {
+      throw in.expected("ON or USING");
+    }
+    if (in.isExact() && in.is("USING", "(") && in.afterGroup(1).is("AS")) {
+      throw SqlError.unsupported("an alias after USING", "name the column alone").at(in.offset());
+    }
     return in.take("USING")
         ? new From.Join(
             at, side, left, right, false, in.enclosed(() -> in.list(in::name)), Optional.empty())
@@ -53,7 +59,7 @@ record FromParser(
     if (in.isSubquery()) {
       return new From.Derived(at, in.enclosed(queries::query), isLateral, alias());
     }
-    if (in.is("VALUES")) {
+    if (in.is("VALUES") && !in.isExact()) {
       return new From.Derived(at, queries.values(), false, alias());
     }
     if (in.is("(")) {
@@ -62,6 +68,9 @@ record FromParser(
       return alias.name().isEmpty() ? join : new From.Renamed(at, join, alias);
     }
     String version = in.takeAny("OLD TABLE", "NEW TABLE", "FINAL TABLE");
+    if (!version.isEmpty() && in.isExact()) {
+      throw SqlError.unsupported(version, "use RETURNING in a WITH query").at(at);
+    }
     if (!version.isEmpty()) {
       return new From.Changed(at, version, in.enclosed(statements), alias());
     }
@@ -87,6 +96,9 @@ record FromParser(
   }
 
   private From.Alias alias() {
+    if (in.isExact() && in.is("AS", "(")) {
+      throw SqlError.unsupported("a column definition list without an alias", "write AS t(...)");
+    }
     Optional<String> name = in.alias();
     var types = new ArrayList<TypeName>();
     List<String> columns =
@@ -95,7 +107,7 @@ record FromParser(
             : in.enclosedList(
                 () -> {
                   String column = in.name();
-                  if (in.isName()) {
+                  if (in.isExact() ? in.peek().isName() : in.isName()) {
                     types.add(TypeName.parse(in));
                   }
                   return column;

@@ -1,5 +1,8 @@
 package meridian.sql.syntax;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +11,8 @@ import java.util.regex.Pattern;
 
 /// Writes names as PostgreSQL does.
 public final class Identifiers {
+  static final int BYTES_MAX = 63;
+
   private static final Pattern PLAIN = Pattern.compile("[a-z_][a-z0-9_]*");
   private static final Pattern PART =
       Pattern.compile("\\G\\s*+(?:\"((?:[^\"]|\"\")*+)\"\\s*+|([^\".]++))(?:\\.(?!\\z)|\\z)");
@@ -29,6 +34,21 @@ public final class Identifiers {
 
   public static String quotedIfNeeded(String name) {
     return PLAIN.matcher(name).matches() && !RESERVED.contains(name) ? name : Token.quoted(name);
+  }
+
+  /// Quotes a name exactly when PostgreSQL's `quote_ident` does.
+  public static String quoteIdent(String name) {
+    return PLAIN.matcher(name).matches() && !Keywords.isRestricted(name) ? name : Token.quoted(name);
+  }
+
+  /// Cuts a name to the 63 bytes of UTF-8 that PostgreSQL keeps.
+  public static String truncated(String name) {
+    if (name.length() <= BYTES_MAX / 3) {
+      return name;
+    }
+    CharBuffer rest = CharBuffer.wrap(name);
+    StandardCharsets.UTF_8.newEncoder().encode(rest, ByteBuffer.allocate(BYTES_MAX), true);
+    return name.substring(0, rest.position());
   }
 
   /// Splits a name that is given as a text, such as `app."Ids"`. As in PostgreSQL, a part needs

@@ -21,6 +21,8 @@ public final class Lexer {
   private static final Pattern NUMBER =
       Pattern.compile(
           "0[xXbBoO][\\p{XDigit}_]++|(?:\\d[\\d_]*+(?:\\.[\\d_]*+)?|\\.\\d[\\d_]*+)(?:[eE][+-]?\\d++)?L?");
+  private static final Pattern DECIMAL =
+      Pattern.compile("(?:\\d++(?:\\.(?!\\.)\\d*+)?|\\.\\d++)(?:[eE][+-]?\\d++)?");
   private static final Pattern DOLLAR_TAG = Pattern.compile("\\$(?:[\\p{L}_][\\p{L}\\d_]*+)?\\$");
   private static final Pattern SIGN =
       Pattern.compile(
@@ -29,6 +31,7 @@ public final class Lexer {
 
   private final String text;
   private final boolean isJdbc;
+  private final boolean isExact;
 
   /// Whether tokens keep their text as written, and no text is an error.
   private final boolean isVerbatim;
@@ -44,6 +47,7 @@ public final class Lexer {
   private Lexer(String text, Profile profile, boolean isVerbatim) {
     this.text = text;
     this.isJdbc = profile == Profile.JDBC;
+    this.isExact = profile == Profile.EXACT;
     this.isVerbatim = isVerbatim;
     this.matcher = NUMBER.matcher(text);
   }
@@ -93,10 +97,27 @@ public final class Lexer {
   /// @throws SqlError if the token is malformed, unless this lexer is [#verbatim]
   public Token next() {
     try {
-      return read();
+      return isExact ? checked(read()) : read();
     } catch (SqlError invalid) {
       throw invalid.at(start);
     }
+  }
+
+  /// Applies PostgreSQL's rules for names and numbers.
+  private Token checked(Token token) {
+    boolean isNumeric = token.category() == Category.NUMBER || token.category() == Category.PARAMETER;
+    if (isNumeric && (Character.isLetter(peek(0)) || peek(0) == '_' || isForeignLetter(peek(0)))) {
+      throw new SqlError("42601", "trailing junk after numeric literal");
+    }
+    if (token.isName() && token.value().isEmpty()) {
+      throw new SqlError("42601", "zero-length delimited identifier");
+    }
+    if (token.category() == Category.BYTES || (token.is("B") && peek(0) == '\'')) {
+      throw SqlError.unsupported("a bit string", "use an integer, or a bytea such as '\\x1f'");
+    }
+    return token.isName()
+        ? new Token(token.category(), Identifiers.truncated(token.value()), token.key(), start, at)
+        : token;
   }
 
   private Token read() {
@@ -121,7 +142,7 @@ public final class Lexer {
       return word();
     }
     if (isDigit(first) || (first == '.' && isDigit(peek(1)))) {
-      take(NUMBER);
+      take(isExact ? DECIMAL : NUMBER);
       return token(Category.NUMBER, matcher.group());
     }
     if (first == '?' && isJdbc && !isVerbatim && peek(1) == '?') {
@@ -141,11 +162,32 @@ public final class Lexer {
             && peek(1) == '@'
             && Character.isLetter(peek(2))
             && !text.regionMatches(true, at + 2, "ARRAY[", 0, 6);
-    if ("(),".indexOf(peek(0)) >= 0 || precedesVariable || !take(SIGN)) {
+    if (isExact && isOperator(peek(0))) {
+      skipOperator();
+    } else if ("(),".indexOf(peek(0)) >= 0 || precedesVariable || !take(SIGN)) {
       at++;
     }
     String sign = text.substring(from, at);
     return new Token(Category.SIGN, sign, sign.equals("!=") ? "<>" : sign, start, at);
+  }
+
+  /// Skips the longest operator. Unless it has an unusual character, it cannot end with a sign, so
+  /// that `a<-1` compares.
+  private void skipOperator() {
+    boolean isUnusual = false;
+    int lastOther = at;
+    do {
+      isUnusual |= "+-*/<>=".indexOf(peek(0)) < 0;
+      lastOther = peek(0) == '+' || peek(0) == '-' ? lastOther : at;
+      if (++at - start > Identifiers.BYTES_MAX) {
+        throw new SqlError("42601", "operator too long");
+      }
+    } while (isOperator(peek(0)) && !text.startsWith("--", at) && !text.startsWith("/*", at));
+    at = isUnusual ? at : lastOther + 1;
+  }
+
+  private static boolean isOperator(char c) {
+    return "+-*/<>=~!@#%^&|`?".indexOf(c) >= 0;
   }
 
   private Token word() {
@@ -166,7 +208,10 @@ public final class Lexer {
         String body = string(true);
         yield token(Category.STRING, isVerbatim ? body : Literals.escaped(body));
       }
-      case "N" -> token(Category.STRING, string(false).replace("''", "'"));
+      case "N" ->
+          isExact
+              ? new Token(Category.WORD, "nchar", "NCHAR", start, at)
+              : token(Category.STRING, string(false).replace("''", "'"));
       case "X" -> token(Category.BYTES, string(false));
       default -> new Token(Category.WORD, isJdbc ? word : folded(word), key, start, at);
     };

@@ -37,13 +37,27 @@ public sealed interface Query {
   record With(List<Named> queries, Query body) implements Query {}
 
   /// A query or a change that WITH names.
-  record Named(int at, String name, List<String> columns, boolean mayRecurse, Statement body) {}
+  record Named(
+      int at,
+      String name,
+      List<String> columns,
+      boolean mayRecurse,
+      boolean isMaterialized,
+      Statement body) {}
 
   /// An item of a select list or of RETURNING.
   record Item(Expr value, Optional<String> alias) {}
 
   /// A sort key, whose direction includes any NULLS clause.
-  record Order(Expr key, String direction) {}
+  record Order(Expr key, String direction) {
+    public boolean isDescending() {
+      return direction.startsWith(" DESC");
+    }
+
+    public boolean hasNullsFirst() {
+      return direction.contains("NULLS") ? direction.endsWith("FIRST") : isDescending();
+    }
+  }
 
   /// The locking clause in H2's syntax, and the tables after its OF.
   record Lock(String sql, List<String> tables) {

@@ -1,6 +1,7 @@
 package meridian.sql.syntax;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,8 @@ import meridian.sql.syntax.Token.Category;
 final class QueryParser {
   private static final int GROUPING_SETS_MAX = 4_096;
   private static final Set<String> AFTER_ITEMS = Token.words("FROM WHERE ) UNION EXCEPT INTERSECT");
+  private static final Set<String> LATER_CLAUSES =
+      Token.words("GROUP HAVING WINDOW ORDER LIMIT OFFSET FETCH FOR");
 
   private final Tokens in;
   private final ExpressionParser expressions;
@@ -61,11 +64,12 @@ final class QueryParser {
           String name = in.name();
           List<String> columns = in.names();
           in.expect("AS");
-          in.takeAny("MATERIALIZED", "NOT MATERIALIZED");
+          boolean isMaterialized =
+              in.takeAny("MATERIALIZED", "NOT MATERIALIZED").equals("MATERIALIZED");
           Statement body = in.enclosed(statements);
           in.refuse("SEARCH", "compute a path column, and sort by it");
           in.refuse("CYCLE", "use UNION, or compute a path column");
-          return new Query.Named(at, name, columns, mayRecurse, body);
+          return new Query.Named(at, name, columns, mayRecurse, isMaterialized, body);
         });
   }
 
@@ -128,6 +132,7 @@ final class QueryParser {
         at,
         in.list(
             () ->
+                in.isExact() ? in.enclosed(() -> in.list(expressions::expression)) :
                 in.take("ROW") || (in.is("(") && !in.peek(1).is("SELECT"))
                     ? in.enclosedList(expressions::expression)
                     : List.of(expressions.expression())));
@@ -138,6 +143,7 @@ final class QueryParser {
     return (count.category() == Category.NUMBER
                 || count.category() == Category.PARAMETER
                 || count.is("("))
+            && !in.isExact()
             && in.take("TOP")
         ? Optional.of(
             new Query.Limit(expressions.operand(), in.take("PERCENT"), in.take("WITH", "TIES")))
@@ -148,20 +154,30 @@ final class QueryParser {
     List<Expr> distinctOn =
         in.take("DISTINCT", "ON") ? in.enclosed(() -> in.list(expressions::expression)) : List.of();
     boolean isDistinct = in.takeAny("DISTINCT", "ALL").equals("DISTINCT");
-    List<Query.Item> items = in.isAtEnd() || in.peek().isAny(AFTER_ITEMS) ? List.of() : items();
+    boolean hasNoItems =
+        in.isAtEnd()
+            || in.peek().isAny(AFTER_ITEMS)
+            || (in.isExact() && in.peek().isAny(LATER_CLAUSES));
+    List<Query.Item> items = hasNoItems ? List.of() : items();
     if (in.is("INTO")) {
       throw SqlError.unsupported("SELECT INTO", "use CREATE TABLE ... AS").at(in.offset());
     }
     List<From> from = tablesAfter("FROM");
     Optional<Expr> where = in.after("WHERE", expressions::expression);
+    if (in.isExact()) {
+      in.refuse("GROUP BY DISTINCT", "list each grouping set once");
+    }
     List<List<Expr>> sets =
-        in.take("GROUP", "BY") ? product(in.list(this::groupingSets)) : List.of();
+        (in.isExact() && in.take("GROUP", "BY", "ALL")) || in.take("GROUP", "BY") ? product(in.list(this::groupingSets)) : List.of();
     Optional<Expr> having = in.after("HAVING", expressions::expression);
-    var windows = new TreeMap<String, Expr.Window>(String.CASE_INSENSITIVE_ORDER);
+    Map<String, Expr.Window> windows =
+        in.isExact() ? new LinkedHashMap<>() : new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     for (boolean hasMore = in.take("WINDOW"); hasMore; hasMore = in.take(",")) {
       String name = in.name();
       in.expect("AS");
-      windows.put(name, expressions.window());
+      if (windows.put(name, expressions.window()) != null && in.isExact()) {
+        throw new SqlError("42P20", "window " + Token.quoted(name) + " is already defined");
+      }
     }
     return new Query.Select(
         isDistinct,
@@ -172,11 +188,20 @@ final class QueryParser {
         sets,
         having,
         windows,
-        in.after("QUALIFY", expressions::expression));
+        in.isExact() ? Optional.empty() : in.after("QUALIFY", expressions::expression));
   }
 
   List<Query.Item> items() {
-    return in.list(() -> new Query.Item(expressions.expression(), in.alias()));
+    return in.list(() -> new Query.Item(expressions.expression(), label()));
+  }
+
+  private Optional<String> label() {
+    if (!in.isExact()) {
+      return in.alias();
+    }
+    return in.take("AS") || Keywords.isBareLabel(in.peek())
+        ? Optional.of(in.label())
+        : Optional.empty();
   }
 
   /// Reads an item of GROUP BY, and returns the sets that it stands for.
@@ -200,6 +225,9 @@ final class QueryParser {
   }
 
   private List<Expr> keys() {
+    if (in.isExact() && in.take("(", ")")) {
+      return List.of();
+    }
     boolean isList = in.is("(");
     Expr key = expressions.expression();
     return isList && key instanceof Expr.Row row ? row.fields() : List.of(key);
@@ -251,7 +279,7 @@ final class QueryParser {
     if (offset.isPresent()) {
       in.takeAny("ROWS", "ROW");
       limit = limit.or(this::limit);
-    } else if (limit.isPresent() && in.take(",")) {
+    } else if (limit.isPresent() && !in.isExact() && in.take(",")) {
       offset = Optional.of(limit.get().count());
       limit = Optional.of(new Query.Limit(expressions.expression(), false, false));
     }
@@ -288,7 +316,7 @@ final class QueryParser {
         in.is("ROW") || in.is("ROWS")
             ? OperandParser.constant(in.offset(), Category.NUMBER, "1")
             : expressions.expression();
-    boolean isPercent = in.take("PERCENT");
+    boolean isPercent = !in.isExact() && in.take("PERCENT");
     in.expectAny("ROWS", "ROW");
     return Optional.of(
         new Query.Limit(count, isPercent, !in.expectAny("ONLY", "WITH TIES").equals("ONLY")));

@@ -73,6 +73,10 @@ public final class Tokens {
     return profile == Profile.JDBC;
   }
 
+  boolean isExact() {
+    return profile == Profile.EXACT;
+  }
+
   public Token peek() {
     return peek(0);
   }
@@ -168,7 +172,7 @@ public final class Tokens {
   }
 
   boolean isName() {
-    return peek().isName() && !peek().isAny(RESERVED);
+    return isExact() ? Keywords.isColumnName(peek()) : peek().isName() && !peek().isAny(RESERVED);
   }
 
   String name() {
@@ -227,6 +231,9 @@ public final class Tokens {
   Optional<String> alias() {
     if (take("AS")) {
       return Optional.of(label());
+    }
+    if (isExact()) {
+      return isName() && !is("SET") ? Optional.of(name()) : Optional.empty();
     }
     return isName()
             && !peek().isAny(CLAUSES)
@@ -343,7 +350,7 @@ public final class Tokens {
   }
 
   SqlError unexpected() {
-    return new SqlError("42000", syntaxError()).at(offset());
+    return new SqlError(isExact() ? "42601" : "42000", syntaxError()).at(offset());
   }
 
   public SqlError expected(String what) {
@@ -353,7 +360,7 @@ public final class Tokens {
           "syntax error at character %d: expected %s; write %s"
               .formatted(offset() + 1, what, usage));
     }
-    return new SqlError("42001", syntaxError() + ": expected " + what).at(offset());
+    return new SqlError(isExact() ? "42601" : "42001", syntaxError() + ": expected " + what).at(offset());
   }
 
   private String syntaxError() {

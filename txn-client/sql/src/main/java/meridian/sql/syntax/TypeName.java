@@ -9,11 +9,13 @@ import java.util.Locale;
 /// @param name its first word, in lower case
 /// @param element the type in H2's syntax, without array dimensions
 /// @param parts its qualified name, by which an enum is found
-public record TypeName(String name, String element, int dimensions, List<String> parts) {
+/// @param modifiers the numbers after its name, under [Profile#EXACT]
+public record TypeName(
+    String name, String element, int dimensions, List<String> parts, List<Integer> modifiers) {
   private static final String[] FIELDS = {"YEAR", "MONTH", "DAY", "HOUR", "MINUTE", "SECOND"};
 
   public TypeName(String name, String element, int dimensions) {
-    this(name, element, dimensions, List.of("pg_catalog", name));
+    this(name, element, dimensions, List.of("pg_catalog", name), List.of());
   }
 
   public String sql() {
@@ -31,6 +33,9 @@ public record TypeName(String name, String element, int dimensions, List<String>
   }
 
   public static TypeName parse(Tokens in) {
+    if (in.isExact()) {
+      return new TypeParser(in).type();
+    }
     var parts = new ArrayList<String>();
     while (parts.size() < 2 && in.peek(1).is(".")) {
       parts.add(in.name());
@@ -53,7 +58,7 @@ public record TypeName(String name, String element, int dimensions, List<String>
         in.expect("]");
       }
     }
-    return new TypeName(name, element, dimensions, parts);
+    return new TypeName(name, element, dimensions, parts, List.of());
   }
 
   private static String withModifiers(String name, Tokens in) {

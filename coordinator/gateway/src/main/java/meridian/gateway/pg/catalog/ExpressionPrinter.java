@@ -296,6 +296,7 @@ final class ExpressionPrinter {
           keyword(keyword.name().toUpperCase(Locale.ROOT) + keyword.precision().replace(" ", ""));
       case Expr.Extension extension -> extension(extension);
       case Expr.Verbatim verbatim -> verbatim.text();
+      case Expr.Exact exact -> throw new IllegalArgumentException("another profile's " + exact);
     };
   }
 
