@@ -30,6 +30,13 @@ public sealed interface Body {
     Accumulator<R> start();
   }
 
+  /// An aggregate whose last argument is written and sorted in WITHIN GROUP. The other arguments
+  /// are the same for all rows, and [Accumulator#result] receives them too.
+  interface OrderedSet<R> extends Aggregate<R> {}
+
+  /// A conversion that changes only the type, such as that from `varchar` to `text`.
+  record Same() implements Body {}
+
   /// A window function, which is called for each row of a partition.
   non-sealed interface Window<R> extends Body {
     @Nullable R apply(Partition partition);

@@ -17,6 +17,15 @@ public record Call(CallSite site, Context context, @Nullable Object[] arguments)
     return arguments[index] == null;
   }
 
+  public boolean hasNull() {
+    for (Object argument : arguments) {
+      if (argument == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns an argument that is not NULL. `declared` is its type in the signature.
   @SuppressWarnings("unchecked")
   public <T> T get(int index, Type<T> declared) {
@@ -35,6 +44,12 @@ public record Call(CallSite site, Context context, @Nullable Object[] arguments)
 
   public Type<?> resultType() {
     return site.resultType;
+  }
+
+  /// Whether only ASCII characters count as letters, because an argument is a `name` or has an
+  /// explicit `COLLATE "C"`. Otherwise the character classes are Unicode's, as in `C.UTF-8`.
+  public boolean isAsciiOnly() {
+    return site.isAsciiOnly;
   }
 
   /// Returns the text form of an argument that is not NULL.

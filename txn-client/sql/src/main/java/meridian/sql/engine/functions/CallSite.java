@@ -11,13 +11,15 @@ public final class CallSite {
 
   final List<Type<?>> argumentTypes;
   final Type<?> resultType;
+  final boolean isAsciiOnly;
 
   /// Threads that share a plan may overwrite each other's entry, which only costs time.
   private @Nullable Memo memo;
 
-  public CallSite(List<Type<?>> argumentTypes, Type<?> resultType) {
+  public CallSite(List<Type<?>> argumentTypes, Type<?> resultType, boolean isAsciiOnly) {
     this.argumentTypes = argumentTypes;
     this.resultType = resultType;
+    this.isAsciiOnly = isAsciiOnly;
   }
 
   @SuppressWarnings("unchecked")

@@ -1,5 +1,6 @@
 package meridian.sql.engine.functions;
 
+import java.util.function.BinaryOperator;
 import static meridian.sql.engine.functions.Overload.Kind.ASSIGNMENT_CAST;
 import static meridian.sql.engine.functions.Overload.Kind.IMPLICIT_CAST;
 import static meridian.sql.engine.types.IntegerType.INT2;
@@ -40,9 +41,9 @@ final class IntegerFunctions {
     rows.operator("%", type, type).returns(type, mod);
     rows.function("mod", type, type).returns(type, mod);
 
-    java.util.function.BinaryOperator<T> and = (a, b) -> type.wrap(a.longValue() & b.longValue());
-    java.util.function.BinaryOperator<T> or = (a, b) -> type.wrap(a.longValue() | b.longValue());
-    java.util.function.BinaryOperator<T> xor = (a, b) -> type.wrap(a.longValue() ^ b.longValue());
+    BinaryOperator<T> and = (a, b) -> type.wrap(a.longValue() & b.longValue());
+    BinaryOperator<T> or = (a, b) -> type.wrap(a.longValue() | b.longValue());
+    BinaryOperator<T> xor = (a, b) -> type.wrap(a.longValue() ^ b.longValue());
     rows.operator("&", type, type).returns(type, and::apply);
     rows.operator("|", type, type).returns(type, or::apply);
     rows.operator("#", type, type).returns(type, xor::apply);

@@ -1,5 +1,8 @@
 package meridian.sql.engine.functions;
 
+import java.util.Arrays;
+import java.util.function.BinaryOperator;
+import java.util.function.ToIntFunction;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 
 import java.util.ArrayList;
@@ -77,7 +80,7 @@ final class Rows {
   }
 
   /// Declares the six comparison operators, for an order that needs the context or the types.
-  void comparisons(Type<?> left, Type<?> right, Volatility volatility, java.util.function.ToIntFunction<Call> order) {
+  void comparisons(Type<?> left, Type<?> right, Volatility volatility, ToIntFunction<Call> order) {
     for (String name : List.of("=", "<>", "<", "<=", ">", ">=")) {
       boolean ifLess = name.contains("<");
       boolean ifEqual = name.contains("=");
@@ -136,6 +139,10 @@ final class Rows {
       return add(result, body);
     }
 
+    <R> Row aggregatesSorted(Type<R> result, Body.OrderedSet<R> body) {
+      return add(result, body);
+    }
+
     <R> Row overWindow(Type<R> result, Body.Window<R> body) {
       return add(result, body);
     }
@@ -165,8 +172,13 @@ final class Rows {
       return computes(result, call -> body.apply(call.context(), call.get(0, a))).stable();
     }
 
+    /// Declares a cast between types that have the same values.
+    Row relabels(Type<A> result) {
+      return add(result, new Body.Same());
+    }
+
     /// Declares an aggregate whose state starts as the first value.
-    Row reduces(java.util.function.BinaryOperator<A> step) {
+    Row reduces(BinaryOperator<A> step) {
       return aggregates(a, () -> new Reduction<>(a, step));
     }
   }
@@ -269,7 +281,7 @@ final class Rows {
     }
 
     private List<Overload> overloads() {
-      return java.util.Arrays.stream((head.kind.isCast() ? result.name() : head.names).split(" "))
+      return Arrays.stream((head.kind.isCast() ? result.name() : head.names).split(" "))
           .map(
               name ->
                   new Overload(

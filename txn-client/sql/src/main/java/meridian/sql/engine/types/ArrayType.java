@@ -1,5 +1,6 @@
 package meridian.sql.engine.types;
 
+import java.util.function.BiConsumer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class ArrayType extends Type<ArrayValue> {
   @Override
   public ArrayValue parse(String text, int modifier, Context context) {
     return ArrayText.parse(text)
-        .map(item -> item == null ? null : element.parse((String) item, modifier, context));
+        .map(item -> Members.parse((String) item, element, modifier, context));
   }
 
   @Override
@@ -149,7 +150,7 @@ public final class ArrayType extends Type<ArrayValue> {
     out.bytes(stored(value, (tuple, item) -> element.storeKey(tuple, item, NO_MODIFIER)));
   }
 
-  private static byte[] stored(ArrayValue value, java.util.function.BiConsumer<TupleWriter, Object> store) {
+  private static byte[] stored(ArrayValue value, BiConsumer<TupleWriter, Object> store) {
     if (!value.isEmpty() && !value.dimensions().equals(List.of(new Dimension(1, value.size())))) {
       throw SqlError.unsupported(
           "storing an array with several dimensions or a lower bound other than 1",

@@ -1,5 +1,6 @@
 package meridian.sql.engine.types;
 
+import java.math.RoundingMode;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.ByteBuffer;
@@ -114,7 +115,7 @@ public final class FloatType<T extends Number> extends Type<T> {
     BigDecimal low = exact.subtract(new BigDecimal(gapBelow).multiply(half));
     BigDecimal high = exact.add(new BigDecimal(gapAbove).multiply(half));
     for (int precision = 1; ; precision++) {
-      for (var mode : new java.math.RoundingMode[] {java.math.RoundingMode.HALF_EVEN, java.math.RoundingMode.UP}) {
+      for (var mode : new RoundingMode[] {RoundingMode.HALF_EVEN, RoundingMode.UP}) {
         BigDecimal rounded = exact.round(new MathContext(precision, mode));
         if (rounded.compareTo(low) > 0 && rounded.compareTo(high) < 0) {
           return value.doubleValue() < 0 ? rounded.negate() : rounded;

@@ -26,10 +26,19 @@ public final class Members {
     }
   }
 
+  static @Nullable Object parse(@Nullable String text, Type<?> type, int modifier, Context context) {
+    if (text == null) {
+      type.check(null, context);
+      return null;
+    }
+    return type.parse(text, modifier, context);
+  }
+
   /// Reads a binary value after its length, which is -1 for NULL.
   static @Nullable Object receive(ByteBuffer in, Type<?> type, Context context) {
     int length = in.getInt();
     if (length == -1) {
+      type.check(null, context);
       return null;
     }
     if (length < 0 || length > in.remaining()) {

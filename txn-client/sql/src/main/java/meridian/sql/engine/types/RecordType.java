@@ -64,7 +64,7 @@ public final class RecordType extends Type<RecordValue> {
       var item = new StringBuilder();
       int end = readField(row, position, item);
       values.add(
-          end == position ? null : field.type().parse(item.toString(), field.modifier(), context));
+          Members.parse(end == position ? null : item.toString(), field.type(), field.modifier(), context));
       position = end;
     }
     if (!row.substring(position).equals(")")) {
@@ -125,8 +125,7 @@ public final class RecordType extends Type<RecordValue> {
         throw SqlState.DATATYPE_MISMATCH.error("binary data for %s is not %s", field.name(), type);
       }
       Object value = Members.receive(in, type, context);
-      boolean isFree = value == null || field.modifier() == NO_MODIFIER;
-      values.add(isFree ? value : type.fit(java.util.Objects.requireNonNull(value), field.modifier(), false));
+      values.add(value == null || field.modifier() == NO_MODIFIER ? value : type.fit(value, field.modifier(), false));
     }
     return new RecordValue(expected, values);
   }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.types;
 
+import meridian.sql.syntax.Identifiers;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -186,17 +187,13 @@ public class TextType extends Type<String> {
 
   /// The type of identifiers, which are cut to 63 bytes.
   private static final class Name extends TextType {
-    private static final int BYTES_MAX = 63;
-
     Name() {
       super(new Identity(19, 1003, "name", "name", Category.STRING, false));
     }
 
     @Override
     public String parse(String text, Context context) {
-      var rest = java.nio.CharBuffer.wrap(text);
-      StandardCharsets.UTF_8.newEncoder().encode(rest, ByteBuffer.allocate(BYTES_MAX), true);
-      return text.substring(0, rest.position());
+      return Identifiers.truncated(text);
     }
   }
 }

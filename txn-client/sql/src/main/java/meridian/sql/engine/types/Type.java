@@ -1,5 +1,6 @@
 package meridian.sql.engine.types;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -51,7 +52,7 @@ public abstract class Type<T> implements Comparator<T> {
       if (!in.hasRemaining()) {
         return value;
       }
-    } catch (java.nio.BufferUnderflowException truncated) {
+    } catch (BufferUnderflowException truncated) {
       throw SqlState.PROTOCOL_VIOLATION.error("insufficient data left in message");
     }
     throw invalidBinary();
@@ -96,6 +97,9 @@ public abstract class Type<T> implements Comparator<T> {
   public T fit(T value, int modifier, boolean isExplicit) {
     return value;
   }
+
+  /// Refuses a value, or NULL, that violates a constraint of this type. Only domains have any.
+  public void check(@Nullable T value, Context context) {}
 
   /// Appends the value to a stored row, as one tuple element. The encoding must never change.
   public void store(TupleWriter out, T value, int modifier) {

@@ -18,6 +18,7 @@ public final class Types {
           FloatType.FLOAT4,
           FloatType.FLOAT8,
           NumericType.NUMERIC,
+          OidType.OID,
           TextType.TEXT,
           TextType.VARCHAR,
           TextType.BPCHAR,

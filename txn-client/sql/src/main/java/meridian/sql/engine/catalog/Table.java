@@ -1,0 +1,45 @@
+package meridian.sql.engine.catalog;
+
+import meridian.sql.engine.types.Field;
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.engine.types.RecordType;
+/// A table, as the current transaction sees it.
+public interface Table {
+  /// The name of the table, and its columns.
+  RecordType rowType();
+
+  boolean isNotNull(int column);
+
+  /// The ways to read the table. The first is the one that stores the rows.
+  List<Index> indexes();
+
+  /// An estimate, which only influences plans.
+  double rowCount();
+
+  /// Returns the rows in some ranges of an index, with only the given columns.
+  ///
+  /// All ranges are fetched together, so their number does not add round trips. They are disjoint,
+  /// and in the order of the result.
+  ///
+  /// @param rowsWanted how many rows the caller expects to read; it may read on
+  Batches read(
+      Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, int rowsWanted);
+
+  default List<Field> columns() {
+    return rowType().fields().orElseThrow();
+  }
+
+  /// An order of the rows: by each of `columns` in turn, ascending as by [Type#compare], with NULL
+  /// first. A table without a primary key is stored in an index that has no columns.
+  record Index(String name, List<Integer> columns, boolean isUnique) {}
+
+  /// The rows whose first key columns equal `prefix`, and whose next one is within the bounds. A
+  /// value has the type of its column, but need not obey its modifier. A bound excludes NULL.
+  record Range(List<Object> prefix, Optional<Bound> low, Optional<Bound> high) {
+    public static final Range ALL = new Range(List.of(), Optional.empty(), Optional.empty());
+  }
+
+  /// An end of a range.
+  record Bound(Object value, boolean isInclusive) {}
+}

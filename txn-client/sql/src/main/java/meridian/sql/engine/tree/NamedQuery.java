@@ -1,0 +1,35 @@
+package meridian.sql.engine.tree;
+
+import java.util.BitSet;
+/// The query behind a name in WITH. It is compared by identity, and remembers what its uses ask
+/// about it, so that a chain of such queries is not traversed once for each path through it.
+public final class NamedQuery {
+  private final Relation rows;
+  private final boolean isMaterialized;
+  private final boolean isVolatile;
+  private final BitSet outerColumns;
+
+  /// @param isMaterialized whether it must stay apart from the query that uses it
+  public NamedQuery(Relation rows, boolean isMaterialized) {
+    this.rows = rows;
+    this.isVolatile = rows.isVolatile();
+    this.isMaterialized = isMaterialized || isVolatile;
+    this.outerColumns = rows.outerColumns();
+  }
+
+  public Relation rows() {
+    return rows;
+  }
+
+  public boolean isMaterialized() {
+    return isMaterialized;
+  }
+
+  public boolean isVolatile() {
+    return isVolatile;
+  }
+
+  public BitSet outerColumns() {
+    return (BitSet) outerColumns.clone();
+  }
+}

@@ -1,0 +1,117 @@
+package meridian.sql.engine.tree;
+
+import static meridian.sql.engine.types.BooleanType.BOOL;
+import java.util.BitSet;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Forms;
+import static meridian.sql.engine.types.IntegerType.INT4;
+import java.util.List;
+import java.util.Map;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Scalar.Call;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalar.Logical;
+import meridian.sql.engine.tree.Scalar.Subquery;
+
+/// Builds and inspects expressions.
+public final class Scalars {
+  private Scalars() {}
+
+  public static Scalar not(Scalar condition) {
+    return new Call(Forms.NOT, BOOL, condition);
+  }
+
+  public static Scalar isNull(Scalar value) {
+    return new Call(Forms.IS_NULL, BOOL, value);
+  }
+
+  public static Scalar integer(int n) {
+    return new Scalar.Constant(INT4, n);
+  }
+
+  public static Scalar and(List<Scalar> conditions) {
+    return logical(true, conditions);
+  }
+
+  public static Scalar or(List<Scalar> conditions) {
+    return logical(false, conditions);
+  }
+
+  public static Scalar logical(boolean isAnd, List<Scalar> operands) {
+    return switch (operands.size()) {
+      case 0 -> isAnd ? Scalar.TRUE : Scalar.FALSE;
+      case 1 -> operands.getFirst();
+      default -> new Logical(isAnd, List.copyOf(operands));
+    };
+  }
+
+  /// Returns the conditions whose AND is `condition`.
+  public static List<Scalar> conjuncts(Scalar condition) {
+    if (condition instanceof Logical logical && logical.isAnd()) {
+      return logical.operands().stream().flatMap(operand -> conjuncts(operand).stream()).toList();
+    }
+    return condition.equals(Scalar.TRUE) ? List.of() : List.of(condition);
+  }
+
+  /// Returns the operand of any conversions that do not change a value.
+  public static Scalar unlabeled(Scalar scalar) {
+    return scalar instanceof Call call && call.function().body() instanceof Body.Same
+        ? unlabeled(call.arguments().getFirst())
+        : scalar;
+  }
+
+  /// Returns the numbers of the columns that an expression needs from its surroundings.
+  public static BitSet columns(Scalar scalar) {
+    var found = new BitSet();
+    addColumns(scalar, found);
+    return found;
+  }
+
+  static void addColumns(Scalar scalar, BitSet found) {
+    switch (scalar) {
+      case Column column -> found.set(column.id());
+      case Subquery subquery -> {
+        BitSet needed = columns(subquery.value());
+        needed.andNot(ids(subquery.rows().columns()));
+        found.or(needed);
+        found.or(subquery.rows().outerColumns());
+      }
+      default -> {
+        for (Scalar operand : scalar.operands()) {
+          addColumns(operand, found);
+        }
+      }
+    }
+  }
+
+  public static BitSet ids(List<Column> columns) {
+    var ids = new BitSet();
+    columns.forEach(column -> ids.set(column.id()));
+    return ids;
+  }
+
+  /// Whether two evaluations for the same row can differ, or have effects.
+  public static boolean isVolatile(Scalar scalar) {
+    return scalar.contains(
+        part ->
+            switch (part) {
+              case Call call -> call.function().volatility() == Overload.Volatility.VOLATILE;
+              case Subquery subquery -> subquery.rows().isVolatile();
+              default -> false;
+            });
+  }
+
+  public static boolean hasSubquery(Scalar scalar) {
+    return scalar.contains(Subquery.class::isInstance);
+  }
+
+  public static boolean returnsSet(Scalar scalar) {
+    return scalar instanceof Call call && call.function().body() instanceof Body.SetReturning;
+  }
+
+  /// Replaces the outermost parts of an expression that are keys of a map.
+  public static Scalar replace(Scalar scalar, Map<? extends Scalar, ? extends Scalar> replacements) {
+    Scalar replacement = replacements.get(scalar);
+    return replacement != null ? replacement : scalar.map(part -> replace(part, replacements));
+  }
+}
