@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import meridian.sql.syntax.Token.Category;
 
-/// Parses function calls under [Profile#EXACT]. The standard's special forms, such as
-/// `position(a IN b)`, become calls of the functions that implement them.
+/// Parses function calls under [Profile#EXACT]. The standard's special forms, such as `position(a
+/// IN b)`, become calls of the functions that implement them.
 record ExactCallParser(Tokens in, ExpressionParser expressions, QueryParser queries) {
   /// Reads a call whose name has one part.
   Expr unqualified() {
@@ -49,7 +49,12 @@ record ExactCallParser(Tokens in, ExpressionParser expressions, QueryParser quer
     }
     var clauses =
         new Expr.Clauses(
-            quantifier.equals("DISTINCT"), order, within, filter, "", in.after("OVER", expressions::window));
+            quantifier.equals("DISTINCT"),
+            order,
+            within,
+            filter,
+            "",
+            in.after("OVER", expressions::window));
     return new Expr.Call(
         at, name.getLast(), arguments, Optional.empty(), clauses, name.subList(0, name.size() - 1));
   }

@@ -147,7 +147,9 @@ record ExactOperandParser(Tokens in, ExpressionParser expressions, QueryParser q
     List<Integer> precision = type.equals("date") ? List.of() : new TypeParser(in).size();
     Expr now = ExactCallParser.builtIn(at, "now", List.of());
     return new Expr.Special(
-        at, keyword.value(), List.of(new Expr.Cast(at, now, TypeParser.builtIn(type, precision), false)));
+        at,
+        keyword.value(),
+        List.of(new Expr.Cast(at, now, TypeParser.builtIn(type, precision), false)));
   }
 
   private Expr keyword(String function) {

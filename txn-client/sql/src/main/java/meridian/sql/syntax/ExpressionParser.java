@@ -196,7 +196,7 @@ final class ExpressionParser {
         yield in.isExact() ? new Expr.Collate(at, left, in.peek(-1).value()) : left;
       }
       // These compare texts in the collation C, like the plain operators.
-      case "~<~", "~<=~", "~>~", "~>=~" -> 
+      case "~<~", "~<=~", "~>~", "~>=~" ->
           infix(at, in.isExact() ? operator : operator.replace("~", ""), left, level);
       default -> infix(at, operator, left, level);
     };

@@ -38,7 +38,9 @@ public final class Identifiers {
 
   /// Quotes a name exactly when PostgreSQL's `quote_ident` does.
   public static String quoteIdent(String name) {
-    return PLAIN.matcher(name).matches() && !Keywords.isRestricted(name) ? name : Token.quoted(name);
+    return PLAIN.matcher(name).matches() && !Keywords.isRestricted(name)
+        ? name
+        : Token.quoted(name);
   }
 
   /// Cuts a name to the 63 bytes of UTF-8 that PostgreSQL keeps.

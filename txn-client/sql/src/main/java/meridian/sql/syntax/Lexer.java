@@ -105,7 +105,8 @@ public final class Lexer {
 
   /// Applies PostgreSQL's rules for names and numbers.
   private Token checked(Token token) {
-    boolean isNumeric = token.category() == Category.NUMBER || token.category() == Category.PARAMETER;
+    boolean isNumeric =
+        token.category() == Category.NUMBER || token.category() == Category.PARAMETER;
     if (isNumeric && (Character.isLetter(peek(0)) || peek(0) == '_' || isForeignLetter(peek(0)))) {
       throw new SqlError("42601", "trailing junk after numeric literal");
     }

@@ -132,10 +132,11 @@ final class QueryParser {
         at,
         in.list(
             () ->
-                in.isExact() ? in.enclosed(() -> in.list(expressions::expression)) :
-                in.take("ROW") || (in.is("(") && !in.peek(1).is("SELECT"))
-                    ? in.enclosedList(expressions::expression)
-                    : List.of(expressions.expression())));
+                in.isExact()
+                    ? in.enclosed(() -> in.list(expressions::expression))
+                    : in.take("ROW") || (in.is("(") && !in.peek(1).is("SELECT"))
+                        ? in.enclosedList(expressions::expression)
+                        : List.of(expressions.expression())));
   }
 
   Optional<Query.Limit> top() {
@@ -168,7 +169,9 @@ final class QueryParser {
       in.refuse("GROUP BY DISTINCT", "list each grouping set once");
     }
     List<List<Expr>> sets =
-        (in.isExact() && in.take("GROUP", "BY", "ALL")) || in.take("GROUP", "BY") ? product(in.list(this::groupingSets)) : List.of();
+        (in.isExact() && in.take("GROUP", "BY", "ALL")) || in.take("GROUP", "BY")
+            ? product(in.list(this::groupingSets))
+            : List.of();
     Optional<Expr> having = in.after("HAVING", expressions::expression);
     Map<String, Expr.Window> windows =
         in.isExact() ? new LinkedHashMap<>() : new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

@@ -360,7 +360,8 @@ public final class Tokens {
           "syntax error at character %d: expected %s; write %s"
               .formatted(offset() + 1, what, usage));
     }
-    return new SqlError(isExact() ? "42601" : "42001", syntaxError() + ": expected " + what).at(offset());
+    return new SqlError(isExact() ? "42601" : "42001", syntaxError() + ": expected " + what)
+        .at(offset());
   }
 
   private String syntaxError() {

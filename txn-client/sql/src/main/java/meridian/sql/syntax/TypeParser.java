@@ -133,7 +133,9 @@ record TypeParser(Tokens in) {
 
   private int integer() {
     String digits = in.peek().value();
-    if (!in.is(Category.NUMBER) || !digits.matches("\\d{1,10}") || Long.parseLong(digits) > Integer.MAX_VALUE) {
+    if (!in.is(Category.NUMBER)
+        || !digits.matches("\\d{1,10}")
+        || Long.parseLong(digits) > Integer.MAX_VALUE) {
       throw in.expected("an integer");
     }
     return Integer.parseInt(in.next().value());

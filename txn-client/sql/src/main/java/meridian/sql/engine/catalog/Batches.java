@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// A stream of rows, which is read a batch at a time. Nobody changes a row or a batch that has been
 /// returned.
 public interface Batches {

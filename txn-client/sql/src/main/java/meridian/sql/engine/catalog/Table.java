@@ -1,9 +1,10 @@
 package meridian.sql.engine.catalog;
 
-import meridian.sql.engine.types.Field;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
+
 /// A table, as the current transaction sees it.
 public interface Table {
   /// The name of the table, and its columns.

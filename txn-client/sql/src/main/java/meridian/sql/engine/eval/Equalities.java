@@ -1,20 +1,22 @@
 package meridian.sql.engine.eval;
 
-import meridian.sql.engine.types.ArrayType;
-import meridian.sql.engine.functions.FunctionTable;
 import static meridian.sql.engine.types.IntegerType.INT8;
-import meridian.sql.engine.types.IntegerType;
+
 import java.util.List;
 import java.util.Optional;
-import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.IntegerType;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
+
 /// Recognizes the equalities that a hash table can answer.
 public final class Equalities {
   private Equalities() {}
 
-  /// Whether a call is `=` between two values of one type, and so agrees with [Type#equal].
-  /// Records are left out, because their fields need not have the same types.
+  /// Whether a call is `=` between two values of one type, and so agrees with [Type#equal]. Records
+  /// are left out, because their fields need not have the same types.
   public static boolean isOfOneType(Scalar.Call call) {
     if (!call.isOperator("=")) {
       return false;

@@ -1,6 +1,7 @@
 package meridian.sql.engine.eval;
 
 import org.jspecify.annotations.Nullable;
+
 /// A compiled expression.
 public interface Evaluator {
   @Nullable Object evaluate(@Nullable Object[] row, Frame frame);

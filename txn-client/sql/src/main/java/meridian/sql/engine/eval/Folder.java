@@ -1,17 +1,18 @@
 package meridian.sql.engine.eval;
 
-import java.util.ArrayList;
 import static meridian.sql.engine.types.BooleanType.BOOL;
-import meridian.sql.engine.types.Context;
-import meridian.sql.engine.functions.Forms;
+
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
-import meridian.sql.engine.tree.Scalars;
-import java.util.function.UnaryOperator;
 import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.tree.Scalar.Local;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.Context;
 
 /// Computes the parts of an expression that are the same in every run.
 ///
@@ -55,7 +56,9 @@ public final class Folder {
     if (call.function().isStrict() && call.arguments().stream().anyMatch(Folder::isNull)) {
       return new Constant(call.type(), call.modifier(), null);
     }
-    if (call.is(Forms.NOT) && call.arguments().getFirst() instanceof Scalar.Call inner && inner.is(Forms.NOT)) {
+    if (call.is(Forms.NOT)
+        && call.arguments().getFirst() instanceof Scalar.Call inner
+        && inner.is(Forms.NOT)) {
       return inner.arguments().getFirst();
     }
     if (!isImmutable(call) || !call.arguments().stream().allMatch(Folder::isConstant)) {
@@ -66,7 +69,9 @@ public final class Folder {
 
   /// A constant has no operands from which to inherit a collation, so it needs a mark.
   private static Scalar keepingCollation(Scalar original, Constant value) {
-    return value.value() != null && ScalarCompiler.hasCollationC(original) && !ScalarCompiler.hasCollationC(value)
+    return value.value() != null
+            && ScalarCompiler.hasCollationC(original)
+            && !ScalarCompiler.hasCollationC(value)
         ? new Scalar.Call(Forms.COLLATE_C, List.of(value), value.type(), value.modifier())
         : value;
   }
@@ -80,7 +85,8 @@ public final class Folder {
           return new Constant(BOOL, value);
         }
         case Constant constant -> hasNull |= constant.value() == null;
-        case Scalar.Logical inner when inner.isAnd() == logical.isAnd() -> rest.addAll(inner.operands());
+        case Scalar.Logical inner when inner.isAnd() == logical.isAnd() ->
+            rest.addAll(inner.operands());
         case Scalar other -> rest.add(other);
       }
     }
@@ -146,15 +152,19 @@ public final class Folder {
   private Scalar loop(Scalar loop) {
     List<Scalar> operands = loop.operands();
     return operands.subList(0, operands.size() - 1).stream().allMatch(Folder::isConstant)
-            && !operands.getLast().contains(part -> part instanceof Scalar.Call call && !isImmutable(call))
+            && !operands
+                .getLast()
+                .contains(part -> part instanceof Scalar.Call call && !isImmutable(call))
         ? keepingCollation(loop, evaluated(loop))
         : loop;
   }
 
   private Constant evaluated(Scalar scalar) {
     var slots = new Slots();
-    Evaluator compiled = new ScalarCompiler(slots, ScalarCompiler.Subqueries.NONE, List.of()).compile(scalar);
-    Object value = compiled.evaluate(Frame.NO_ROW, slots.newFrame(context, List.of(), new Memory(0)));
+    Evaluator compiled =
+        new ScalarCompiler(slots, ScalarCompiler.Subqueries.NONE, List.of()).compile(scalar);
+    Object value =
+        compiled.evaluate(Frame.NO_ROW, slots.newFrame(context, List.of(), new Memory(0)));
     return new Constant(scalar.type(), scalar.modifier(), value);
   }
 
@@ -173,6 +183,8 @@ public final class Folder {
   /// Whether repeating an expression costs nothing.
   private static boolean isFree(Scalar scalar) {
     Scalar plain = Scalars.unlabeled(scalar);
-    return plain instanceof Constant || plain instanceof Scalar.Column || plain instanceof Scalar.Parameter;
+    return plain instanceof Constant
+        || plain instanceof Scalar.Column
+        || plain instanceof Scalar.Parameter;
   }
 }

@@ -1,8 +1,9 @@
 package meridian.sql.engine.eval;
 
-import meridian.sql.engine.types.Context;
 import java.util.List;
+import meridian.sql.engine.types.Context;
 import org.jspecify.annotations.Nullable;
+
 /// The state of one run of a statement.
 ///
 /// @param slots the values of outer columns and locals, and results that are kept for reuse

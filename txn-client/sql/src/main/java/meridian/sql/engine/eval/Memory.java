@@ -1,12 +1,13 @@
 package meridian.sql.engine.eval;
 
-import meridian.sql.engine.types.ArrayValue;
-import java.util.Arrays;
 import java.math.BigDecimal;
+import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
+import org.jspecify.annotations.Nullable;
+
 /// Accounts for the rows that one run of a statement holds, and bounds them.
 public final class Memory {
   private static final int OBJECT_BYTES = 24;
@@ -58,7 +59,8 @@ public final class Memory {
       bytes += size;
       if (bytes > bytesMax) {
         throw SqlState.OUT_OF_MEMORY.error(
-            "the statement needs more than %d bytes of memory: select fewer rows or columns", bytesMax);
+            "the statement needs more than %d bytes of memory: select fewer rows or columns",
+            bytesMax);
       }
     }
 

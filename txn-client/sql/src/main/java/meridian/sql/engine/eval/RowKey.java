@@ -1,10 +1,11 @@
 package meridian.sql.engine.eval;
 
 import java.util.List;
-import meridian.sql.engine.types.Members;
-import org.jspecify.annotations.Nullable;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.Type;
+import org.jspecify.annotations.Nullable;
+
 /// Some values as a key of a hash table. They are compared as SQL groups them: by their types, and
 /// with NULL equal to NULL.
 public final class RowKey {

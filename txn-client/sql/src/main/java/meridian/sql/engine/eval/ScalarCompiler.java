@@ -1,24 +1,25 @@
 package meridian.sql.engine.eval;
 
-import meridian.sql.engine.types.ArrayType;
-import meridian.sql.engine.types.ArrayValue;
-import meridian.sql.engine.functions.Body;
-import meridian.sql.engine.functions.Call;
-import meridian.sql.engine.functions.CallSite;
-import meridian.sql.engine.types.Category;
-import meridian.sql.engine.functions.Forms;
+import static java.util.Objects.requireNonNull;
+import static meridian.sql.engine.types.TextType.NAME;
+
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import static meridian.sql.engine.types.TextType.NAME;
-import org.jspecify.annotations.Nullable;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Call;
+import meridian.sql.engine.functions.CallSite;
+import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Scalar;
-import meridian.sql.engine.types.Type;
-import static java.util.Objects.requireNonNull;
 import meridian.sql.engine.tree.Scalar.AnyElement;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalar.Constant;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Type;
+import org.jspecify.annotations.Nullable;
 
 /// Compiles expressions over the rows of one operator's input.
 public final class ScalarCompiler {
@@ -63,8 +64,8 @@ public final class ScalarCompiler {
   public Evaluator compile(Scalar scalar) {
     return switch (scalar) {
       case Constant(_, _, var value) -> (_, _) -> value;
-      case Column column when positions.get(column.id()) instanceof Integer boxed -> {
-        int position = boxed;
+      case Column column when positions.containsKey(column.id()) -> {
+        int position = requireNonNull(positions.get(column.id()));
         yield (row, _) -> row[position];
       }
       case Column outer -> slot(slots.ofColumn(outer.id()));
@@ -90,7 +91,8 @@ public final class ScalarCompiler {
 
   /// A text inherits the collation of the texts from which it is computed.
   static boolean hasCollationC(Scalar scalar) {
-    Type<?> type = scalar.type().base() instanceof ArrayType array ? array.element() : scalar.type();
+    Type<?> type =
+        scalar.type().base() instanceof ArrayType array ? array.element() : scalar.type();
     if (type.category() != Category.STRING) {
       return false;
     }
@@ -113,10 +115,13 @@ public final class ScalarCompiler {
     return switch (call.function().body()) {
       case Body.Same _ -> arguments[0];
       case Body.Unary<?, ?> body -> unary((Body.Unary<Object, ?>) body, arguments[0]);
-      case Body.Binary<?, ?, ?> body when call.arguments().get(1) instanceof Constant(_, _, var b) && b != null ->
+      case Body.Binary<?, ?, ?> body
+          when call.arguments().get(1) instanceof Constant(_, _, var b) && b != null ->
           withConstant((Body.Binary<Object, Object, ?>) body, arguments[0], b);
-      case Body.Binary<?, ?, ?> body -> binary((Body.Binary<Object, Object, ?>) body, arguments[0], arguments[1]);
-      case Body.General<?> body -> general(body, siteOf(call), call.function().isStrict(), arguments);
+      case Body.Binary<?, ?, ?> body ->
+          binary((Body.Binary<Object, Object, ?>) body, arguments[0], arguments[1]);
+      case Body.General<?> body ->
+          general(body, siteOf(call), call.function().isStrict(), arguments);
       case Body.SetReturning<?> _, Body.Aggregate<?> _, Body.Window<?> _, Body.Missing _ ->
           throw new IllegalArgumentException(call.function() + " is not a scalar function");
     };
@@ -129,14 +134,16 @@ public final class ScalarCompiler {
     };
   }
 
-  private static Evaluator withConstant(Body.Binary<Object, Object, ?> body, Evaluator left, Object b) {
+  private static Evaluator withConstant(
+      Body.Binary<Object, Object, ?> body, Evaluator left, Object b) {
     return (row, frame) -> {
       Object a = left.evaluate(row, frame);
       return a == null ? null : body.apply(a, b);
     };
   }
 
-  private static Evaluator binary(Body.Binary<Object, Object, ?> body, Evaluator left, Evaluator right) {
+  private static Evaluator binary(
+      Body.Binary<Object, Object, ?> body, Evaluator left, Evaluator right) {
     return (row, frame) -> {
       Object a = left.evaluate(row, frame);
       Object b = right.evaluate(row, frame);
@@ -257,7 +264,8 @@ public final class ScalarCompiler {
     Evaluator operand = compile(any.operand());
     List<Type<Object>> type = RowKey.typesOf(List.of(any.operand()));
     var keys = new HashSet<RowKey>();
-    for (Object element : ((ArrayValue) requireNonNull(((Constant) any.array()).value())).elements()) {
+    for (Object element :
+        ((ArrayValue) requireNonNull(((Constant) any.array()).value())).elements()) {
       keys.add(new RowKey(type, new @Nullable Object[] {element}));
     }
     Boolean ifAbsent = keys.stream().anyMatch(RowKey::hasNull) ? null : false;

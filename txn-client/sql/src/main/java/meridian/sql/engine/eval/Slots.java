@@ -1,10 +1,11 @@
 package meridian.sql.engine.eval;
 
-import meridian.sql.engine.types.Context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import meridian.sql.engine.types.Context;
 import org.jspecify.annotations.Nullable;
+
 /// Assigns the slots of a statement's [Frame] while the statement is compiled.
 public final class Slots {
   private final Map<Integer, Integer> ofColumns = new HashMap<>();

@@ -1,16 +1,17 @@
 package meridian.sql.engine.functions;
 
+import static java.util.Objects.requireNonNull;
+import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.PseudoType.ANYARRAY;
+
 import java.util.ArrayList;
+import java.util.List;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.ArrayValue;
-import static meridian.sql.engine.types.IntegerType.INT4;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
+import meridian.sql.engine.types.ArrayValue.Dimension;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
-import static java.util.Objects.requireNonNull;
-import meridian.sql.engine.types.ArrayValue.Dimension;
+import org.jspecify.annotations.Nullable;
 
 /// Takes arrays apart and puts them together, in any number of dimensions.
 public final class ArrayShapes {
@@ -95,7 +96,9 @@ public final class ArrayShapes {
         throw SqlState.NULL_VALUE_NOT_ALLOWED.error("cannot accumulate null arrays");
       }
       if (array.isEmpty()
-          || !array.dimensions().equals(((ArrayValue) requireNonNull(arrays.getFirst())).dimensions())) {
+          || !array
+              .dimensions()
+              .equals(((ArrayValue) requireNonNull(arrays.getFirst())).dimensions())) {
         throw SqlState.ARRAY_SUBSCRIPT_ERROR.error(
             "cannot accumulate empty arrays, or arrays of different dimensionality");
       }
@@ -109,14 +112,18 @@ public final class ArrayShapes {
       return left.isEmpty() ? right : left;
     }
     ArrayValue outer = left.dimensions().size() >= right.dimensions().size() ? left : right;
-    List<Dimension> added = (left.dimensions().size() >= right.dimensions().size() ? right : left).dimensions();
+    List<Dimension> added =
+        (left.dimensions().size() >= right.dimensions().size() ? right : left).dimensions();
     var dimensions = new ArrayList<>(outer.dimensions());
     boolean isItem = added.size() < dimensions.size();
-    if (!dimensions.subList(1, dimensions.size()).equals(added.subList(isItem ? 0 : 1, added.size()))) {
+    if (!dimensions
+        .subList(1, dimensions.size())
+        .equals(added.subList(isItem ? 0 : 1, added.size()))) {
       throw SqlState.ARRAY_SUBSCRIPT_ERROR.error("cannot concatenate incompatible arrays");
     }
     Dimension first = dimensions.getFirst();
-    dimensions.set(0, new Dimension(first.lower(), first.length() + (isItem ? 1 : added.getFirst().length())));
+    dimensions.set(
+        0, new Dimension(first.lower(), first.length() + (isItem ? 1 : added.getFirst().length())));
     ArrayValue.checkSize((long) left.size() + right.size());
     var elements = new ArrayList<>(left.elements());
     elements.addAll(right.elements());

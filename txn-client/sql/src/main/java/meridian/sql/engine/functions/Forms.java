@@ -1,23 +1,24 @@
 package meridian.sql.engine.functions;
 
+import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.PseudoType.ANYARRAY;
-import java.util.ArrayList;
-import meridian.sql.engine.types.ArrayValue;
-import java.util.Arrays;
-import static meridian.sql.engine.types.BooleanType.BOOL;
-import java.util.Collections;
-import static meridian.sql.engine.types.IntegerType.INT4;
-import java.util.List;
-import meridian.sql.engine.types.Members;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
 import static meridian.sql.engine.types.RecordType.RECORD;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import meridian.sql.engine.functions.Overload.Volatility;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.RecordValue;
-import java.util.stream.Stream;
 import meridian.sql.engine.types.Type;
-import meridian.sql.engine.functions.Overload.Volatility;
+import org.jspecify.annotations.Nullable;
 
 /// The operations that have a syntax of their own, such as `IS NULL` or `ARRAY[...]`. No name finds
 /// them, but they are called like any row of the function table, so that the rest of the engine
@@ -26,7 +27,8 @@ public final class Forms {
   public static final Overload NOT = strict("not", (Body.Unary<Boolean, Boolean>) b -> !b);
   public static final Overload IS_NULL = lax("is null", call -> call.isNull(0));
   public static final Overload IS_TRUE = lax("is true", call -> Boolean.TRUE.equals(call.value(0)));
-  public static final Overload IS_FALSE = lax("is false", call -> Boolean.FALSE.equals(call.value(0)));
+  public static final Overload IS_FALSE =
+      lax("is false", call -> Boolean.FALSE.equals(call.value(0)));
 
   /// `IS NULL` of a composite value, which requires that every field is NULL.
   public static final Overload ROW_IS_NULL =
@@ -53,13 +55,15 @@ public final class Forms {
 
   /// Takes a value, a modifier, and whether the cast is explicit; see [Type#fit].
   public static final Overload FIT =
-      general("fit", call -> call.type(0).fit(call.get(0, ANY), call.get(1, INT4), call.get(2, BOOL)));
+      general(
+          "fit", call -> call.type(0).fit(call.get(0, ANY), call.get(1, INT4), call.get(2, BOOL)));
 
   /// Checks the constraints of the domain that is the result type.
   public static final Overload CHECK =
       form("check", Volatility.STABLE, false, (Body.General<?>) Forms::checked);
 
-  public static final Overload ARRAY = lax("array", call -> ArrayValue.of(call.arguments().clone()));
+  public static final Overload ARRAY =
+      lax("array", call -> ArrayValue.of(call.arguments().clone()));
 
   /// `ARRAY[...]` of arrays, which has one more dimension.
   public static final Overload STACK =
@@ -75,7 +79,8 @@ public final class Forms {
 
   /// Takes a record and the index of a field.
   public static final Overload FIELD =
-      strict("field", (Body.Binary<RecordValue, Integer, ?>) (row, index) -> row.values().get(index));
+      strict(
+          "field", (Body.Binary<RecordValue, Integer, ?>) (row, index) -> row.values().get(index));
 
   private Forms() {}
 
@@ -97,7 +102,8 @@ public final class Forms {
       var types = new ArrayList<>(call.site().argumentTypes.subList(0, last));
       types.addAll(Collections.nCopies(values.size() - last, ArrayShapes.elementType(call, last)));
       var site = new CallSite(types, call.resultType(), call.isAsciiOnly());
-      return ((Body.General<?>) function.body()).apply(new Call(site, call.context(), values.toArray()));
+      return ((Body.General<?>) function.body())
+          .apply(new Call(site, call.context(), values.toArray()));
     }
   }
 

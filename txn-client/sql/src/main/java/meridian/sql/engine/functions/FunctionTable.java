@@ -10,10 +10,7 @@ import java.util.stream.Collectors;
 /// All functions, operators, casts, aggregates and window functions that Meridian implements.
 public final class FunctionTable {
   private static final List<Consumer<Rows>> FAMILIES =
-      List.of(
-          BooleanFunctions::declare,
-          IntegerFunctions::declare,
-          TextFunctions::declare);
+      List.of(BooleanFunctions::declare, IntegerFunctions::declare, TextFunctions::declare);
 
   public static final List<Overload> ROWS = declare();
 

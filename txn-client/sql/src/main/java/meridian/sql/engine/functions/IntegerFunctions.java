@@ -1,6 +1,5 @@
 package meridian.sql.engine.functions;
 
-import java.util.function.BinaryOperator;
 import static meridian.sql.engine.functions.Overload.Kind.ASSIGNMENT_CAST;
 import static meridian.sql.engine.functions.Overload.Kind.IMPLICIT_CAST;
 import static meridian.sql.engine.types.IntegerType.INT2;
@@ -10,6 +9,7 @@ import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.math.BigInteger;
 import java.util.Iterator;
+import java.util.function.BinaryOperator;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
@@ -22,7 +22,8 @@ final class IntegerFunctions {
     for (IntegerType<?> left : IntegerType.ALL) {
       declare(rows, left);
       for (IntegerType<?> right : IntegerType.ALL) {
-        declare(rows, left, right, left.bits() > right.bits() ? left : right);
+        IntegerType<?> wider = left.bits() > right.bits() ? left : right;
+        declare(rows, left, right, wider);
       }
     }
     declareWide(rows, INT4);
@@ -53,18 +54,24 @@ final class IntegerFunctions {
     rows.operator("~", type).returns(type, n -> type.wrap(~n.longValue()));
     // As in C, a smallint is shifted as an integer.
     int mask = (type.equals(INT2) ? INT4 : type).bits() - 1;
-    rows.operator("<<", type, INT4).returns(type, (n, by) -> type.wrap(n.longValue() << (by & mask)));
-    rows.operator(">>", type, INT4).returns(type, (n, by) -> type.wrap(n.longValue() >> (by & mask)));
+    rows.operator("<<", type, INT4)
+        .returns(type, (n, by) -> type.wrap(n.longValue() << (by & mask)));
+    rows.operator(">>", type, INT4)
+        .returns(type, (n, by) -> type.wrap(n.longValue() >> (by & mask)));
     rows.minAndMax(type);
   }
 
   private static <A extends Number, B extends Number, R extends Number> void declare(
       Rows rows, IntegerType<A> left, IntegerType<B> right, IntegerType<R> result) {
     rows.comparisons(left, right, (a, b) -> Long.compare(a.longValue(), b.longValue()));
-    rows.operator("+", left, right).returns(result, (a, b) -> result.of(add(a.longValue(), b.longValue())));
-    rows.operator("-", left, right).returns(result, (a, b) -> result.of(subtract(a.longValue(), b.longValue())));
-    rows.operator("*", left, right).returns(result, (a, b) -> result.of(multiply(a.longValue(), b.longValue())));
-    rows.operator("/", left, right).returns(result, (a, b) -> result.of(divide(a.longValue(), b.longValue())));
+    rows.operator("+", left, right)
+        .returns(result, (a, b) -> result.of(add(a.longValue(), b.longValue())));
+    rows.operator("-", left, right)
+        .returns(result, (a, b) -> result.of(subtract(a.longValue(), b.longValue())));
+    rows.operator("*", left, right)
+        .returns(result, (a, b) -> result.of(multiply(a.longValue(), b.longValue())));
+    rows.operator("/", left, right)
+        .returns(result, (a, b) -> result.of(divide(a.longValue(), b.longValue())));
     if (!left.equals(right)) {
       rows.cast(left.bits() < right.bits() ? IMPLICIT_CAST : ASSIGNMENT_CAST, left)
           .returns(right, n -> right.of(n.longValue()));

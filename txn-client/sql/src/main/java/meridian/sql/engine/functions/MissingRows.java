@@ -1,12 +1,13 @@
 package meridian.sql.engine.functions;
 
+import static meridian.sql.engine.types.PseudoType.VOID;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import meridian.sql.engine.functions.Overload.Kind;
 import meridian.sql.engine.types.PostgresCatalog;
 import meridian.sql.engine.types.Type;
-import static meridian.sql.engine.types.PseudoType.VOID;
-import meridian.sql.engine.functions.Overload.Kind;
 
 /// Makes rows with a [Body.Missing] for what PostgreSQL has and the function table lacks.
 final class MissingRows {
@@ -16,7 +17,14 @@ final class MissingRows {
     var rows = new ArrayList<Overload>();
     for (List<String> fields : PostgresCatalog.entries("function", name)) {
       int defaults = fields.get(2).isEmpty() ? 0 : Integer.parseInt(fields.get(2));
-      rows.add(row(Kind.FUNCTION, name, fields.get(0), !fields.get(1).isEmpty(), defaults, fields.get(3)));
+      rows.add(
+          row(
+              Kind.FUNCTION,
+              name,
+              fields.get(0),
+              !fields.get(1).isEmpty(),
+              defaults,
+              fields.get(3)));
     }
     for (List<String> fields : PostgresCatalog.entries("operator", name)) {
       rows.add(row(Kind.OPERATOR, name, fields.get(0), false, 0, ""));
@@ -33,7 +41,8 @@ final class MissingRows {
     rows.removeIf(
         row ->
             present.stream()
-                .anyMatch(one -> one.kind() == row.kind() && one.parameters().equals(row.parameters())));
+                .anyMatch(
+                    one -> one.kind() == row.kind() && one.parameters().equals(row.parameters())));
     return rows;
   }
 
@@ -42,7 +51,9 @@ final class MissingRows {
     return new Overload(
         kind,
         name,
-        split(types).stream().<Type<?>>map(type -> PostgresCatalog.type(type).orElseThrow()).toList(),
+        split(types).stream()
+            .<Type<?>>map(type -> PostgresCatalog.type(type).orElseThrow())
+            .toList(),
         VOID,
         Overload.Volatility.VOLATILE,
         true,

@@ -1,13 +1,13 @@
 package meridian.sql.engine.functions;
 
-import java.util.Arrays;
-import java.util.function.BinaryOperator;
-import java.util.function.ToIntFunction;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.BinaryOperator;
 import java.util.function.ToIntBiFunction;
+import java.util.function.ToIntFunction;
 import meridian.sql.engine.functions.Overload.Kind;
 import meridian.sql.engine.functions.Overload.Volatility;
 import meridian.sql.engine.types.Context;

@@ -2,8 +2,9 @@ package meridian.sql.engine.tree;
 
 import java.util.List;
 import java.util.Optional;
-import meridian.sql.engine.catalog.Table;
 import java.util.function.UnaryOperator;
+import meridian.sql.engine.catalog.Table;
+
 /// The ranges of an index that a scan reads. The expressions are evaluated when the scan starts.
 ///
 /// A range may hold more rows than the query wants, so its conditions are still checked on each.
@@ -11,7 +12,11 @@ import java.util.function.UnaryOperator;
 /// @param prefix what each of the first key columns must equal
 /// @param low a lower bound of the next key column
 public record Access(
-    Table.Index index, List<Key> prefix, Optional<End> low, Optional<End> high, boolean isReversed) {
+    Table.Index index,
+    List<Key> prefix,
+    Optional<End> low,
+    Optional<End> high,
+    boolean isReversed) {
 
   /// @param isList whether `value` is an array, of which the column must equal any element
   public record Key(Scalar value, boolean isList) {}

@@ -2,6 +2,7 @@ package meridian.sql.engine.tree;
 
 import java.util.List;
 import java.util.function.UnaryOperator;
+
 /// How a join finds the right rows that may match a left row. Its condition then tests each pair.
 public sealed interface JoinMethod {
   /// Tries all right rows. If they depend on the left row, they are computed again for each.
@@ -11,7 +12,8 @@ public sealed interface JoinMethod {
   ///
   /// @param isLookup whether the right side is a scan, or a filtered one, whose index begins with
   ///   the keys. For each batch of left rows, only their keys are then read, in one round trip.
-  record Hash(List<Scalar> leftKeys, List<Scalar> rightKeys, boolean isLookup) implements JoinMethod {}
+  record Hash(List<Scalar> leftKeys, List<Scalar> rightKeys, boolean isLookup)
+      implements JoinMethod {}
 
   default JoinMethod map(UnaryOperator<Scalar> change) {
     return switch (this) {

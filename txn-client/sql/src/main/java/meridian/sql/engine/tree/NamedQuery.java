@@ -1,6 +1,7 @@
 package meridian.sql.engine.tree;
 
 import java.util.BitSet;
+
 /// The query behind a name in WITH. It is compared by identity, and remembers what its uses ask
 /// about it, so that a chain of such queries is not traversed once for each path through it.
 public final class NamedQuery {

@@ -3,19 +3,16 @@ package meridian.sql.engine.tree;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
-import java.util.function.Consumer;
 import java.util.List;
 import java.util.Optional;
-import meridian.sql.engine.catalog.Table;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.tree.Scalar.Column;
 
 /// An operator that produces rows. Its expressions read the columns of its inputs, and any other
 /// column from the current row of an enclosing query or of the left side of a join.
 public sealed interface Relation {
-  /// One row without columns.
-  Relation UNIT = new Values(List.of(), List.of(List.of()));
-
   /// The columns of its rows.
   List<Column> columns();
 
@@ -36,7 +33,10 @@ public sealed interface Relation {
       implements Relation {}
 
   /// Rows that are written out.
-  record Values(List<Column> columns, List<List<Scalar>> rows) implements Relation {}
+  record Values(List<Column> columns, List<List<Scalar>> rows) implements Relation {
+    /// One row without columns.
+    public static final Values UNIT = new Values(List.of(), List.of(List.of()));
+  }
 
   /// The rows for which a condition is true.
   record Filter(Relation input, Scalar condition) implements Relation {
@@ -120,7 +120,11 @@ public sealed interface Relation {
       Column column, Scalar.Call call, boolean isDistinct, List<Order> order, Scalar filter) {
     public Aggregation map(UnaryOperator<Scalar> change) {
       return new Aggregation(
-          column, (Scalar.Call) call.map(change), isDistinct, mapOrder(order, change), change.apply(filter));
+          column,
+          (Scalar.Call) call.map(change),
+          isDistinct,
+          mapOrder(order, change),
+          change.apply(filter));
     }
   }
 
@@ -172,7 +176,8 @@ public sealed interface Relation {
   /// Returns the rows of `initial`, and then those of `step` until it finds no new ones.
   ///
   /// @param previous stands for the rows of the previous round, as if they were an outer column
-  record Recursion(List<Column> columns, Column previous, boolean isAll, Relation initial, Relation step)
+  record Recursion(
+      List<Column> columns, Column previous, boolean isAll, Relation initial, Relation step)
       implements Relation {}
 
   /// The rows of the previous round of a [Recursion].
@@ -185,13 +190,19 @@ public sealed interface Relation {
       case Scan scan -> new Scan(scan.table, scan.columns, scan.positions, scan.access.map(scalar));
       case Values(var columns, var rows) ->
           new Values(columns, rows.stream().map(row -> Scalar.map(row, scalar)).toList());
-      case Filter(var from, var condition) -> new Filter(input.apply(from), scalar.apply(condition));
+      case Filter(var from, var condition) ->
+          new Filter(input.apply(from), scalar.apply(condition));
       case Project(var from, var definitions) ->
           new Project(input.apply(from), mapDefinitions(definitions, scalar));
       case Expand(var from, var calls, var ordinality) ->
           new Expand(input.apply(from), mapDefinitions(calls, scalar), ordinality);
       case Join(var kind, var left, var right, var condition, var method) ->
-          new Join(kind, input.apply(left), input.apply(right), scalar.apply(condition), method.map(scalar));
+          new Join(
+              kind,
+              input.apply(left),
+              input.apply(right),
+              scalar.apply(condition),
+              method.map(scalar));
       case Aggregate(var from, var keys, var sets, var setNumber, var aggregations) ->
           new Aggregate(
               input.apply(from),
@@ -201,12 +212,20 @@ public sealed interface Relation {
               aggregations.stream().map(one -> one.map(scalar)).toList());
       case Window(var from, var spec, var functions) ->
           new Window(
-              input.apply(from), spec.map(scalar), functions.stream().map(one -> one.map(scalar)).toList());
+              input.apply(from),
+              spec.map(scalar),
+              functions.stream().map(one -> one.map(scalar)).toList());
       case Sort(var from, var order) -> new Sort(input.apply(from), mapOrder(order, scalar));
-      case Distinct(var from, var keys) -> new Distinct(input.apply(from), Scalar.map(keys, scalar));
+      case Distinct(var from, var keys) ->
+          new Distinct(input.apply(from), Scalar.map(keys, scalar));
       case Limit(var from, var offset, var count, var ties) ->
-          new Limit(input.apply(from), scalar.apply(offset), scalar.apply(count), Scalar.map(ties, scalar));
-      case Append(var columns, var inputs) -> new Append(columns, inputs.stream().map(input).toList());
+          new Limit(
+              input.apply(from),
+              scalar.apply(offset),
+              scalar.apply(count),
+              Scalar.map(ties, scalar));
+      case Append(var columns, var inputs) ->
+          new Append(columns, inputs.stream().map(input).toList());
       case Match(var columns, boolean isExcept, boolean isAll, var left, var right) ->
           new Match(columns, isExcept, isAll, input.apply(left), input.apply(right));
       case Recursion(var columns, var previous, boolean isAll, var initial, var step) ->
@@ -267,7 +286,8 @@ public sealed interface Relation {
         .toList();
   }
 
-  private static List<Definition> mapDefinitions(List<Definition> all, UnaryOperator<Scalar> change) {
+  private static List<Definition> mapDefinitions(
+      List<Definition> all, UnaryOperator<Scalar> change) {
     return all.stream().map(one -> new Definition(one.column, change.apply(one.value))).toList();
   }
 

@@ -1,23 +1,21 @@
 package meridian.sql.engine.tree;
 
-import static meridian.sql.engine.types.PseudoType.ANY;
-import java.util.Arrays;
 import static meridian.sql.engine.types.BooleanType.BOOL;
-import java.util.List;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
-import org.jspecify.annotations.Nullable;
+
+import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
-import meridian.sql.engine.functions.Overload;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import meridian.sql.engine.types.Type;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.types.Type;
+import org.jspecify.annotations.Nullable;
+
 /// An expression that has one value for each row. Two expressions are equal if they compute the
 /// same thing in the same way.
 public sealed interface Scalar {
-  Constant TRUE = new Constant(BOOL, true);
-  Constant FALSE = new Constant(BOOL, false);
-
   Type<?> type();
 
   /// The modifier that all values are known to obey.
@@ -27,6 +25,9 @@ public sealed interface Scalar {
 
   /// A value. One of type `unknown` is the text of a literal.
   record Constant(Type<?> type, int modifier, @Nullable Object value) implements Scalar {
+    public static final Constant TRUE = new Constant(BOOL, true);
+    public static final Constant FALSE = new Constant(BOOL, false);
+
     public Constant(Type<?> type, @Nullable Object value) {
       this(type, NO_MODIFIER, value);
     }
@@ -167,7 +168,8 @@ public sealed interface Scalar {
       case Constant _, Column _, Parameter _, Local _ -> List.of();
       case Call call -> call.arguments();
       case Logical _, Coalesce _ -> throw new AssertionError("their accessors override this");
-      case Case choice -> Stream.concat(choice.conditions().stream(), choice.results().stream()).toList();
+      case Case choice ->
+          Stream.concat(choice.conditions().stream(), choice.results().stream()).toList();
       case Let let -> Stream.concat(let.values().stream(), Stream.of(let.body())).toList();
       case EachElement each -> List.of(each.array(), each.body());
       case AnyElement any -> List.of(any.operand(), any.array(), any.body());

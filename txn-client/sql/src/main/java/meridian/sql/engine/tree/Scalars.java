@@ -1,12 +1,13 @@
 package meridian.sql.engine.tree;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
-import java.util.BitSet;
-import meridian.sql.engine.functions.Body;
-import meridian.sql.engine.functions.Forms;
 import static meridian.sql.engine.types.IntegerType.INT4;
+
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Scalar.Call;
 import meridian.sql.engine.tree.Scalar.Column;
@@ -39,7 +40,7 @@ public final class Scalars {
 
   public static Scalar logical(boolean isAnd, List<Scalar> operands) {
     return switch (operands.size()) {
-      case 0 -> isAnd ? Scalar.TRUE : Scalar.FALSE;
+      case 0 -> isAnd ? Scalar.Constant.TRUE : Scalar.Constant.FALSE;
       case 1 -> operands.getFirst();
       default -> new Logical(isAnd, List.copyOf(operands));
     };
@@ -50,7 +51,7 @@ public final class Scalars {
     if (condition instanceof Logical logical && logical.isAnd()) {
       return logical.operands().stream().flatMap(operand -> conjuncts(operand).stream()).toList();
     }
-    return condition.equals(Scalar.TRUE) ? List.of() : List.of(condition);
+    return condition.equals(Scalar.Constant.TRUE) ? List.of() : List.of(condition);
   }
 
   /// Returns the operand of any conversions that do not change a value.
@@ -110,7 +111,8 @@ public final class Scalars {
   }
 
   /// Replaces the outermost parts of an expression that are keys of a map.
-  public static Scalar replace(Scalar scalar, Map<? extends Scalar, ? extends Scalar> replacements) {
+  public static Scalar replace(
+      Scalar scalar, Map<? extends Scalar, ? extends Scalar> replacements) {
     Scalar replacement = replacements.get(scalar);
     return replacement != null ? replacement : scalar.map(part -> replace(part, replacements));
   }

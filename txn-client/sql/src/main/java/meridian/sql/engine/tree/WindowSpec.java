@@ -1,10 +1,10 @@
 package meridian.sql.engine.tree;
 
 import java.util.List;
-import meridian.sql.engine.functions.Overload;
 import java.util.function.UnaryOperator;
-import meridian.sql.syntax.WindowFrame;
+import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Relation.Order;
+import meridian.sql.syntax.WindowFrame;
 
 /// A window: its partitions, their order, and the frame around each row.
 ///

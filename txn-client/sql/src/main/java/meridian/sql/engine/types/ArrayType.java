@@ -1,9 +1,9 @@
 package meridian.sql.engine.types;
 
-import java.util.function.BiConsumer;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.types.ArrayValue.Dimension;

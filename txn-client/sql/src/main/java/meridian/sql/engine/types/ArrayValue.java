@@ -45,7 +45,8 @@ public record ArrayValue(List<Dimension> dimensions, List<@Nullable Object> elem
   public static void checkDimensions(int count) {
     if (count > DIMENSIONS_MAX) {
       throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
-          "number of array dimensions (%d) exceeds the maximum allowed (%d)", count, DIMENSIONS_MAX);
+          "number of array dimensions (%d) exceeds the maximum allowed (%d)",
+          count, DIMENSIONS_MAX);
     }
   }
 

@@ -1,7 +1,6 @@
 package meridian.sql.engine.types;
 
-import static meridian.sql.engine.types.NumericType.NUMERIC;
-import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+
 /// A group of related types, within which PostgreSQL looks for a common type.
 public enum Category {
   ARRAY('A'),

@@ -1,11 +1,12 @@
 package meridian.sql.engine.types;
 
 import java.nio.ByteBuffer;
-import meridian.sql.syntax.Identifiers;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.Identifiers;
+import org.jspecify.annotations.Nullable;
+
 /// A user's restriction of another type, whose values it shares.
 public final class DomainType<T> extends Type<T> {
   /// A CHECK constraint, which a value passes unless the condition is false.
@@ -30,7 +31,8 @@ public final class DomainType<T> extends Type<T> {
       int modifier,
       boolean isNotNull,
       List<Check> checks) {
-    super(new Identity(oid, arrayOid, name, Identifiers.quoteIdent(name), parent.category(), false));
+    super(
+        new Identity(oid, arrayOid, name, Identifiers.quoteIdent(name), parent.category(), false));
     this.parent = parent;
     this.modifier = parent instanceof DomainType<?> domain ? domain.modifier : modifier;
     this.isNotNull = isNotNull;

@@ -2,11 +2,12 @@ package meridian.sql.engine.types;
 
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import meridian.sql.syntax.Identifiers;
 import java.util.List;
 import java.util.Map;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.Identifiers;
+
 /// A user's enumerated type. A value is its label, and sorts by its place in the definition.
 public final class EnumType extends Type<String> {
   private final List<String> labels;

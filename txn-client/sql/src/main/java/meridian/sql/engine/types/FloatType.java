@@ -1,8 +1,8 @@
 package meridian.sql.engine.types;
 
-import java.math.RoundingMode;
 import java.math.BigDecimal;
 import java.math.MathContext;
+import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.util.function.DoubleFunction;
 import java.util.regex.Matcher;
@@ -105,7 +105,9 @@ public final class FloatType<T extends Number> extends Type<T> {
     double size = Math.abs(value.doubleValue());
     // Java prints two digits where one would do, and accepts a decimal that lies halfway between
     // two values. The first matters only for subnormal values, and the second for large integers.
-    if (isSingle() ? size >= Float.MIN_NORMAL && size < 0x1p24 : size >= Double.MIN_NORMAL && size < 0x1p53) {
+    if (isSingle()
+        ? size >= Float.MIN_NORMAL && size < 0x1p24
+        : size >= Double.MIN_NORMAL && size < 0x1p53) {
       return new BigDecimal(value.toString());
     }
     var exact = new BigDecimal(size);

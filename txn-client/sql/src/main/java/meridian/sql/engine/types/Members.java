@@ -16,7 +16,9 @@ public final class Members {
   }
 
   public static boolean equal(Type<Object> type, @Nullable Object left, @Nullable Object right) {
-    return left == null || right == null ? left == null && right == null : type.equal(left, right);
+    return (left == null || right == null)
+        ? (left == null && right == null)
+        : type.equal(left, right);
   }
 
   public static void checkComparable(Type<?> type) {
@@ -26,7 +28,8 @@ public final class Members {
     }
   }
 
-  static @Nullable Object parse(@Nullable String text, Type<?> type, int modifier, Context context) {
+  static @Nullable Object parse(
+      @Nullable String text, Type<?> type, int modifier, Context context) {
     if (text == null) {
       type.check(null, context);
       return null;

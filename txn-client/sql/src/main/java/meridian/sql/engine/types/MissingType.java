@@ -2,6 +2,7 @@ package meridian.sql.engine.types;
 
 import java.nio.ByteBuffer;
 import meridian.sql.syntax.SqlError;
+
 /// A type that PostgreSQL has and Meridian lacks. It occurs in signatures, but has no values.
 public final class MissingType extends Type<Object> {
   MissingType(Identity identity) {
@@ -33,6 +34,7 @@ public final class MissingType extends Type<Object> {
   }
 
   @Override
+  @SuppressWarnings("UnusedVariable")
   public int compare(Object left, Object right) {
     throw refusal();
   }

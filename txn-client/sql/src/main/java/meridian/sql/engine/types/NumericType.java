@@ -167,7 +167,10 @@ public final class NumericType extends Type<Number> {
   public int modifier(List<Integer> arguments) {
     int precision = arguments.getFirst();
     int scale = arguments.size() > 1 ? arguments.get(1) : 0;
-    if (arguments.size() > 2 || precision < 1 || precision > DECLARED_MAX || Math.abs(scale) > DECLARED_MAX) {
+    if (arguments.size() > 2
+        || precision < 1
+        || precision > DECLARED_MAX
+        || Math.abs(scale) > DECLARED_MAX) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
           "NUMERIC takes a precision from 1 to %1$d, and a scale from -%1$d to %1$d", DECLARED_MAX);
     }

@@ -1,6 +1,7 @@
 package meridian.sql.engine.types;
 
 import java.nio.ByteBuffer;
+
 /// The type `oid`, an unsigned number of 32 bits that identifies an object in the catalogs.
 public final class OidType extends Type<Integer> {
   public static final OidType OID = new OidType();

@@ -1,15 +1,17 @@
 package meridian.sql.engine.types;
 
-import java.util.stream.Collectors;
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.nio.charset.StandardCharsets;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.io.UncheckedIOException;
-import static java.util.Objects.requireNonNull;
+
 /// The names and signatures of everything that is built into PostgreSQL 15.
 ///
 /// With them the binder can tell a feature that Meridian lacks from a user's mistake, and resolves
@@ -22,7 +24,8 @@ public final class PostgresCatalog {
   private PostgresCatalog() {}
 
   private static Map<String, List<String>> read() {
-    try (InputStream in = requireNonNull(PostgresCatalog.class.getResourceAsStream("postgresql-15.tsv"))) {
+    try (InputStream in =
+        requireNonNull(PostgresCatalog.class.getResourceAsStream("postgresql-15.tsv"))) {
       return new String(in.readAllBytes(), StandardCharsets.UTF_8)
           .lines()
           .collect(Collectors.groupingBy(PostgresCatalog::key));

@@ -66,6 +66,7 @@ public final class PseudoType<T> extends Type<T> {
   }
 
   @Override
+  @SuppressWarnings("UnusedVariable")
   public int compare(T left, T right) {
     throw new IllegalStateException(this + " is not comparable");
   }

@@ -64,7 +64,8 @@ public final class RecordType extends Type<RecordValue> {
       var item = new StringBuilder();
       int end = readField(row, position, item);
       values.add(
-          Members.parse(end == position ? null : item.toString(), field.type(), field.modifier(), context));
+          Members.parse(
+              end == position ? null : item.toString(), field.type(), field.modifier(), context));
       position = end;
     }
     if (!row.substring(position).equals(")")) {
@@ -107,7 +108,8 @@ public final class RecordType extends Type<RecordValue> {
   }
 
   private static String quoted(String item) {
-    return item.isEmpty() || item.chars().anyMatch(c -> Ascii.isSpace(c) || "(),\"\\".indexOf(c) >= 0)
+    return item.isEmpty()
+            || item.chars().anyMatch(c -> Ascii.isSpace(c) || "(),\"\\".indexOf(c) >= 0)
         ? '"' + item.replace("\\", "\\\\").replace("\"", "\"\"") + '"'
         : item;
   }
@@ -125,7 +127,10 @@ public final class RecordType extends Type<RecordValue> {
         throw SqlState.DATATYPE_MISMATCH.error("binary data for %s is not %s", field.name(), type);
       }
       Object value = Members.receive(in, type, context);
-      values.add(value == null || field.modifier() == NO_MODIFIER ? value : type.fit(value, field.modifier(), false));
+      values.add(
+          value == null || field.modifier() == NO_MODIFIER
+              ? value
+              : type.fit(value, field.modifier(), false));
     }
     return new RecordValue(expected, values);
   }

@@ -1,12 +1,12 @@
 package meridian.sql.engine.types;
 
-import meridian.sql.syntax.Identifiers;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SqlError;
 
 /// The character types. All have the collation C, which orders by code point.
@@ -53,7 +53,8 @@ public class TextType extends Type<String> {
   }
 
   private static SqlError notUtf8() {
-    return SqlState.CHARACTER_NOT_IN_REPERTOIRE.error("invalid byte sequence for encoding \"UTF8\"");
+    return SqlState.CHARACTER_NOT_IN_REPERTOIRE.error(
+        "invalid byte sequence for encoding \"UTF8\"");
   }
 
   /// Removes the trailing spaces that are insignificant in a `character` value.
@@ -125,7 +126,9 @@ public class TextType extends Type<String> {
 
     @Override
     public int modifier(List<Integer> arguments) {
-      if (arguments.size() != 1 || arguments.getFirst() < 1 || arguments.getFirst() > DECLARED_MAX) {
+      if (arguments.size() != 1
+          || arguments.getFirst() < 1
+          || arguments.getFirst() > DECLARED_MAX) {
         throw SqlState.INVALID_PARAMETER_VALUE.error(
             "length for type %s must be between 1 and %d", this, DECLARED_MAX);
       }

@@ -154,7 +154,11 @@ public abstract class Type<T> implements Comparator<T> {
     }
     // Threads may race to create it, which is harmless because types are equal by their oid.
     ArrayType known = array;
-    return known != null ? known : (array = new ArrayType(identity.arrayOid(), this));
+    if (known == null) {
+      known = new ArrayType(identity.arrayOid(), this);
+      array = known;
+    }
+    return known;
   }
 
   /// Returns this type for code that handles the values of any type.

@@ -39,7 +39,8 @@ public final class Types {
 
   private static final Map<String, Type<?>> BY_NAME =
       Stream.concat(SCALARS.stream(), PSEUDO.stream())
-          .<Type<?>>flatMap(type -> type.hasArray() ? Stream.of(type, type.array()) : Stream.of(type))
+          .<Type<?>>flatMap(
+              type -> type.hasArray() ? Stream.of(type, type.array()) : Stream.of(type))
           .collect(Collectors.toUnmodifiableMap(Type::name, type -> type));
 
   private Types() {}
