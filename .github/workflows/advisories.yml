@@ -13,8 +13,8 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
@@ -24,7 +24,7 @@ jobs:
       - run: |
           micromamba create -y -q -p "$RUNNER_TEMP/tools" -c conda-forge syft=1.44 grype
           echo "$RUNNER_TEMP/tools/bin" >>"$GITHUB_PATH"
-      - run: mvn -B -DskipTests package
+      - run: source .ci/install-java && mvn -B -DskipTests package
       - name: Write the SBOM of the image, as a release does
         run: |
           terraform/image/build coordinator/dist/target/meridian-*.tar.gz target/image.tar

@@ -15,11 +15,14 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: "25"
+      - uses: actions/setup-node@v7
+        with:
+          node-version: "26"
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
@@ -30,7 +33,7 @@ jobs:
           sudo apt-get update
           sudo apt-get install -y python3-build python3-setuptools python3-wheel
           npm install --prefix txn-client/typescript
-      - run: mvn -B -DskipTests package
+      - run: source .ci/install-java && mvn -B -DskipTests package
       - run: .ci/release "$GITHUB_REF_NAME"
       - name: Start a cluster from the image
         run: |
@@ -55,7 +58,7 @@ jobs:
     env:
       GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - run: |

@@ -5,7 +5,7 @@
 name: meridian
 
 x-service: &service
-  image: ${MERIDIAN_IMAGE:-meridian:0.5.0}
+  image: ${MERIDIAN_IMAGE:-meridian:0.6.0}
   restart: unless-stopped
   mem_limit: 1g
   cap_drop: [ALL]

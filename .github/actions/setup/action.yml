@@ -3,11 +3,14 @@ description: Provides the tools with which .ci/run installs everything else.
 runs:
   using: composite
   steps:
-    - uses: actions/setup-java@v5
+    - uses: actions/setup-java@v6
       with:
         distribution: temurin
         java-version: "25"
         cache: maven
+    - uses: actions/setup-node@v7
+      with:
+        node-version: "26"
     - uses: mamba-org/setup-micromamba@v3
       with:
         init-shell: none

@@ -96,7 +96,7 @@ export class Reader {
 }
 
 async function* scanPages(read: Read, request: Fields, limit: number): AsyncGenerator<Row, void> {
-  for (let left = limit; left !== 0; ) {
+  for (let left = limit; left !== 0;) {
     const page = await read("scan", { ...request, limit: Math.min(left, PAGE_ROWS_MAX) });
     if (request.reads === "strict" && page.next && page.rows.length < left) {
       // Strict pages would show different states, so start again at a snapshot.

@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import http from "node:http";
 import http2 from "node:http2";
+import { createRequire } from "node:module";
 import { json } from "node:stream/consumers";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -164,4 +165,8 @@ test("each relapse doubles the probes, until the gateway is stable", () => {
     return count;
   });
   assert.deepEqual(probes, [3, 6, 12, 24, 48, 48, 3]);
+});
+
+test("require gives the same classes as import", () => {
+  assert.equal(createRequire(import.meta.url)("meridian-client").Client, Client);
 });

@@ -16,7 +16,7 @@
   <version>1</version>
 
   <properties>
-    <java.version>21</java.version>
+    <java.version>25</java.version>
     <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
       --add-opens java.base/java.nio=ALL-UNNAMED --add-opens java.base/sun.nio.ch=ALL-UNNAMED
       -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
@@ -51,7 +51,7 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
-      <version>3.25.5</version>
+      <version>3.25.9</version>
     </dependency>
     <dependency>
       <groupId>dev.meridian</groupId>

@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
-      <version>4.5.13</version>
+      <version>4.5.38</version>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>

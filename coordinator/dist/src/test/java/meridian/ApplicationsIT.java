@@ -2,7 +2,6 @@ package meridian;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
@@ -24,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Builds the projects in `src/test/applications` against the published artifacts, and runs them on
-/// the JDK in `JAVA21_HOME`.
+/// Builds the projects in `src/test/applications` against the published artifacts, and runs them.
 class ApplicationsIT {
   private static final List<String> LIBRARIES = List.of("client", "sql", "harness");
   private static final String OWN_JDK = System.getProperty("java.home");
@@ -38,9 +35,6 @@ class ApplicationsIT {
 
   @BeforeAll
   static void build() throws Exception {
-    if (jdk(21).isEmpty()) {
-      System.err.println("JAVA21_HOME is not set: applications run on Java " + Runtime.version());
-    }
     checkout = ArgumentEncodingCheckTest.script().toRealPath().getParent();
     installArtifacts();
     run(
@@ -61,7 +55,7 @@ class ApplicationsIT {
                 "-DincludeScope=runtime",
                 "-Dmdep.outputFile=target/classpath",
                 "package",
-                "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:build-classpath"));
+                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
     String settings = System.getProperty("maven.settings", "");
     if (Files.isRegularFile(Path.of(settings))) {
       maven.addAll(List.of("-s", settings));
@@ -111,7 +105,7 @@ class ApplicationsIT {
   @Test
   void anApplicationKeepsItsOwnVertxAndH2() throws Exception {
     String output = java("-cp", classPath("vertx4"), "example.Main");
-    assertContains("Vert.x 4.5.13", output);
+    assertContains("Vert.x 4.5.38", output);
     assertContains("H2 2.3.232", output);
     assertContains("[meridian.jdbc.MeridianDriver, org.h2.Driver]", output);
   }
@@ -134,7 +128,7 @@ class ApplicationsIT {
     JobQueueFailover.check(
         folder,
         "'%s/bin/java' -XX:TieredStopAtLevel=1 -jar job-queue/target/job-queue.jar"
-            .formatted(jdk(21).orElse(OWN_JDK)));
+            .formatted(OWN_JDK));
   }
 
   /// The message comes from H2's resources.
@@ -142,14 +136,6 @@ class ApplicationsIT {
   void theStandaloneDriverNeedsNoOtherJar() throws Exception {
     assertContains(
         "Division by zero", java("-cp", jar("sql", "-standalone").toString(), "SqlTool.java"));
-  }
-
-  @Test
-  void onJava17TheDriverNamesTheVersionThatItNeeds() throws Exception {
-    assumeTrue(jdk(17).isPresent(), "JAVA17_HOME is not set");
-    assertContains(
-        "needs Java 21 or newer, but this is Java 17",
-        javaOn(jdk(17).orElseThrow(), "-cp", jar("sql", "-standalone").toString(), "SqlTool.java"));
   }
 
   @Test
@@ -194,19 +180,11 @@ class ApplicationsIT {
     return "meridian://" + cluster.endpoints();
   }
 
-  private static Optional<String> jdk(int version) {
-    return Optional.ofNullable(System.getenv("JAVA" + version + "_HOME"))
-        .filter(home -> !home.isEmpty());
-  }
-
+  /// Runs `java` with the cluster's URL as its last argument, and returns the output.
   private static String java(String... arguments) throws Exception {
-    return javaOn(jdk(21).orElse(OWN_JDK), arguments);
-  }
-
-  /// Runs `java` from `jdk` with the cluster's URL as its last argument, and returns the output.
-  private static String javaOn(String jdk, String... arguments) throws Exception {
     var command =
-        new ArrayList<>(List.of(jdk + "/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        new ArrayList<>(
+            List.of(OWN_JDK + "/bin/java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(List.of(arguments));
     command.add(url());
     return run(command);

@@ -73,17 +73,26 @@ public record HostPort(String host, int port) {
   /// Whether the host is `localhost` or a loopback address. Performs no name lookup.
   public boolean isLoopback() {
     return host.equals("localhost")
-        || IpLiteral.parse(host).filter(InetAddress::isLoopbackAddress).isPresent();
+        || ipAddress(host).filter(InetAddress::isLoopbackAddress).isPresent();
   }
 
   /// Whether the host is a wildcard address, to which other machines cannot connect.
   public boolean isAnyAddress() {
-    return IpLiteral.parse(host).filter(InetAddress::isAnyLocalAddress).isPresent();
+    return ipAddress(host).filter(InetAddress::isAnyLocalAddress).isPresent();
   }
 
   /// Whether a host is an address and not a name.
   public static boolean isAddress(String host) {
-    return IpLiteral.parse(host).isPresent();
+    return ipAddress(host).isPresent();
+  }
+
+  /// Parses the host without a name lookup.
+  private static Optional<InetAddress> ipAddress(String host) {
+    try {
+      return Optional.of(InetAddress.ofLiteral(host));
+    } catch (IllegalArgumentException _) {
+      return Optional.empty();
+    }
   }
 
   /// Returns the host as written in a URL or an HTTP authority, with brackets for IPv6.
