@@ -34,9 +34,10 @@ final class ApiSignatures {
           recordJars(
               Pattern.compile(args[1]).asMatchPredicate(), List.of(args).subList(2, args.length));
       case "check" -> {
-        var problems =
-            compare(Files.readAllLines(Path.of(args[1])), ClassLoader.getSystemClassLoader());
-        Checks.check(problems.isEmpty(), "the API has changed:\n" + String.join("\n", problems));
+        List<String> recorded = Files.readAllLines(Path.of(args[1]));
+        for (String problem : compare(recorded, ClassLoader.getSystemClassLoader())) {
+          Checks.reportDifference(problem);
+        }
       }
       default -> throw new IllegalArgumentException(args[0] + ": use record or check");
     }

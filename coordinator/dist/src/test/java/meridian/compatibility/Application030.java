@@ -65,7 +65,7 @@ final class Application030 {
       Options.defaults()
           .withTimeout(Duration.ofSeconds(60))
           .withConnectTimeout(Duration.ofSeconds(60));
-  private static final int POSTGRES = 17111;
+  static final int POSTGRES = 17111;
   private static final int HTTP = 17112;
   private static final int ITEMS = 900;
   private static final int VERSIONS = 24;
@@ -74,8 +74,8 @@ final class Application030 {
   private static final String RECEIPT = "{'key': 'once', 'delta': 5, 'requestId': 'released'}";
   static final Properties facts = new Properties();
   private static String servers;
-  private static final Path DIRECTORY = Path.of(System.getProperty("release.directory"));
-  private static final Path ANSWERS = DIRECTORY.resolve("answers.txt");
+  static final Path DIRECTORY = Path.of(System.getProperty("release.directory"));
+  static final Path ANSWERS = DIRECTORY.resolve("answers.txt");
   private static final Path FACTS = DIRECTORY.resolve("facts.properties");
 
   private Application030() {}
@@ -108,6 +108,7 @@ final class Application030 {
         case "load-last" -> loadLast(db);
         case "load-jdbc" -> loadSql(db, "jdbc");
         case "load-postgres" -> loadSql(db, "postgres");
+        case "load-requests" -> loadRequests(db);
         case "record" -> record();
         case "verify" -> verify(db);
         case "history" -> history(db);
@@ -158,10 +159,16 @@ final class Application030 {
                 "limited(who text) { add who 2; if get who = 2 { expire who in 1h }; return calls = get who }"));
   }
 
+  /// Writes what the requests of the step `http` expect.
+  private static void loadRequests(Database db) throws Exception {
+    procedures(db);
+    db.call("submit", Map.of("body", Value.utf8("job 0")));
+    post("add", RECEIPT, 200, "'value':'5'");
+  }
+
   private static void loadSql(Database db, String driver) throws Exception {
     if (driver.equals("jdbc")) {
-      procedures(db);
-      db.call("submit", Map.of("body", Value.utf8("job 0")));
+      loadRequests(db);
     }
     try (SqlSession sql = driver.equals("jdbc") ? jdbc(ROOT) : postgres(ROOT)) {
       SqlAnswers.define(sql, DIRECTORY, driver.charAt(0) + "_");
@@ -525,7 +532,7 @@ final class Application030 {
             Value.number(amount)));
   }
 
-  private static String url(String user) {
+  static String url(String user) {
     return "meridian://" + (user.isEmpty() ? "" : user + "@") + servers;
   }
 
@@ -533,14 +540,19 @@ final class Application030 {
     return Meridian.connect(url(user), OPTIONS);
   }
 
-  private static SqlSession jdbc(String user) throws SQLException {
+  static SqlSession jdbc(String user) throws SQLException {
     return SqlSession.jdbc(url(user));
   }
 
   private static SqlSession postgres(String user) throws Exception {
+    return postgres(POSTGRES, user, "meridian");
+  }
+
+  /// Waits for the gateway, which may still be starting.
+  static SqlSession postgres(int port, String user, String database) throws Exception {
     for (int attempt = 1; ; attempt++) {
       try {
-        return SqlSession.postgres(POSTGRES, user);
+        return SqlSession.postgres(port, user, database);
       } catch (SQLException notYet) {
         if (attempt == 60) {
           throw notYet;

@@ -33,7 +33,7 @@ final class Application040 {
   private static final int WIDE_KEYS = 64;
   private static final Duration BRIEF = Duration.ofMinutes(15);
 
-  private interface Step {
+  interface Step {
     void run(Database db) throws Exception;
   }
 
@@ -43,7 +43,7 @@ final class Application040 {
     Application030.runSteps(args, Application040::run);
   }
 
-  private static void run(String step) throws Exception {
+  static void run(String step) throws Exception {
     switch (step) {
       case "load-first" -> extend(step, db -> load(db, "store", 0, 0));
       case "load-second" -> extend(step, db -> loadWithAuthor(db, 1, 1, "cart/signed"));
@@ -74,7 +74,7 @@ final class Application040 {
     Application030.run(step);
   }
 
-  private static void as(String user, Step step) throws Exception {
+  static void as(String user, Step step) throws Exception {
     try (Database db = connect(user)) {
       step.run(db);
     }
@@ -172,7 +172,7 @@ final class Application040 {
     use(db);
   }
 
-  private static void use(Database db) {
+  static void use(Database db) {
     Key first = key("added/a");
     Key last = key("zone/a"); // in another shard
     db.transact(

@@ -1,5 +1,10 @@
 package meridian.compatibility;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /// Runs the steps of a released application. JUnit is not among the launcher's libraries.
@@ -19,6 +24,11 @@ final class Checks {
       application.run(step);
       System.out.println("  " + step + ": " + passed + " checks passed");
     }
+  }
+
+  /// Records a departure from the release. It fails the part unless `breaks.txt` lists it.
+  static void reportDifference(String difference) throws IOException {
+    Files.write(Path.of("differences"), List.of(difference), APPEND);
   }
 
   static void check(boolean condition, String description) {

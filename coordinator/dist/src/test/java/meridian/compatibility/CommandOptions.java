@@ -15,10 +15,12 @@ final class CommandOptions {
     factory.setAccessible(true);
     var root = (CommandLine) factory.invoke(null, (Object) new String[0]);
     var lines = Files.readAllLines(Path.of(args[0]));
-    var missing =
-        lines.stream().filter(line -> !accepts(root, List.of(line.split(" ", -1)))).toList();
     Checks.check(!lines.isEmpty(), args[0] + " is empty");
-    Checks.check(missing.isEmpty(), "these options are missing: " + missing);
+    for (String line : lines) {
+      if (!accepts(root, List.of(line.split(" ", -1)))) {
+        Checks.reportDifference(line);
+      }
+    }
   }
 
   private static boolean accepts(CommandLine command, List<String> words) {

@@ -43,8 +43,10 @@ final class SqlAnswers {
   static List<String> record(SqlSession sql, String driver, Path sources, String... prefixes)
       throws Exception {
     var lines = new ArrayList<String>();
+    Path schema = sources.resolve("schema.sql");
     for (String prefix : prefixes) {
-      for (String definition : statements(sources.resolve("schema.sql"), prefix)) {
+      for (String definition :
+          Files.exists(schema) ? statements(schema, prefix) : List.<String>of()) {
         Matcher name = NAMED.matcher(definition);
         if (!name.find()) {
           continue;
@@ -58,15 +60,17 @@ final class SqlAnswers {
         }
       }
       for (String probe : statements(sources.resolve("probes.sql"), prefix)) {
-        lines.add(
-            driver + "\t" + probe + "\t" + answer(sql, probe).replaceFirst("^(error ..).*", "$1"));
+        String answer = answer(sql, probe);
+        if (answer.startsWith("error")) {
+          System.out.printf("%s: %.70s: %.200s%n", driver, probe, answer);
+        }
+        lines.add(driver + "\t" + probe + "\t" + withoutMessage(answer));
       }
     }
     return lines;
   }
 
   static void compare(SqlSession sql, String driver, Path file) throws Exception {
-    var wrong = new ArrayList<String>();
     int count = 0;
     for (String line : Files.readAllLines(file)) {
       String[] recorded = line.split("\t", -1);
@@ -78,13 +82,15 @@ final class SqlAnswers {
       if (!(recorded[2].startsWith("error")
           ? current.startsWith(recorded[2])
           : current.equals(recorded[2]) || isClose(recorded[1], recorded[2], current))) {
-        wrong.add("%s\n  recorded %s\n  current %s".formatted(recorded[1], recorded[2], current));
+        System.out.printf("%s%n  recorded %s%n  current %s%n", recorded[1], recorded[2], current);
+        Checks.reportDifference(driver + ": " + recorded[1] + " => " + withoutMessage(current));
       }
     }
-    check(
-        count > 0 && wrong.isEmpty(),
-        "%d of %d answers differ through %s:\n%s"
-            .formatted(wrong.size(), count, driver, String.join("\n", wrong)));
+    check(count > 0, "no answers were recorded through " + driver);
+  }
+
+  private static String withoutMessage(String answer) {
+    return answer.replaceFirst("^(error ..).*", "$1");
   }
 
   private static boolean isClose(String statement, String recorded, String current) {

@@ -24,11 +24,11 @@ record SqlSession(Connection connection) implements AutoCloseable {
   }
 
   /// @param login `user:password`
-  static SqlSession postgres(int port, String login) throws SQLException {
+  static SqlSession postgres(int port, String login, String database) throws SQLException {
     String[] parts = login.split(":", 2);
     return new SqlSession(
         DriverManager.getConnection(
-            "jdbc:postgresql://127.0.0.1:" + port + "/meridian?preferQueryMode=simple",
+            "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?preferQueryMode=simple",
             parts[0],
             parts[1]));
   }
@@ -38,7 +38,7 @@ record SqlSession(Connection connection) implements AutoCloseable {
     try (Statement statement = connection.createStatement()) {
       statement.setQueryTimeout(60);
       if (!statement.execute(sql)) {
-        return List.of();
+        return new ArrayList<>();
       }
       ResultSet result = statement.getResultSet();
       var rows = new ArrayList<List<String>>(List.of(new ArrayList<>()));
