@@ -83,13 +83,13 @@
             <exclude>meridian/model/Digest.java</exclude>
             <exclude>meridian/model/Hlc.java</exclude>
             <exclude>meridian/model/Invariant.java</exclude>
+            <exclude>meridian/model/KeyText.java</exclude>
             <exclude>meridian/model/Message.java</exclude>
             <exclude>meridian/model/Migrations.java</exclude>
             <exclude>meridian/model/Observed.java</exclude>
             <exclude>meridian/model/ShardMap.java</exclude>
             <exclude>meridian/model/SqlSpace.java</exclude>
             <exclude>meridian/model/TupleParser.java</exclude>
-            <exclude>meridian/model/TuplePrefix.java</exclude>
             <exclude>meridian/model/TupleText.java</exclude>
             <exclude>meridian/model/TxnPart.java</exclude>
             <exclude>meridian/model/Write.java</exclude>

@@ -250,7 +250,7 @@ class FederationRulesTest {
     }
     try (Database raw = federation.connect(new NodeId(2), Options.defaults())) {
       Key row = raw.scan(KeyRange.prefix(SqlKeyLayout.index(1, 1))).list().getFirst().key();
-      assertThrows(PermanentException.class, () -> raw.put(row, Value.EMPTY));
+      assertThrows(PermanentException.class, () -> raw.withReservedKeys().put(row, Value.EMPTY));
     }
     try (Statement statement = second.createStatement();
         ResultSet rows =

@@ -11,6 +11,7 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 import meridian.files.AtomicFile;
+import meridian.files.PrivateFiles;
 
 /// Writes PEM files. Running processes read them, so each is replaced atomically.
 final class PemFiles {
@@ -54,6 +55,6 @@ final class PemFiles {
 
   private static void write(Path file, String text, String permissions) throws IOException {
     AtomicFile.replace(
-        file, text.getBytes(StandardCharsets.UTF_8), PrivateFile.attributes(file, permissions));
+        file, text.getBytes(StandardCharsets.UTF_8), PrivateFiles.attributes(file, permissions));
   }
 }

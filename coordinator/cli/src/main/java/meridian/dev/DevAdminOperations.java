@@ -16,6 +16,7 @@ import meridian.directory.PolledDirectoryValue;
 import meridian.directory.ReplicaPlanner;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
+import meridian.model.KeyText;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -23,7 +24,6 @@ import meridian.model.ShardId;
 import meridian.net.HostPort;
 import meridian.runtime.RegionMatrix;
 import meridian.server.host.ControlPlaneService;
-import meridian.shell.KeyArgumentParser;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.storage.Feature;
@@ -101,9 +101,7 @@ final class DevAdminOperations {
 
   Table split(ShardId shard, String at) {
     return change(
-        keeper ->
-            migrate(
-                keeper, map -> keeper.splitPlanner(map).split(shard, KeyArgumentParser.parse(at))));
+        keeper -> migrate(keeper, map -> keeper.splitPlanner(map).split(shard, KeyText.parse(at))));
   }
 
   Table merge(ShardId one, ShardId other) {
@@ -113,7 +111,7 @@ final class DevAdminOperations {
   Table policy(String text, String mode) {
     return change(
         keeper -> {
-          Key prefix = KeyArgumentParser.parse(text);
+          Key prefix = KeyText.parse(text);
           boolean isLeaderless = PolicyChange.parseCommitMode(mode);
           var change = new PolicyChange(prefix, Optional.empty(), Optional.of(isLeaderless));
           keeper.policies().set(change, false);

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
-import meridian.cert.PrivateFile;
 import meridian.client.MeridianException;
 import meridian.config.ClusterFile;
 import meridian.config.TlsConfig;
+import meridian.files.PrivateFiles;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.rights.Grant;
@@ -76,7 +76,7 @@ final class DevCredentials {
       byte[] password = new byte[PASSWORD_BYTES];
       new SecureRandom().nextBytes(password);
       Path file = made.resolve(person.name + ".password");
-      PrivateFile.create(file);
+      PrivateFiles.SECRETS.create(file);
       Files.writeString(file, HexFormat.of().formatHex(password));
     }
     Files.move(made, data.resolve("certs"));

@@ -16,13 +16,13 @@ import meridian.client.Options;
 import meridian.directory.Policy;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
+import meridian.model.KeyText;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.runtime.Cluster;
 import meridian.shell.ClusterCommands;
-import meridian.shell.KeyArgumentParser;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
 import meridian.storage.StoreUnusable;
@@ -212,7 +212,7 @@ final class DevShellCommands implements ClusterCommands {
   private Table startWorkload(NodeId node, List<String> texts) {
     List<Key> prefixes;
     try {
-      prefixes = texts.stream().map(KeyArgumentParser::parse).toList();
+      prefixes = texts.stream().map(KeyText::parse).toList();
     } catch (IllegalArgumentException malformed) {
       throw usage(String.valueOf(malformed.getMessage()));
     }

@@ -163,7 +163,8 @@ class EmergencyTest {
         "drop table b",
         "drop table a");
     try (Database db = Meridian.connect(uri(full))) {
-      db.put(SqlKeyLayout.successor(1), Value.utf8("1 2")); // as TRUNCATE of a large table does
+      db.withReservedKeys()
+          .put(SqlKeyLayout.successor(1), Value.utf8("1 2")); // as TRUNCATE of a large table does
     }
     full.map().feedAdmin().drop(feed);
     full.addUser("root", "first-secret", true, List.of());

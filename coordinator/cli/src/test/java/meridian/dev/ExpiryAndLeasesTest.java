@@ -237,12 +237,13 @@ class ExpiryAndLeasesTest {
       leases = Stream.generate(() -> dead.leases().grant(LONG)).limit(20).toList();
     }
     Timestamp granted = db.put(Key.utf8("granted"), ONE, LONG);
-    db.transact(
-        tx -> {
-          IntStream.range(0, 1_100)
-              .forEach(i -> tx.put(Key.tuple("reaped", i), ONE, leases.get(Math.min(i, 19))));
-          leases.forEach(lease -> tx.delete(LeaseSpace.keepAlive(lease.id())));
-        });
+    db.withReservedKeys()
+        .transact(
+            tx -> {
+              IntStream.range(0, 1_100)
+                  .forEach(i -> tx.put(Key.tuple("reaped", i), ONE, leases.get(Math.min(i, 19))));
+              leases.forEach(lease -> tx.delete(LeaseSpace.keepAlive(lease.id())));
+            });
     // The reaper reads applied state, so first confirm that the lease has expired.
     assertEquals(Optional.empty(), db.leases().deadline(leases.getFirst().id()));
     db.leases().reap(KeyRange.ALL);

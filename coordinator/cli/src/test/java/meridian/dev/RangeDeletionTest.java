@@ -1,6 +1,7 @@
 package meridian.dev;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,11 +11,15 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.From;
+import meridian.client.Lease;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.PermanentException;
@@ -32,10 +37,12 @@ import meridian.model.KeyRange;
 import meridian.model.Lifetime;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.paxos.FastPathSettings;
+import meridian.program.Program;
 import meridian.runtime.Cluster;
 import meridian.shell.ShellCommand;
 import meridian.sql.SqlSession;
@@ -46,6 +53,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -79,7 +87,7 @@ class RangeDeletionTest {
 
   @BeforeEach
   void empty() {
-    db.deleteRange(KeyRange.ALL);
+    db.withReservedKeys().deleteRange(KeyRange.ALL);
   }
 
   @Test
@@ -112,10 +120,64 @@ class RangeDeletionTest {
   @Test
   void reservedKeysStay() {
     Key receipt = UserSpace.RECEIPTS.key("ada", 1);
-    db.put(receipt, ONE);
-    db.deleteRange(KeyRange.ALL);
+    db.withReservedKeys().put(receipt, ONE);
+    db.withReservedKeys().deleteRange(KeyRange.ALL);
     assertThrows(PermanentException.class, () -> db.deleteRange(KeyRange.point(receipt)));
     assertEquals(Optional.of(ONE), db.get(receipt));
+  }
+
+  @Test
+  void aRangeDeletionSparesSqlTables() throws SQLException {
+    try (var connection = MeridianDriver.connect(db);
+        var sql = connection.createStatement()) {
+      sql.execute("create table spared(id int primary key)");
+      sql.execute("insert into spared values (1)");
+      List<Entry> tables = db.scan(SqlSpace.KEYS).list();
+      List<Key> neighbors = Stream.of("session/1", "sql", "sqlite").map(Key::utf8).toList();
+      neighbors.forEach(key -> db.put(key, ONE));
+
+      assertEquals(0, shell("delete prefix s"));
+
+      assertEquals(Map.of(), db.getAll(neighbors));
+      assertTrue(db.scan(SqlSpace.KEYS).list().containsAll(tables));
+      assertEquals(1, sql.executeUpdate("delete from spared"));
+    }
+  }
+
+  @Test
+  void noWriteOfAnApplicationReachesAReservedKey() {
+    Key pointer = Key.utf8("pointer");
+    List<Key> reserved =
+        List.of(
+            SqlKeyLayout.stamp(1_000),
+            UserSpace.LEASES.key("ada", 2),
+            UserSpace.RECEIPTS.key("ada", 2));
+    try (Lease lease = db.leases().grant(Duration.ofMinutes(1))) {
+      for (Key key : reserved) {
+        String hex = "0x" + HexFormat.of().formatHex(key.toByteArray());
+        db.put(pointer, Value.of(key.toByteArray()));
+        List<Executable> writes =
+            List.of(
+                () -> db.put(key, ONE),
+                () -> db.newSession().put(key, ONE, Duration.ofHours(1)),
+                () -> db.put(key, ONE, lease),
+                () -> db.delete(key),
+                () -> db.deleteRange(KeyRange.point(key)),
+                () -> db.add(key, 1),
+                () -> db.compareAndSet(key, Optional.empty(), ONE),
+                () -> db.batch(new Batch().add(key, 1)),
+                () -> db.transaction(tx -> tx.add(key, 1)),
+                () -> db.transaction(tx -> tx.getForUpdate(key)),
+                () -> db.tryLock(key, lease),
+                () -> db.execute(Program.parse("put (get \"pointer\") 1")));
+        for (Executable write : writes) {
+          String message = assertThrows(PermanentException.class, write).getMessage();
+          assertTrue(String.valueOf(message).contains("is reserved for"), message);
+        }
+        assertNotEquals(0, shell("put " + hex + " 1"));
+        assertEquals(Optional.empty(), db.get(key));
+      }
+    }
   }
 
   @Test
@@ -134,11 +196,7 @@ class RangeDeletionTest {
   @Test
   void theShellDeletesAPrefix() {
     String script = "put p/1 1; put p/2 1; put q 1; put prefix 1; delete prefix; delete prefix p/";
-    var shell =
-        new CommandLine(new ShellCommand())
-            .setOut(new PrintWriter(new StringWriter()))
-            .setErr(new PrintWriter(new StringWriter()));
-    assertEquals(0, shell.execute("--connect", address(), "-e", script));
+    assertEquals(0, shell(script));
     assertEquals(
         List.of(Key.utf8("q")),
         db.scan(KeyRange.of(Key.utf8("p"), Key.utf8("r"))).list().stream()
@@ -198,6 +256,13 @@ class RangeDeletionTest {
         .filter(changes -> !changes.isEmpty())
         .findFirst()
         .orElseThrow();
+  }
+
+  private static int shell(String script) {
+    return new CommandLine(new ShellCommand())
+        .setOut(new PrintWriter(new StringWriter()))
+        .setErr(new PrintWriter(new StringWriter()))
+        .execute("--connect", address(), "-e", script);
   }
 
   private static String address() {

@@ -62,6 +62,9 @@ public final class PolicyAdmin {
       return true;
     }
     if (!local.map().wishes().policies().containsKey(prefix)) {
+      local.refresh(); // a restore may have just stored one
+    }
+    if (!local.map().wishes().policies().containsKey(prefix)) {
       var placement =
           new PolicyChange.Placement(
               request.regions(), request.replicas(), request.survivesRegion());
@@ -80,7 +83,6 @@ public final class PolicyAdmin {
   /// Refuses for good a policy that all servers together cannot meet. A client would repeat a
   /// temporary refusal until its timeout, and might then report only that.
   private void checkEnoughServers(PolicyChange change) throws ChangeRefusedException {
-    local.refresh();
     try {
       new ReplicaPlanner(local.map(), _ -> true).check(change.policyIn(local.map()));
     } catch (ChangeRefusedException refusal) {

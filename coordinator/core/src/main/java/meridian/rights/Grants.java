@@ -6,12 +6,11 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.TuplePrefix;
+import meridian.model.KeyText;
 import meridian.rights.Users.BadChange;
 
 /// The grants of one user or role.
@@ -41,15 +40,17 @@ public record Grants(NavigableSet<Grant> all) {
 
   /// Like [#without], for prefixes that an operator typed.
   ///
-  /// @throws BadChange if a prefix has no grant, but is the printed form of a tuple prefix that has
-  ///   one. The text and the tuple are different keys, so the right would silently remain
+  /// @throws BadChange if a tuple has no grant, but a text that spells it has one. These are
+  ///   different keys, so the right would silently remain
   Grants revoke(Collection<Key> prefixes) throws BadChange {
     Grants left = without(prefixes);
-    for (Key prefix : prefixes) {
-      Optional<TuplePrefix> meant =
-          TuplePrefix.of(new String(prefix.unsafeBytes(), StandardCharsets.UTF_8));
-      if (meant.isPresent() && !has(prefix) && left.has(meant.get().tuple())) {
-        throw new BadChange("nothing was revoked, because " + meant.get().advice());
+    for (Grant grant : left.all) {
+      String text = new String(grant.prefix().unsafeBytes(), StandardCharsets.UTF_8);
+      if (text.startsWith("(")
+          && prefixes.stream().anyMatch(prefix -> !has(prefix) && KeyText.denotes(text, prefix))) {
+        throw new BadChange(
+            "nothing was revoked, because %s is a tuple, and the grant is on that text: revoke %s"
+                .formatted(text, KeyText.format(grant.prefix())));
       }
     }
     return left;

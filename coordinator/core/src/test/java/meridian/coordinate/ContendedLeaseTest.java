@@ -82,10 +82,11 @@ class ContendedLeaseTest {
     }
     startReaper();
     keepWriting(attempt -> attempt.put(key(0), Value.EMPTY));
-    db.transact(
-        tx -> {
-          leases.forEach(lease -> tx.delete(LeaseSpace.keepAlive(lease)));
-        });
+    db.withReservedKeys()
+        .transact(
+            tx -> {
+              leases.forEach(lease -> tx.delete(LeaseSpace.keepAlive(lease)));
+            });
     cluster.pass(2_000 + COMMIT_MILLIS);
     assertEquals(
         0, locks.stream().filter(lock -> db.get(lock, ReadOptions.NEAREST).isPresent()).count());

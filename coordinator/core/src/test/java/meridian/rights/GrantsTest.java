@@ -29,13 +29,13 @@ class GrantsTest {
   }
 
   @Test
-  void revokingATupleByItsListedTextIsRefused() throws Users.BadChange {
-    Key tuple = Key.tuple("job");
-    Key text = Key.utf8(tuple.toString());
-    Grants grants = Grants.of(List.of(new Grant(Right.WRITE, tuple)));
-    assertThrows(Users.BadChange.class, () -> grants.revoke(List.of(text)));
+  void revokingATupleDoesNotSilentlyKeepAGrantOnItsText() throws Users.BadChange {
+    Key tuple = Key.tuple("job", 7);
+    Key text = Key.utf8("(\"job\", 7)");
+    Grants grants = Grants.of(List.of(new Grant(Right.WRITE, text)));
+    assertThrows(Users.BadChange.class, () -> grants.revoke(List.of(tuple)));
     assertEquals(Grants.of(List.of()), grants.revoke(List.of(text, tuple)));
-    assertEquals(grants, grants.with(List.of(new Grant(Right.READ, text))).revoke(List.of(text)));
+    assertEquals(grants, grants.with(List.of(new Grant(Right.READ, tuple))).revoke(List.of(tuple)));
   }
 
   @Test

@@ -15,22 +15,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.admin.Routes;
+import meridian.admin.UserRequest;
+import meridian.admin.client.AdminClient;
 import meridian.backup.cli.BackupCommand;
+import meridian.backup.cli.ChangesCommand;
+import meridian.backup.cli.ExportCommand;
 import meridian.backup.cli.RestoreCommand;
 import meridian.cli.admin.AdminCommand;
 import meridian.client.Database;
+import meridian.client.Login;
 import meridian.client.Meridian;
 import meridian.client.PermanentException;
 import meridian.directory.Automation;
 import meridian.directory.MapRows;
 import meridian.harness.cluster.LocalCluster;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.net.HostPort;
 import meridian.program.Procedure;
 import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.server.host.HostedNode;
+import meridian.shell.ShellCommand;
 import meridian.txn.MetadataRow;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,11 +108,82 @@ class BackupMetadataTest {
   }
 
   @Test
-  void eachKindIsRestoredOnlyByChoice() throws Exception {
+  void aPlainRestoreBringsTheUsers() throws Exception {
+    try (LocalCluster target = LocalCluster.start(folder.resolve("plain"), 1)) {
+      String at = target.endpoints();
+      String said = restore(0, at);
+      assertTrue(said.indexOf("restored users") < said.indexOf("keys written"), said);
+      assertThrows(PermanentException.class, () -> Meridian.connect(at).close());
+      try (Database root = Meridian.connect(ROOT + at)) {
+        assertEquals(Optional.of(Value.utf8("tea")), root.get(CART));
+        assertEquals(rows, withoutRemovals(root.metadata().read()));
+      }
+      assertSays("0 keys written", restore(0, ROOT + at));
+    }
+  }
+
+  @Test
+  void aRefusedRestoreChangesNothing() throws Exception {
+    try (LocalCluster target = LocalCluster.start(folder.resolve("used"), 1);
+        Database db = Meridian.connect(target.endpoints())) {
+      String at = target.endpoints();
+      db.put(Key.utf8("other"), Value.EMPTY);
+      assertSays("other data", restore(73, at));
+      assertSays("--without users", restore(73, at, "--prefix", "cart/"));
+      assertSays("--without users", restore(73, at, "--under", "old/"));
+      assertSays("expects some of", restore(64, at, "--without", "user"));
+      assertEquals(List.of(), db.metadata().read());
+      assertEquals(1, db.scan(KeyRange.ALL).list().size());
+      restore(0, at, "--prefix", "cart/", "--without", "users");
+    }
+  }
+
+  @Test
+  void aPolicyThatCannotBeMetStopsTheRestoreOfItsKeys() throws Exception {
+    String files = folder.resolve("confined").toString();
+    try (LocalCluster old = LocalCluster.start(folder.resolve("wide"), 3);
+        Database db = Meridian.connect(old.endpoints())) {
+      String region = "taiwan";
+      String at = old.endpoints();
+      run(
+          0,
+          new AdminCommand(),
+          "policy",
+          "cart/",
+          "--replicas=1",
+          "--regions",
+          region,
+          "--at",
+          at);
+      db.put(CART, Value.EMPTY);
+      run(0, new BackupCommand(), "-c", at, "--to", files);
+      assertSays(
+          "would take keys out",
+          run(73, new RestoreCommand(), "-c", at, "--from", files, "--prefix=cart/", "--as=b/"));
+    }
+    try (LocalCluster target = LocalCluster.start(folder.resolve("narrow"), 1);
+        Database db = Meridian.connect(target.endpoints())) {
+      String at = target.endpoints();
+      assertSays("--without policies", run(73, new RestoreCommand(), "-c", at, "--from", files));
+      run(73, new RestoreCommand(), "-c", at, "--from", files, "--prefix=cart/");
+      assertEquals(Optional.empty(), db.get(CART));
+      assertEquals(List.of(), db.metadata().read());
+      run(0, new RestoreCommand(), "-c", at, "--from", files, "--without=policies");
+      assertEquals(Optional.of(Value.EMPTY), db.get(CART));
+    }
+  }
+
+  /// Leaves out the record that the restore's temporary user was removed.
+  private static List<MetadataRow> withoutRemovals(List<MetadataRow> all) {
+    return all.stream().filter(row -> !row.name().startsWith("removed-user restore-")).toList();
+  }
+
+  @Test
+  void eachKindCanBeLeftOut() throws Exception {
     try (LocalCluster target = LocalCluster.start(folder.resolve("open"), 1);
         Database db = Meridian.connect(target.endpoints())) {
       String at = target.endpoints();
-      assertSays("also has procedures: 21, settings: 1, users: 4", restore(0, at));
+      restore(0, at, "--without", "all");
       assertEquals(List.of(), db.metadata().read());
       restore(0, at, "--with", "settings", "--no-keys");
       assertEquals(List.of(AUTOMATION), db.metadata().read());
@@ -112,7 +192,7 @@ class BackupMetadataTest {
       assertThrows(PermanentException.class, () -> db.get(CART));
       try (Database root = Meridian.connect(ROOT + at);
           Database ada = Meridian.connect(ADA + at)) {
-        assertEquals(rows, root.metadata().read());
+        assertEquals(rows, withoutRemovals(root.metadata().read()));
         assertEquals(Optional.of(Value.utf8("tea")), ada.get(CART));
         assertThrows(PermanentException.class, () -> ada.get(Key.utf8("price")));
         root.call("visit", Map.of());
@@ -142,7 +222,7 @@ class BackupMetadataTest {
     }
     try (LocalCluster target = LocalCluster.start(folder.resolve("new"), 1)) {
       String at = target.endpoints();
-      run(0, new RestoreCommand(), "-c", at, "--from", files, "--with", "settings");
+      run(0, new RestoreCommand(), "-c", at, "--from", files);
       Look.await(
           "the policy has a shard",
           () -> run(0, new AdminCommand(), "shards", "--at", at).contains("eu/"));
@@ -165,6 +245,30 @@ class BackupMetadataTest {
         assertEquals(Optional.empty(), db.get(CART));
         assertThrows(PermanentException.class, () -> db.metadata().restore(rows));
       }
+    }
+  }
+
+  @Test
+  void aGrantOnATupleCoversItsKeys() throws Exception {
+    try (LocalCluster other = LocalCluster.start(folder.resolve("tuples"), 1)) {
+      HostedNode node = other.control().nodes().getFirst();
+      node.addUser("root", "first-secret", true, List.of());
+      node.addUser("ada", "second-secret", false, List.of());
+      var root = Optional.of(new Login("root", "first-secret"));
+      try (var admin =
+          new AdminClient(
+              HostPort.parse(other.endpoints()), Optional.empty(), root, Duration.ofSeconds(30))) {
+        admin.send(
+            Routes.ALLOW_USER,
+            new UserRequest.Allow("ada", List.of(), List.of("(\"job\")"), List.of(), List.of()));
+      }
+      Path file = folder.resolve("jobs.jsonl");
+      try (Database ada = Meridian.connect(ADA + other.endpoints())) {
+        ada.put(Key.tuple("job", 7), Value.utf8("seventh"));
+      }
+      String at = ADA + other.endpoints();
+      run(0, new ExportCommand(), "-c", at, "--prefix", "(\"job\")", "--to", file.toString());
+      assertSays("seventh", Files.readString(file));
     }
   }
 
@@ -216,9 +320,26 @@ class BackupMetadataTest {
   }
 
   @Test
-  void theFileIsPrivateAndVerified() throws IOException {
+  void noCopyIsReadableByOtherAccounts() throws IOException {
+    Path copies = Files.createDirectory(folder.resolve("copies"));
+    String at = ROOT + source.endpoints();
+    run(0, new BackupCommand(), "-c", at, "--to", copies + "/new/backup");
+    run(0, new ExportCommand(), "-c", at, "--to", copies + "/export.jsonl");
+    run(0, new ChangesCommand(), "-c", at, "--snapshot", "--to", copies + "/changes.jsonl");
+    run(0, new ShellCommand(), "-c", at, "--record", copies + "/history.jsonl", "-e", "get cart/1");
+    try (Stream<Path> files = Files.walk(copies).skip(1)) {
+      for (Path file : files.toList()) {
+        assertEquals(
+            Files.isDirectory(file) ? "rwx------" : "rw-------",
+            PosixFilePermissions.toString(Files.getPosixFilePermissions(file)),
+            file.toString());
+      }
+    }
+  }
+
+  @Test
+  void theFileIsVerified() throws IOException {
     Path file = Path.of(backup, "metadata.jsonl");
-    assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     String text = Files.readString(file);
     try {
       Files.writeString(file, text.replace("user ada", "user adc"));

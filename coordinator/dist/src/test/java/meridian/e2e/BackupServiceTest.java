@@ -3,6 +3,7 @@ package meridian.e2e;
 import static meridian.e2e.InProcessCommand.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
@@ -32,12 +32,12 @@ import meridian.backup.TimestampText;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.RestoreCommand;
 import meridian.backup.job.TableFinder;
-import meridian.backup.job.TableRestore;
 import meridian.backup.store.BackupLocation;
 import meridian.backup.store.SeaweedFs;
 import meridian.cli.admin.AdminCommand;
 import meridian.client.Database;
 import meridian.client.Meridian;
+import meridian.client.ReadOptions;
 import meridian.exit.ExitCode;
 import meridian.harness.cluster.LocalCluster;
 import meridian.jdbc.MeridianDriver;
@@ -142,40 +142,66 @@ class BackupServiceTest {
   }
 
   @Test
-  void aRepeatedRestoreAddsWhatAnInterruptedOneHasLeft() throws Exception {
+  void aMissingParentIsNamedBeforeAnythingChanges() throws Exception {
     sql(
         "create table city(name text primary key)",
-        "create table orders(id int primary key, city text references city)");
-    start(new BackupCommand(), List.of("--to", location)).awaitExit(0);
+        "create table orders(id int primary key, city text references city)",
+        "insert into city values ('Oslo')",
+        "insert into orders values (1, 'Oslo')");
+    backUp();
     sql("drop table orders", "drop table city");
-    var quiet = new PrintWriter(Writer.nullWriter());
-    var found =
-        new TableFinder(BackupLocation.of(Path.of(location)), "orders", quiet)
-            .newest(db.put(COUNTER, Value.EMPTY), Catalog.EMPTY);
-    // The missing parent causes a warning after the table has appeared.
-    var dying =
-        new PrintWriter(Writer.nullWriter()) {
-          @Override
-          public void write(String text) {
-            if (text.contains("cannot complete")) {
-              throw new CancellationException();
-            }
-          }
-        };
-    var interrupted = new TableRestore(db, "orders", dying);
-    assertThrows(
-        CancellationException.class,
-        () -> interrupted.run(found.backup(), found.sighting(), Optional.empty()));
-    restore(0, "--table=city");
-    String saved = TimestampText.text(found.sighting().at());
-    assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders", "--at", saved));
+    Catalog before = db.read(ReadOptions.STRICT, Catalog::read);
+    assertHas("city (name)", restore(ExitCode.CANNOT_CREATE, "--table=orders"));
+    assertEquals(before.numberLast(), db.read(ReadOptions.STRICT, Catalog::read).numberLast());
+    assertHas("FOREIGN KEY", restore(0, "--table=orders", "--without=foreign-keys"));
+    sql("drop table orders");
 
+    restore(0, "--table=city");
+    sql("delete from city");
+    assertHas("FOREIGN KEY", restore(ExitCode.FAILED, "--table=orders"));
+    restore(ExitCode.FAILED, "--table=orders");
+    sql("insert into city values ('Oslo')");
     assertHas("is complete", restore(0, "--table=ORDERS"));
 
     assertThrows(
         SQLIntegrityConstraintViolationException.class,
-        () -> sql("insert into orders values (1, 'Oslo')"));
+        () -> sql("insert into orders values (2, 'Bergen')"));
     assertHas("--as", restore(ExitCode.CANNOT_CREATE, "--table=orders"));
+  }
+
+  @Test
+  void aTableBringsTheFunctionsAndSequencesThatItUses() throws Exception {
+    sql(
+        "create sequence codes",
+        "create function letter() returns text language sql as $$ select 'c' $$",
+        "create function new_code() returns text language sql as $$ select letter() || nextval('codes') $$",
+        "create function unused() returns int language sql as $$ select 1 $$",
+        "create table coupon(id int primary key, code text default new_code())",
+        "insert into coupon(id) values (1)",
+        "create table audit(id int)",
+        "create function keep() returns trigger language plpgsql as $$ begin insert into audit values (new.id); return new; end $$",
+        "create sequence ticket_ids",
+        "create table ticket(id int primary key default nextval('ticket_ids'))",
+        "alter sequence ticket_ids owned by ticket.id",
+        "create trigger keep before insert on ticket for each row execute function keep()");
+    backUp();
+    sql("drop table coupon", "drop table ticket", "drop table audit", "drop sequence codes");
+    for (String function : List.of("new_code", "letter", "keep", "unused")) {
+      sql("drop function " + function);
+    }
+
+    restore(0, "--table=coupon");
+    assertEquals("c1", sql("select code from coupon"));
+    assertNotEquals("c1", sql("insert into coupon(id) values (2) returning code"));
+    assertThrows(SQLException.class, () -> sql("select unused()"));
+
+    assertHas("use audit", restore(ExitCode.CANNOT_CREATE, "--table=ticket"));
+    assertThrows(SQLException.class, () -> sql("drop function keep"));
+    restore(0, "--table=audit");
+    restore(0, "--table=ticket");
+    assertEquals("1", sql("insert into ticket default values", "select count(*) from audit"));
+    sql("drop table ticket");
+    assertEquals(Optional.empty(), db.read(ReadOptions.STRICT, Catalog::read).named("ticket_ids"));
   }
 
   @Test

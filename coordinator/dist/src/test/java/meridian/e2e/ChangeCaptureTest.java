@@ -27,7 +27,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import meridian.backup.TimestampText;
 import meridian.backup.cli.BackupCommand;
 import meridian.backup.cli.ChangesCommand;
 import meridian.backup.cli.ExportCommand;
@@ -512,6 +514,30 @@ class ChangeCaptureTest {
         "--follow",
         "--to",
         Files.writeString(file, "a letter"));
+  }
+
+  @Test
+  void standardOutputIsConfirmedOnlyByItsConsumer() {
+    ChangeFeed feed =
+        db.feeds().create("piped", KeyRange.prefix(Key.utf8("piped/")), Duration.ofDays(1));
+    Supplier<Timestamp> position = () -> db.feeds().find("piped").orElseThrow().position();
+    Timestamp first = db.put(Key.utf8("piped/1"), ONE);
+    String token = lastWord(run(0, new ChangesCommand(), "-c", at, "--feed=piped"));
+    run(0, new ChangesCommand(), "-c", at, "--feed=piped", "--after", TimestampText.text(first));
+    assertEquals(feed.position(), position.get());
+
+    Timestamp second = db.put(Key.utf8("piped/2"), ONE);
+    token = lastWord(run(0, new ChangesCommand(), "-c", at, "--feed=piped", "--after", token));
+    assertTrue(!position.get().isBefore(first) && position.get().isBefore(second));
+
+    run(0, new ChangesCommand(), "-c", at, "--feed=piped", "--confirm", token);
+    assertFalse(position.get().isBefore(second));
+    run(ExitCode.USAGE, new ChangesCommand(), "-c", at, "--feed=piped", "--to", folder);
+    db.feeds().drop(feed);
+  }
+
+  private static String lastWord(String text) {
+    return text.strip().replaceFirst("(?s).* ", "");
   }
 
   @Test

@@ -12,6 +12,11 @@ public record EpochCheck(Database database, ClusterEpoch first) {
     return new EpochCheck(database, database.epoch());
   }
 
+  /// Continues the check on another connection.
+  public EpochCheck on(Database other) {
+    return new EpochCheck(other, first);
+  }
+
   /// Call this after the last write.
   public void confirm() {
     if (new RequestRetrier().retry(database::epoch).mayHaveLostCommitsOf(first)) {

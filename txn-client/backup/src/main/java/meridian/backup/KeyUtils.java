@@ -1,16 +1,12 @@
 package meridian.backup;
 
-import java.io.PrintWriter;
 import java.util.Arrays;
-import java.util.HexFormat;
 import meridian.exit.ExitCode;
 import meridian.model.Key;
-import meridian.model.TuplePrefix;
+import meridian.model.KeyText;
 
 /// Parses key arguments, and computes concatenations and midpoints of keys.
 public final class KeyUtils {
-  private static final String HEX = "0x";
-
   /// The precision of a range's midpoint, in bytes after the common prefix.
   private static final int NUMBER_BYTES = 6;
 
@@ -47,21 +43,12 @@ public final class KeyUtils {
     return number;
   }
 
-  /// Reads a prefix argument, and warns if it looks like a tuple.
-  public static Key prefix(String text, PrintWriter err) {
-    TuplePrefix.of(text).ifPresent(prefix -> err.println("warning: " + prefix.advice()));
-    return parse(text);
-  }
-
-  /// Reads `0x` and hexadecimal digits as bytes, and anything else as text.
-  static Key parse(String text) {
+  /// Reads a key or a prefix in the notation of [KeyText].
+  public static Key parse(String text) {
     try {
-      return text.startsWith(HEX)
-          ? Key.wrap(HexFormat.of().parseHex(text.substring(HEX.length())))
-          : Key.utf8(text);
+      return KeyText.parse(text);
     } catch (IllegalArgumentException wrong) {
-      throw new BackupException(
-          ExitCode.USAGE, "'%s' is not a key: %s".formatted(text, wrong.getMessage()));
+      throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
     }
   }
 }

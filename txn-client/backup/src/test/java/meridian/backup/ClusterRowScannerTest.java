@@ -44,7 +44,7 @@ class ClusterRowScannerTest {
       for (int i = 0; i < 21; i++) {
         batch.delete(Key.utf8("b" + i));
       }
-      database.batch(batch);
+      database.withReservedKeys().batch(batch);
       transport.lose(
           0,
           request -> request instanceof ClientMessage.Read && isLost.test(reads.incrementAndGet()),

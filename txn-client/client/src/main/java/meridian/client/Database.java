@@ -98,6 +98,13 @@ public final class Database implements AutoCloseable {
     return new Database(driver, memory.counting(counter), options, recording, true);
   }
 
+  /// Internal: returns a view that may write the keys that Meridian reserves, and whose range
+  /// deletions include the keys of SQL tables. It is meant for the SQL layer, for restores, and for
+  /// tools that empty a whole cluster. Any other use can corrupt tables.
+  public Database withReservedKeys() {
+    return new Database(driver, memory.withReservedKeys(), options, recording, true);
+  }
+
   /// Internal: whether a request of this [#counting] view has waited for another region.
   public boolean hasLeftRegion() {
     return memory.hasLeftRegion();
@@ -116,7 +123,7 @@ public final class Database implements AutoCloseable {
   public Database newSession(ReadBudget budget) {
     return new Database(
         driver,
-        new CausalContext(budget),
+        memory.newSession(budget),
         options,
         recording.map(HistoryRecording::withSeparateSessions),
         true);
@@ -607,11 +614,11 @@ public final class Database implements AutoCloseable {
   public CompletableFuture<Watch> watchAsync(KeyRange range, From from) {
     CompletableFuture<Watch> started = async(() -> watch(range, from));
     CompletableFuture<Watch> result = started.copy();
-    var unused =
+    var _ =
         result.whenComplete(
             (watch, error) -> {
               if (error != null) {
-                var unusedToo = started.thenAccept(Watch::close);
+                var _ = started.thenAccept(Watch::close);
               }
             });
     return result;
@@ -722,7 +729,7 @@ public final class Database implements AutoCloseable {
     try {
       transact(
           tx -> {
-            var unused = tx.get(quiet);
+            var _ = tx.get(quiet);
           });
     } catch (UnknownOutcomeException harmless) {
       String why = "the shard of " + quiet + " has not answered";

@@ -9,6 +9,7 @@ import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
+import meridian.model.ReservedKeys;
 import meridian.model.Timestamp;
 import meridian.txn.ExpiredLeaseScanner;
 import meridian.txn.LeaseOperations;
@@ -94,6 +95,10 @@ public final class Leases {
   }
 
   LockAcquirer locker(Key key, Lease lease) {
+    Optional<String> reserved = ReservedKeys.complaintAboutWriting(key);
+    if (reserved.isPresent()) {
+      throw new PermanentException(reserved.get());
+    }
     return new LockAcquirer(
         db,
         driver.query(session -> LockClaim.of(key, lease.id(), session.now(), RANDOM.nextLong())),

@@ -46,23 +46,20 @@ public final class RangeScan {
     this.isReverse = isReverse;
   }
 
-  /// Returns a scan limited to `rowsMax` rows.
-  ///
-  /// @param rowsMax 1 or more. Passing 0 removes the limit; that use is deprecated. Use [#take] for
-  ///   a computed number.
-  public RangeScan limit(int rowsMax) {
-    return new RangeScan(range, rows, pages, rowsMax, isReverse);
-  }
-
   /// Returns a scan limited to `rowsMax` rows. If `rowsMax` is 0, the scan is empty and performs no
   /// reads.
   ///
   /// @throws IllegalArgumentException if `rowsMax` is negative
-  public RangeScan take(int rowsMax) {
+  public RangeScan limit(int rowsMax) {
     if (rowsMax < 0) {
-      throw new IllegalArgumentException("cannot take " + rowsMax + " rows: expected 0 or more");
+      throw new IllegalArgumentException("the limit is " + rowsMax + ": use 0 or more");
     }
-    return rowsMax == 0 ? EMPTY : limit(rowsMax);
+    return rowsMax == 0 ? EMPTY : new RangeScan(range, rows, pages, rowsMax, isReverse);
+  }
+
+  /// Equivalent to [#limit].
+  public RangeScan take(int rowsMax) {
+    return limit(rowsMax);
   }
 
   /// Returns a scan in the opposite direction.

@@ -61,7 +61,7 @@ public final class StatelessOperations {
   }
 
   public NamedLockClaim claim(Key key, LeaseId lease, String name) {
-    return new NamedLockClaim(db, driver, key, lease, name);
+    return new NamedLockClaim(db.withReservedKeys(), driver, key, lease, name);
   }
 
   /// Reads keys for update in a transaction that will be rolled back, and adds them to the turns. A

@@ -10,16 +10,17 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.Lifetime;
-import meridian.model.ReservedKeys;
 import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.Attempt;
 import meridian.txn.Entry;
+import meridian.txn.InvalidRequest;
 import meridian.txn.LeaseOperations;
 import meridian.txn.LockClaim;
 
 /// A transaction in progress. Its reads reflect its own writes, and its writes become visible
-/// atomically when it commits.
+/// atomically when it commits. Writing a key that Meridian reserves for SQL tables, leases or
+/// request results throws [PermanentException].
 ///
 /// **Reads are validated only at commit.** Until then, each read returns the current data of the
 /// nearest replica, so two reads may be inconsistent. For example, the total of two accounts may be
@@ -52,6 +53,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   /// Locks and reads several keys, like [#getForUpdate] and [#getAll]. Transactions that lock all
   /// their keys with one call cannot deadlock.
   public Map<Key, Value> getAllForUpdate(List<Key> keys) {
+    keys.forEach(this::requireWritable);
     try {
       return values(keys, driver().await(then -> attempt().getAllForUpdate(keys, then)));
     } catch (PermanentException interruptedOrInvalid) {
@@ -83,6 +85,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
 
   /// Equivalent to [#put(Key,Value,Lease)] for a lease of this user that any connection renews.
   public void put(Key key, Value value, LeaseId lease) {
+    requireWritable(key);
     driver().<Boolean>await(then -> LeaseOperations.put(attempt(), key, value, lease, then));
     recordPut(key, value);
     recordLifetime(key);
@@ -116,6 +119,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   }
 
   void write(Key key, Value value, Lifetime lifetime) {
+    requireWritable(key);
     driver().runInSession(session -> attempt().put(key, value, lifetime));
     recordPut(key, value);
     if (!lifetime.isNone()) {
@@ -131,6 +135,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
 
   /// Deletes a key if it exists.
   public void delete(Key key) {
+    requireWritable(key);
     driver().runInSession(session -> attempt().delete(key));
     if (isRecorded()) {
       record(new Op.Write(text(key), Optional.empty()));
@@ -138,21 +143,22 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   }
 
   /// Deletes all keys in a range, however many, without reading them. Later writes of this
-  /// transaction to the range take effect. Keys that Meridian reserves are left out.
+  /// transaction to the range take effect. Keys that Meridian reserves, such as those of SQL
+  /// tables, are left out.
   ///
-  /// @throws PermanentException if the range is invalid, or exceeds a limit. The commit fails if
-  ///   the transaction has read at a snapshot isolation level
+  /// @throws PermanentException if the range is invalid, has only reserved keys, or exceeds a
+  ///   limit. The commit fails if the transaction has read at a snapshot isolation level
   public void deleteRange(KeyRange range) {
     List<Entry> recordedSingly =
         isRecorded() && !recordsRanges()
-            ? ReservedKeys.outside(range).stream()
+            ? attempt().deletable(range).stream()
                 .flatMap(part -> scan(part).list().stream())
                 .toList()
             : List.of();
     driver().runInSession(session -> attempt().deleteRange(range));
     recordedSingly.forEach(entry -> record(new Op.Write(text(entry.key()), Optional.empty())));
     if (recordsRanges()) {
-      ReservedKeys.outside(range).forEach(part -> record(new Op.DeleteRange(part)));
+      attempt().deletable(range).forEach(part -> record(new Op.DeleteRange(part)));
     }
   }
 
@@ -161,6 +167,7 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   /// @throws PermanentException if the current value is not a 64-bit decimal integer or the sum
   ///   overflows
   public long add(Key key, long delta) {
+    requireWritable(key);
     recordRead(key, driver().await(then -> attempt().get(key, then)));
     long sum = driver().<Long>await(then -> attempt().add(key, delta, then));
     record(new Op.Write(text(key), Optional.of(Long.toString(sum))));
@@ -222,7 +229,16 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     if (isRecorded()) {
       add(key, delta);
     } else {
+      requireWritable(key);
       driver().runInSession(session -> attempt().addBlind(key, delta));
+    }
+  }
+
+  private void requireWritable(Key key) {
+    try {
+      attempt().requireWritable(key);
+    } catch (InvalidRequest reserved) {
+      throw BlockingSession.translated(reserved);
     }
   }
 }

@@ -2,7 +2,6 @@ package meridian.files;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
@@ -10,16 +9,6 @@ import java.util.Objects;
 /// Syncs directories, so that new file and folder names survive a power loss.
 public final class DirectorySync {
   private DirectorySync() {}
-
-  /// Creates a folder with its missing parents, and syncs the name of each.
-  public static void create(Path folder) throws IOException {
-    Path absolute = folder.toAbsolutePath();
-    if (!Files.isDirectory(absolute)) {
-      create(parent(absolute));
-      Files.createDirectories(absolute);
-      syncParent(absolute);
-    }
-  }
 
   public static void syncParent(Path file) throws IOException {
     sync(parent(file));

@@ -4,10 +4,10 @@ import java.io.BufferedWriter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.locks.ReentrantLock;
+import meridian.files.PrivateFiles;
 
 /// A file with one event per line. Thread-safe.
 final class HistoryFile implements Closeable {
@@ -15,7 +15,7 @@ final class HistoryFile implements Closeable {
   private final BufferedWriter out;
 
   HistoryFile(Path file) throws IOException {
-    out = Files.newBufferedWriter(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    out = PrivateFiles.DATA.newWriter(file, StandardOpenOption.APPEND);
   }
 
   void append(Event event) {

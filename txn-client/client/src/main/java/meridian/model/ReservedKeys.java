@@ -4,38 +4,87 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Internal: the prefixes that range deletions never affect (rule X15). They hold the rows of
-/// leases, and the stored results of requests with an idempotency key. If a lease's rows were
-/// deleted, its keys would never expire. If a stored result were deleted, a retry of its request
-/// would run again.
-public final class ReservedKeys {
-  /// The reserved ranges, in key order.
-  private static final List<KeyRange> RANGES =
-      List.of(KeyRange.prefix(LeaseSpace.ROOT), KeyRange.prefix(UserSpace.RECEIPTS.root()));
+/// Internal: the keys that belong to Meridian itself. Applications can read them, but no key-value
+/// interface writes them, and range deletions leave them out.
+public enum ReservedKeys {
+  /// A right to a table covers its keys. Writing them directly would bypass its constraints and
+  /// indexes.
+  SQL(SqlSpace.KEYS, "SQL tables: change them with SQL"),
 
-  private ReservedKeys() {}
+  /// If a lease's rows were deleted, its keys would never expire.
+  LEASES(KeyRange.prefix(LeaseSpace.ROOT), "leases: revoke a lease to end it"),
 
-  /// The parts of a range that are not reserved.
-  public static List<KeyRange> outside(KeyRange range) {
-    List<KeyRange> parts = new ArrayList<>();
-    Key start = Key.EMPTY.next(); // skip the empty key, which is invalid in an outcome token
-    for (KeyRange reserved : RANGES) {
-      parts.add(KeyRange.of(start, reserved.start()));
-      start = reserved.end().orElseThrow();
-    }
-    parts.add(KeyRange.from(start));
-    return parts.stream().map(range::intersect).filter(part -> !part.isEmpty()).toList();
+  /// If a stored result were deleted, a retry of its request would run again.
+  RECEIPTS(
+      KeyRange.prefix(UserSpace.RECEIPTS.root()),
+      "the results of idempotent requests: let them expire");
+
+  private static final List<ReservedKeys> ALL = List.of(values());
+
+  /// The keys that not even Meridian's own range deletions affect (rule X15).
+  private static final List<ReservedKeys> NEVER_IN_RANGES = List.of(LEASES, RECEIPTS);
+
+  @SuppressWarnings("ImmutableEnumChecker") // keys are immutable
+  private final KeyRange keys;
+
+  private final String purpose;
+
+  ReservedKeys(KeyRange keys, String purpose) {
+    this.keys = keys;
+    this.purpose = purpose;
   }
 
-  /// Returns an error if the range overlaps a reserved prefix.
+  /// Returns the reservation that covers a key, if any.
+  public static Optional<ReservedKeys> of(Key key) {
+    for (ReservedKeys reserved : ALL) {
+      if (reserved.keys.contains(key)) {
+        return Optional.of(reserved);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Returns an error if an application may not write the key.
+  public static Optional<String> complaintAboutWriting(Key key) {
+    return of(key).map(reserved -> reserved.complaint(key));
+  }
+
+  /// Returns the parts of a range that are not reserved, in key order.
+  public static List<KeyRange> outside(KeyRange range) {
+    return without(ALL, range);
+  }
+
+  /// Returns the parts of a range that Meridian itself may delete, as SQL does to drop a table.
+  public static List<KeyRange> deletable(KeyRange range) {
+    return without(NEVER_IN_RANGES, range);
+  }
+
+  /// Returns an error if a range has keys that are not [#deletable].
   public static Optional<Complaint> complaintAboutDeleting(KeyRange range) {
-    return RANGES.stream()
+    return NEVER_IN_RANGES.stream()
+        .map(reserved -> reserved.keys)
         .filter(range::overlaps)
         .findFirst()
         .map(
-            reserved ->
+            keys ->
                 Complaint.invalid(
                     "the prefix %s is reserved: delete a range outside it"
-                        .formatted(reserved.start())));
+                        .formatted(keys.start())));
+  }
+
+  /// Explains why an application may not write one of these keys.
+  public String complaint(Key key) {
+    return "the key " + key + " is reserved for " + purpose + ", or use another key";
+  }
+
+  private static List<KeyRange> without(List<ReservedKeys> holes, KeyRange range) {
+    List<KeyRange> parts = new ArrayList<>();
+    Key start = Key.EMPTY.next(); // skip the empty key, which is invalid in an outcome token
+    for (ReservedKeys hole : holes) {
+      parts.add(KeyRange.of(start, hole.keys.start()));
+      start = hole.keys.end().orElseThrow();
+    }
+    parts.add(KeyRange.from(start));
+    return parts.stream().map(range::intersect).filter(part -> !part.isEmpty()).toList();
   }
 }

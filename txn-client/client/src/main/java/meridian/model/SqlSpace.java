@@ -8,6 +8,10 @@ public final class SqlSpace {
   /// The prefix of all keys that SQL stores.
   public static final Key ROOT = Key.utf8("sql");
 
+  /// All keys that SQL stores: the prefix, followed by the type code of an integer. A key such as
+  /// `sqlite` is not among them.
+  public static final KeyRange KEYS = KeyRange.of(Key.utf8("sql\014"), Key.utf8("sql\035"));
+
   /// The prefix of a pseudo user name, which marks an access-change request as one that moves a
   /// table's grants. No real user or role can have such a name, because it contains spaces.
   public static final String GRANT_MOVE = "grantees of table ";

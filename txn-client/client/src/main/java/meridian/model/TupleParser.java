@@ -19,9 +19,6 @@ public final class TupleParser {
       Pattern.compile(
           "\\(\\s*+" + PART + "(?:\\s*+,\\s*+" + PART + ")*+\\s*+,?\\s*+\\)(?=[\\s;,]|$)",
           Pattern.DOTALL);
-  private static final String BASIC_PART = "(?:" + QUOTED + "|-?[0-9]+)";
-  private static final Pattern BASIC =
-      Pattern.compile("\\(" + BASIC_PART + "(?:," + BASIC_PART + ")*+\\)", Pattern.DOTALL);
   private static final Pattern PIECE =
       Pattern.compile("\\\\x\\p{XDigit}{2}|\\\\.|[^\\\\]++", Pattern.DOTALL);
   private static final Pattern ID =
@@ -43,12 +40,6 @@ public final class TupleParser {
         ? Optional.of(
             Key.tuple(PARTS.matcher(text).results().map(found -> part(found.group())).toArray()))
         : Optional.empty();
-  }
-
-  /// Whether the shell of release 0.1.0 parsed this text as a plain key instead of a tuple. That
-  /// release accepted only strings and numbers in tuples, and no trailing comma.
-  public static boolean wasPlainWord(String tuple) {
-    return tuple.chars().noneMatch(Character::isWhitespace) && !BASIC.matcher(tuple).matches();
   }
 
   /// A UUID in its 36-character form; `UUID.fromString` alone also accepts truncated ones.

@@ -21,8 +21,7 @@ public final class TupleText {
   }
 
   private static String text(List<Object> parts) {
-    // Add spaces if a part is neither a string nor a number: without a space, the shell would read
-    // such a tuple as plain text.
+    // Byte strings, booleans and UUIDs are hard to tell apart without spaces.
     boolean isBasic =
         parts.stream().allMatch(part -> part instanceof String || part instanceof Long);
     return parts.stream()

@@ -364,10 +364,33 @@ public final class Attempt {
     buffer.delete(key);
   }
 
-  /// Deletes all keys of a range; see `TxnBuffer.deleteRange`.
+  /// Deletes the [#deletable] parts of a range without reading them.
+  ///
+  /// @throws InvalidRequest if the range is invalid or has only reserved keys, or the transaction
+  ///   becomes too large
   public void deleteRange(KeyRange range) {
     requireRunning();
-    buffer.deleteRange(range);
+    List<KeyRange> parts = deletable(range);
+    if (parts.isEmpty() && !range.isEmpty()) {
+      requireWritable(range.start());
+    }
+    buffer.deleteRange(range, parts);
+  }
+
+  /// Returns the parts of a range that are not reserved for this session.
+  public List<KeyRange> deletable(KeyRange range) {
+    return run.memory().deletable(range);
+  }
+
+  /// Checks a key that the application has named. The other methods accept reserved keys, because
+  /// leases and locks write theirs in the application's transactions.
+  ///
+  /// @throws InvalidRequest if the key is reserved
+  public void requireWritable(Key key) {
+    Optional<String> complaint = run.memory().complaintAboutWriting(key);
+    if (complaint.isPresent()) {
+      throw new InvalidRequest(complaint.get());
+    }
   }
 
   /// Reads a counter, adds `delta`, and reports the sum. The sum includes the transaction's earlier

@@ -1,6 +1,10 @@
 package meridian.txn;
 
+import java.util.List;
 import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.ReservedKeys;
 import meridian.model.Timestamp;
 
 /// The state of one application session: the latest timestamp that it has observed, and its read
@@ -16,24 +20,47 @@ public final class CausalContext {
 
   private final ReadBudget budget;
   private final Optional<RoundTrips> roundTrips;
+  private final boolean writesReservedKeys;
 
   public CausalContext() {
     this(ReadBudget.UNLIMITED);
   }
 
   public CausalContext(ReadBudget budget) {
-    this(new Seen(), budget, Optional.empty());
+    this(new Seen(), budget, Optional.empty(), false);
   }
 
-  private CausalContext(Seen seen, ReadBudget budget, Optional<RoundTrips> roundTrips) {
+  private CausalContext(
+      Seen seen, ReadBudget budget, Optional<RoundTrips> roundTrips, boolean writesReservedKeys) {
     this.seen = seen;
     this.budget = budget;
     this.roundTrips = roundTrips;
+    this.writesReservedKeys = writesReservedKeys;
   }
 
   /// Returns a view of the same session whose requests add to a counter.
   public CausalContext counting(RoundTrips counter) {
-    return new CausalContext(seen, budget, Optional.of(counter));
+    return new CausalContext(seen, budget, Optional.of(counter), writesReservedKeys);
+  }
+
+  /// Returns a view of the same session that may write [ReservedKeys].
+  public CausalContext withReservedKeys() {
+    return new CausalContext(seen, budget, roundTrips, true);
+  }
+
+  /// Returns a session that has observed nothing, and may write the same keys as this one.
+  public CausalContext newSession(ReadBudget ownBudget) {
+    return new CausalContext(new Seen(), ownBudget, Optional.empty(), writesReservedKeys);
+  }
+
+  /// Returns an error if this session may not write the key.
+  public Optional<String> complaintAboutWriting(Key key) {
+    return writesReservedKeys ? Optional.empty() : ReservedKeys.complaintAboutWriting(key);
+  }
+
+  /// Returns the parts of a range that a deletion by this session affects.
+  public List<KeyRange> deletable(KeyRange range) {
+    return writesReservedKeys ? ReservedKeys.deletable(range) : ReservedKeys.outside(range);
   }
 
   /// Whether its counter has counted any round trip.

@@ -63,6 +63,12 @@ final class ProgramBody implements TxnBody {
       return;
     }
     if (writes) {
+      try {
+        batch.written().keySet().forEach(attempt::requireWritable);
+      } catch (InvalidRequest reserved) {
+        attempt.fail(reserved);
+        return;
+      }
       batch
           .written()
           .forEach(

@@ -150,6 +150,15 @@ final class ProgramRetryLoop implements OperationHandle {
     if (isOver) {
       return;
     }
+    // Servers write only the keys of the footprint, which includes computed keys by now.
+    Optional<String> reserved =
+        call.footprint().writes().stream()
+            .flatMap(key -> memory.complaintAboutWriting(key).stream())
+            .findFirst();
+    if (reserved.isPresent()) {
+      finish(new TxnEnd.Failed(new InvalidRequest(reserved.get())));
+      return;
+    }
     attempts++;
     executed = Optional.empty();
     var settlement =

@@ -167,12 +167,12 @@ public final class TxnBuffer {
     write(new Write.Delete(key));
   }
 
-  /// Deletes all keys of a range without reading them, except [ReservedKeys].
+  /// Deletes keys of a range without reading them.
   ///
+  /// @param parts the range without its [ReservedKeys]
   /// @throws InvalidRequest if the range is invalid, or the transaction becomes too large
-  public void deleteRange(KeyRange range) {
+  void deleteRange(KeyRange range, List<KeyRange> parts) {
     require(Complaint.about(range));
-    List<KeyRange> parts = ReservedKeys.outside(range);
     if (parts.isEmpty()) {
       require(ReservedKeys.complaintAboutDeleting(range));
       return;

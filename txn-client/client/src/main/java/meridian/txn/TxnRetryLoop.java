@@ -258,6 +258,10 @@ final class TxnRetryLoop implements OperationHandle {
     commitOrEnd(attempt, List.of(), Optional.of(error));
   }
 
+  CausalContext memory() {
+    return memory;
+  }
+
   ReadBudget budget() {
     return memory.budget();
   }
@@ -559,7 +563,7 @@ final class TxnRetryLoop implements OperationHandle {
     }
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
-    if (end instanceof TxnEnd.Aborted(AbortReason reason, var unused)
+    if (end instanceof TxnEnd.Aborted(AbortReason reason, var _)
         && reason.kind().isRetriable()
         && !QuotaErrors.matches(reason)) {
       if (isConflictOnKey(reason)) {

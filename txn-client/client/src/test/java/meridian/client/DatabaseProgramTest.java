@@ -221,8 +221,9 @@ class DatabaseProgramTest {
     assertEquals(List.of(), jobs.take(0).reverse().list());
     assertEquals(0, jobs.take(0).stream().count());
     assertEquals(1, jobs.take(1).list().size());
-    assertEquals(2, jobs.limit(0).list().size());
-    assertThrows(IllegalArgumentException.class, () -> jobs.take(-1));
+    assertEquals(List.of(), jobs.limit(0).list());
+    assertEquals(0, jobs.limit(0).stream().count());
+    assertThrows(IllegalArgumentException.class, () -> jobs.limit(-1));
   }
 
   @Test

@@ -261,7 +261,7 @@ class DatabaseTest {
     assertPermanent("cannot add to key " + A + ": ", () -> db.add(A, 1));
     assertPermanent("not a number", () -> db.batch(new Batch().add(A, 1)));
     assertPermanent("ends before it starts", () -> db.scan(KeyRange.of(Z, A)).list());
-    assertPermanent("the limit is -1", () -> db.scan(KeyRange.ALL).limit(-1).list());
+    assertThrows(IllegalArgumentException.class, () -> db.scan(KeyRange.ALL).limit(-1));
     assertPermanent("the timeout is -0.25 s", () -> db.begin(Duration.ofMillis(-250)));
     assertPermanent(
         "the timeout is 3600 s, the limit is 60 s",

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,5 +40,30 @@ class FileOperationsTest {
     try (Stream<Path> files = Files.list(folder)) {
       assertEquals(List.of(directory, file), files.sorted().toList());
     }
+  }
+
+  @Test
+  void privateFilesAreClosedToOtherAccounts(@TempDir Path root) throws IOException {
+    for (boolean isGroupReadable : List.of(false, true)) {
+      var files = new PrivateFiles(isGroupReadable);
+      Path directory = root.resolve(isGroupReadable + "/inner");
+      files.createDirectories(directory);
+      files.create(directory.resolve("created"));
+      files.open(directory.resolve("opened")).close();
+      files.newWriter(directory.resolve("text"), StandardOpenOption.APPEND).close();
+      files.replace(directory.resolve("replaced"), new byte[1]);
+      for (String name : List.of("created", "opened", "text", "replaced")) {
+        assertEquals(
+            isGroupReadable ? "rw-r-----" : "rw-------", permissions(directory.resolve(name)));
+      }
+      for (String name : List.of(".", "..")) {
+        assertEquals(
+            isGroupReadable ? "rwxr-x---" : "rwx------", permissions(directory.resolve(name)));
+      }
+    }
+  }
+
+  private static String permissions(Path file) throws IOException {
+    return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
   }
 }

@@ -119,4 +119,24 @@ class KeyTest {
     assertEquals("key < (\"i\")", KeyRange.of(Key.EMPTY, Key.tuple("i")).describe());
     assertEquals("0xff <= key", KeyRange.from(Key.of(new byte[] {-1})).describe());
   }
+
+  @Test
+  void aKeyArgumentIsATupleOrHexadecimalOrText() {
+    assertEquals(Key.tuple("job"), KeyText.parse("(\"job\")"));
+    assertEquals(Key.tuple("job", true), KeyText.parse("(\"job\",true)"));
+    assertEquals(Key.of(new byte[] {0, -1}), KeyText.parse("0x00ff"));
+    assertEquals(Key.utf8("(draft) a"), KeyText.parse("(draft) a"));
+    for (String invalid : List.of("(0x1)", "0xg", "a\uFFFD")) {
+      assertThrows(IllegalArgumentException.class, () -> KeyText.parse(invalid));
+    }
+  }
+
+  @Test
+  void aFormattedKeyArgumentDenotesTheSameKey() {
+    assertEquals("(\"job\",7)", KeyText.format(Key.tuple("job", 7)));
+    assertEquals("cart/", KeyText.format(Key.utf8("cart/")));
+    for (String text : List.of("", "(\"job\")", "(0x1)", "0x00", "a\nb", "k".repeat(100))) {
+      assertEquals(Key.utf8(text), KeyText.parse(KeyText.format(Key.utf8(text))));
+    }
+  }
 }

@@ -16,6 +16,7 @@ import meridian.model.Isolation;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
+import meridian.model.ReservedKeys;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Value;
@@ -58,7 +59,7 @@ class DeletedRangesTest {
   void aDeletedRangeIsNotRead() {
     var buffer = new TxnBuffer();
     KeyRange range = KeyRange.prefix(key());
-    buffer.deleteRange(range);
+    delete(buffer, range);
     assertEquals(Optional.empty(), buffer.missing(range.start()));
     assertEquals(Optional.empty(), buffer.scan(range, 0, true).advance());
   }
@@ -67,9 +68,9 @@ class DeletedRangesTest {
   void aRangeBeyondTheLimitChangesNothing() {
     var buffer = new TxnBuffer();
     IntStream.range(0, Limits.TXN_DELETED_RANGES_MAX)
-        .forEach(i -> buffer.deleteRange(KeyRange.tuple(i)));
+        .forEach(i -> delete(buffer, KeyRange.tuple(i)));
     long before = buffer.digest();
-    assertThrows(InvalidRequest.class, () -> buffer.deleteRange(KeyRange.tuple("more")));
+    assertThrows(InvalidRequest.class, () -> delete(buffer, KeyRange.tuple("more")));
     assertEquals(before, buffer.digest());
   }
 
@@ -80,7 +81,7 @@ class DeletedRangesTest {
       KeyRange range = key.compareTo(end) > 0 ? KeyRange.from(key) : KeyRange.of(key, end);
       switch (random.nextInt(4)) {
         case 0 -> {
-          buffer.deleteRange(range);
+          delete(buffer, range);
           model.keySet().removeIf(range::contains);
         }
         case 1 -> {
@@ -113,5 +114,9 @@ class DeletedRangesTest {
 
   private Key key() {
     return Key.utf8(Character.toString('a' + random.nextInt(26)));
+  }
+
+  private static void delete(TxnBuffer from, KeyRange range) {
+    from.deleteRange(range, ReservedKeys.outside(range));
   }
 }

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
+import meridian.files.PrivateFiles;
 
 /// Creates the command history file.
 public final class History {
@@ -34,12 +34,9 @@ public final class History {
   private static boolean createIfMissing(Path file) {
     try {
       if (Files.notExists(file)) {
-        Files.createFile(file);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        PrivateFiles.SECRETS.create(file);
       }
       return true;
-    } catch (UnsupportedOperationException notPosix) {
-      return true; // the file inherits its directory's protection
     } catch (IOException e) {
       return false;
     }

@@ -302,7 +302,8 @@ final class Interpreter implements AutoCloseable {
   }
 
   private Table scan(ReadTransaction tx, Statement.Scan scan) {
-    RangeScan rows = tx.scan(scan.range()).limit(scan.limit());
+    RangeScan all = tx.scan(scan.range());
+    RangeScan rows = scan.limit().map(all::limit).orElse(all);
     List<Entry> found = (scan.isReverse() ? rows.reverse() : rows).list();
     return new Table(ENTRY, found.stream().map(this::row).toList(), Optional.empty());
   }

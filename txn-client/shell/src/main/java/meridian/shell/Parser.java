@@ -99,7 +99,7 @@ final class Parser {
   private Statement scan() {
     List<Key> bounds = new ArrayList<>();
     Optional<KeyRange> range = Optional.empty();
-    int limit = 0;
+    Optional<Integer> limit = Optional.empty();
     boolean isReverse = false;
     Optional<ReadOptions> how = Optional.empty();
     while (!words.isEmpty()) {
@@ -107,7 +107,7 @@ final class Parser {
       if (wanted.isPresent()) {
         how = wanted;
       } else if (takeKeyword("limit")) {
-        limit = limit();
+        limit = Optional.of(limit());
       } else if (takeKeyword("reverse")) {
         isReverse = true;
       } else if (takeKeyword("prefix")) {

@@ -70,10 +70,6 @@ final class Shell implements AutoCloseable {
       if (isOver || (code != ExitCode.OK && !keepsGoing)) {
         break;
       }
-      for (CommandToken word : command) {
-        TupleWordParser.warning(word)
-            .ifPresent(what -> err.printf("warning: %s%s%n", where, what).flush());
-      }
       int next = runOne(command, where);
       code = code == ExitCode.OK ? next : code;
       if (out.checkError()) {

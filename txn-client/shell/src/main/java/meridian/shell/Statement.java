@@ -24,7 +24,7 @@ sealed interface Statement {
   record Get(Key key, Optional<ReadOptions> how) implements Data {}
 
   /// @param how the read options, or empty for the shell's default
-  record Scan(KeyRange range, int limit, boolean isReverse, Optional<ReadOptions> how)
+  record Scan(KeyRange range, Optional<Integer> limit, boolean isReverse, Optional<ReadOptions> how)
       implements Data {}
 
   /// Atomic writes. A single `put`, `delete` or `add` is a batch of one.

@@ -10,21 +10,7 @@ final class TupleWordParser {
 
   /// Returns the tuple that begins at an index, if there is one.
   static Optional<CommandToken> in(String text, int at) {
-    return TupleParser.find(text, at)
-        .filter(found -> !TupleParser.wasPlainWord(found))
-        .map(TupleWordParser::read);
-  }
-
-  /// Returns a warning if a word resembles a tuple, but is read as text for compatibility with
-  /// earlier releases.
-  static Optional<String> warning(CommandToken word) {
-    return word.isQuoted() || word.tuple().isPresent()
-        ? Optional.empty()
-        : TupleParser.find(word.text(), 0)
-            .map(
-                text ->
-                    text
-                        + " is read as text: quote it, or add a space inside the brackets for a tuple");
+    return TupleParser.find(text, at).map(TupleWordParser::read);
   }
 
   private static CommandToken read(String written) {

@@ -90,10 +90,12 @@ class LexerTest {
   }
 
   @Test
-  void aWordThatWasTextStaysTextWithAWarning() {
-    for (String text : List.of("(true)", "(1,)", "(0xff)", "(0x1)", "(\"a\",false)")) {
-      assertEquals(Key.utf8(text), word(text).key());
-      assertTrue(TupleWordParser.warning(word(text)).isPresent(), text);
-    }
+  void aTupleNeedsNoSpaceAndQuotesMakeItText() {
+    assertEquals(Key.tuple(true), word("(true)").key());
+    assertEquals(Key.tuple(1), word("(1,)").key());
+    assertEquals(Key.tuple((Object) new byte[] {-1}), word("(0xff)").key());
+    assertEquals(Key.tuple("a", false), word("(\"a\",false)").key());
+    assertEquals(Key.utf8("(true)"), word("'(true)'").key());
+    assertThrows(ShellError.class, () -> word("(0x1)"));
   }
 }

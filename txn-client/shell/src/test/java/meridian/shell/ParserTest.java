@@ -62,16 +62,21 @@ class ParserTest {
 
   @Test
   void takesTheWordsOfAScanInAnyOrder() {
-    assertEquals(new Statement.Scan(KeyRange.ALL, 0, false, Optional.empty()), parse("scan"));
-    assertEquals(new Statement.Scan(KeyRange.from(A), 0, false, Optional.empty()), parse("scan a"));
     assertEquals(
-        new Statement.Scan(KeyRange.of(A, B), 3, true, Optional.of(ReadOptions.NEAREST)),
+        new Statement.Scan(KeyRange.ALL, Optional.empty(), false, Optional.empty()), parse("scan"));
+    assertEquals(
+        new Statement.Scan(KeyRange.from(A), Optional.empty(), false, Optional.empty()),
+        parse("scan a"));
+    assertEquals(
+        new Statement.Scan(
+            KeyRange.of(A, B), Optional.of(3), true, Optional.of(ReadOptions.NEAREST)),
         parse("scan reverse a limit 3 b nearest"));
     assertEquals(
-        new Statement.Scan(KeyRange.prefix(A), 1, false, Optional.empty()),
+        new Statement.Scan(KeyRange.prefix(A), Optional.of(1), false, Optional.empty()),
         parse("scan prefix a limit 1"));
     assertEquals(
-        new Statement.Scan(KeyRange.from(Key.utf8("limit")), 0, false, Optional.empty()),
+        new Statement.Scan(
+            KeyRange.from(Key.utf8("limit")), Optional.empty(), false, Optional.empty()),
         parse("scan 'limit'"));
   }
 

@@ -88,6 +88,7 @@ public final class SqlSession implements AutoCloseable {
         (database.options().isolation() == Isolation.SERIALIZABLE
                 ? database
                 : database.at(Isolation.STRICT_SERIALIZABLE))
+            .withReservedKeys()
             .counting(roundTrips.counter());
     this.engine = new Engine();
     engine.placement().setRegions(kv::region, kv::firstRegion);

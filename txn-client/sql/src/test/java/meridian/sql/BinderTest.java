@@ -125,6 +125,7 @@ class BinderTest extends Cases {
       String old = new String(entry.value().unsafeBytes(), StandardCharsets.ISO_8859_1);
       local
           .database()
+          .withReservedKeys()
           .put(
               entry.key(),
               Value.wrap(

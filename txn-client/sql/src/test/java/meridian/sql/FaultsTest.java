@@ -80,9 +80,9 @@ class FaultsTest {
       Value without = here.database().get(child).orElseThrow();
       each(a, "alter table child add foreign key(parent) references parent");
       Value withKey = here.database().get(child).orElseThrow();
-      here.database().put(child, without);
+      here.database().withReservedKeys().put(child, without);
       each(b, "begin", "select * from parent", "rollback");
-      here.database().put(child, withKey);
+      here.database().withReservedKeys().put(child, withKey);
       assertEquals("23503", state(b, "delete from parent"));
     }
   }

@@ -72,6 +72,7 @@ class FormatTest {
       for (int i = 0; i < lines.size(); i += 2) {
         local
             .database()
+            .withReservedKeys()
             .put(Key.wrap(bytes(lines.get(i))), Value.wrap(bytes(lines.get(i + 1).strip())));
       }
       try (Connection c = local.connect()) {

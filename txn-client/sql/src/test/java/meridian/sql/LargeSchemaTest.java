@@ -251,6 +251,7 @@ class LargeSchemaTest {
       Catalog last = stored(parts);
       parts
           .database()
+          .withReservedKeys()
           .transact(
               tx -> {
                 last.write(tx, last);
@@ -320,8 +321,12 @@ class LargeSchemaTest {
         each(c, "create table child(id int references filler1)", "insert into child values (1)");
       }
       // This is what an earlier release would have left.
-      local.database().scan(INDEX).list().forEach(row -> local.database().delete(row.key()));
-      old.forEach(row -> local.database().put(row.key(), row.value()));
+      local
+          .database()
+          .scan(INDEX)
+          .list()
+          .forEach(row -> local.database().withReservedKeys().delete(row.key()));
+      old.forEach(row -> local.database().withReservedKeys().put(row.key(), row.value()));
       assertEquals("23503", state(early, "delete from filler1"));
       try (Connection c = local.connect()) {
         assertFalse(isPartial(c));
@@ -467,6 +472,7 @@ class LargeSchemaTest {
     }
     local
         .database()
+        .withReservedKeys()
         .transact(
             tx -> {
               new Catalog(before.version() + 1, count, all).write(tx, before);

@@ -84,6 +84,7 @@ class LoadableDefinitionsTest {
         "alter table a alter x set default (select max(y) from b)");
     store
         .database()
+        .withReservedKeys()
         .transact(
             tx -> {
               Catalog stored = Catalog.read(tx);

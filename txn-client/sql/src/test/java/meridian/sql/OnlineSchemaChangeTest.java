@@ -603,7 +603,7 @@ class OnlineSchemaChangeTest {
   /// A writer running release 0.1.0 can delete another row's index entry during the build.
   @Test
   void anEntryThatIsLostDuringTheBuildIsWrittenAgain() throws SQLException {
-    atReport(2, () -> local.database().delete(entry(101)));
+    atReport(2, () -> local.database().withReservedKeys().delete(entry(101)));
     each(c, "create unique index i on t(u)");
     assertHealthy();
   }
@@ -687,11 +687,12 @@ class OnlineSchemaChangeTest {
       Catalog dropped =
           before.nextVersion(
               before.without(List.of(number)).all(Definition.Named.class), before.numberLast());
-      kv.transact(
-          tx -> {
-            surviving.write(tx, before);
-            tx.delete(SqlKeyLayout.stamp(number));
-          });
+      kv.withReservedKeys()
+          .transact(
+              tx -> {
+                surviving.write(tx, before);
+                tx.delete(SqlKeyLayout.stamp(number));
+              });
       CatalogFence.raise(kv, new ClusterEpoch(0, 1, 7), List.of());
       each(
           other,
@@ -721,8 +722,11 @@ class OnlineSchemaChangeTest {
   @Test
   void reindexRepairsWhatCheckTableReports() throws SQLException {
     each(c, "alter table t add constraint one unique(u)", "create table c(u int references t(u))");
-    local.database().put(entry(999), local.database().get(entry(101)).orElseThrow());
-    local.database().delete(entry(101));
+    local
+        .database()
+        .withReservedKeys()
+        .put(entry(999), local.database().get(entry(101)).orElseThrow());
+    local.database().withReservedKeys().delete(entry(101));
     String found = rows(c, "check table t");
     assertTrue(found.contains("row 1 has no entry"), found);
     assertTrue(found.contains("leads to no row"), found);
@@ -733,7 +737,7 @@ class OnlineSchemaChangeTest {
     assertHealthy();
     each(other, "insert into c values (101), (5)");
 
-    local.database().delete(entry(101));
+    local.database().withReservedKeys().delete(entry(101));
     each(c, "insert into t(id, u) values (21, 101)");
     String reindex = "reindex index \"" + table().indexes().getLast().name() + "\";";
     var error = assertThrows(SQLException.class, () -> each(c, reindex));

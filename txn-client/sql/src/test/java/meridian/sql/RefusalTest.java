@@ -206,6 +206,7 @@ class RefusalTest {
     each(c, "create table later(id int primary key)");
     local
         .database()
+        .withReservedKeys()
         .transact(
             tx -> {
               var keys = meridian.model.KeyRange.ALL;

@@ -207,13 +207,15 @@ class SchemaObjectsTest extends Cases {
         "create schema other",
         "create sequence other.s",
         "alter table app.job alter price set default nextval('other.s')");
-    var saved = new RestoredTable(catalog(), catalog().table("app.job").orElseThrow(), "app.job");
+    var saved =
+        new RestoredTable(catalog(), catalog().table("app.job").orElseThrow(), "app.job", true);
     run("drop table app.job", "alter type app.state rename value 'new' to 'open'");
     assertTrue(saved.conflictingType(catalog()).isPresent());
     run("drop schema app, other cascade");
     Catalog empty = catalog();
     local
         .database()
+        .withReservedKeys()
         .transact(
             tx -> {
               saved.addTo(empty, empty.numberLast() + 1).write(tx, empty);
@@ -264,6 +266,7 @@ class SchemaObjectsTest extends Cases {
   private void writeVersionAsReleased() throws SQLException {
     local
         .database()
+        .withReservedKeys()
         .put(
             SqlKeyLayout.stamp(0),
             Value.wrap(
@@ -290,6 +293,7 @@ class SchemaObjectsTest extends Cases {
     TableDefinition old = before.table("old").orElseThrow();
     local
         .database()
+        .withReservedKeys()
         .transact(
             tx -> {
               before

@@ -258,18 +258,18 @@ class SqlTest {
     // Corrupt the table: delete a row directly, leaving its index entry and its child rows.
     long table = a.unwrap(SqlSession.class).catalog().named("item").orElseThrow().number();
     byte[] row = new TupleWriter().raw(SqlKeyLayout.table(table)).integer(1).text("c").toBytes();
-    local.database().delete(Key.wrap(row));
+    local.database().withReservedKeys().delete(Key.wrap(row));
 
     String found = rows(a, "check table item");
     assertTrue(found.startsWith("by_price entry ") && found.endsWith(" leads to no row"), found);
     assertTrue(rows(a, "check table line").contains("has no parent"));
 
-    local.database().put(Key.wrap(row), Value.utf8("no row"));
+    local.database().withReservedKeys().put(Key.wrap(row), Value.utf8("no row"));
     found = rows(a, "check table item");
     assertTrue(found.startsWith("item 0x") && found.contains(" holds no row: "), found);
 
     byte[] cheap = new TupleWriter().text("c").integer(-1).toBytes();
-    local.database().put(Key.wrap(row), Value.wrap(cheap));
+    local.database().withReservedKeys().put(Key.wrap(row), Value.wrap(cheap));
     found = rows(a, "check table item");
     assertTrue(found.contains(" row 'c' does not fit CHECK"), found);
   }

@@ -266,8 +266,8 @@ class TablespaceTest {
   void checkTableComparesTheCopies() throws SQLException {
     each(c, "create table t" + COLUMNS + " with (replicated)", ROWS);
     Entry row = kv.scan(table("t").keys().rows().getFirst()).list().getFirst();
-    kv.delete(SqlKeyLayout.in(number("eu"), row.key()));
-    kv.put(SqlKeyLayout.in(number("us"), row.key().next()), row.value());
+    kv.withReservedKeys().delete(SqlKeyLayout.in(number("eu"), row.key()));
+    kv.withReservedKeys().put(SqlKeyLayout.in(number("us"), row.key().next()), row.value());
     assertTrue(
         problems(c, "t")
             .matches(
@@ -322,11 +322,12 @@ class TablespaceTest {
     List<Entry> catalog = kv.scan(SqlKeyLayout.definitions()).list();
     each(other, "alter table t set tablespace eu", "create table lost(a int) tablespace us");
     long lost = table("lost").number();
-    kv.transact(
-        tx -> {
-          tx.scan(SqlKeyLayout.definitions()).list().forEach(entry -> tx.delete(entry.key()));
-          catalog.forEach(entry -> tx.put(entry.key(), entry.value()));
-        });
+    kv.withReservedKeys()
+        .transact(
+            tx -> {
+              tx.scan(SqlKeyLayout.definitions()).list().forEach(entry -> tx.delete(entry.key()));
+              catalog.forEach(entry -> tx.put(entry.key(), entry.value()));
+            });
     assertEquals(
         Set.of("t", "table number " + lost),
         CatalogFence.raise(kv, new ClusterEpoch(1, 1, 1), List.of()).keySet());

@@ -16,7 +16,7 @@ import meridian.directory.MapText;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
-import meridian.shell.KeyArgumentParser;
+import meridian.model.KeyText;
 import meridian.terminal.FormatOption;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -81,7 +81,7 @@ abstract class ClusterCommand implements Callable<Integer> {
 
   /// Parses a key argument. The name of an SQL key, as [#show] prints it, would be misread as text.
   Key parseKey(String text) throws AdminException, InterruptedException {
-    Key key = KeyArgumentParser.parse(text);
+    Key key = KeyText.parse(text);
     Matcher name = SQL_KEY_NAME.matcher(text);
     if (name.matches() && hasTable(name.group(1))) {
       throw new IllegalArgumentException(

@@ -20,8 +20,8 @@ import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.Routes;
 import meridian.admin.UpgradeStatus;
-import meridian.cert.PrivateFile;
 import meridian.exit.ExitCode;
+import meridian.files.PrivateFiles;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -82,7 +82,7 @@ final class DebugBundleCommand extends ClusterCommand {
   }
 
   private void write(UpgradeStatus cluster) throws IOException, InterruptedException {
-    PrivateFile.create(file);
+    PrivateFiles.SECRETS.create(file);
     try (var zip = new ZipOutputStream(Files.newOutputStream(file))) {
       add(zip, "upgrade.json", RecordJson.pretty(cluster));
       for (UpgradeStatus.Server server : cluster.servers()) {

@@ -38,13 +38,8 @@ public final class RestoreSplitter implements ShardSplitter {
 
   @Override
   public void split(Address cluster, List<KeyRange> gaps, CommandSpec command) {
-    var certificates =
-        Optional.of(cluster.tls())
-            .filter(tls -> !tls.isNone())
-            .map(tls -> Certificates.open(tls).current());
     var patient = new PatientRequest(command, SPLIT_TIMEOUT);
-    try (var admin =
-        new AdminClient(server(cluster, certificates), certificates, cluster.login(), TIMEOUT)) {
+    try (var admin = connect(cluster)) {
       // From the last to the first, so that the shard to split is usually among the oldest.
       for (KeyRange gap : gaps.reversed()) {
         byte[] key = SplitKeyFinder.between(gap.start(), gap.end().orElseThrow()).unsafeBytes();
@@ -67,6 +62,14 @@ public final class RestoreSplitter implements ShardSplitter {
       Thread.currentThread().interrupt();
       throw new BackupException(ExitCode.UNAVAILABLE, "interrupted");
     }
+  }
+
+  static AdminClient connect(Address cluster) throws InterruptedException {
+    var certificates =
+        Optional.of(cluster.tls())
+            .filter(tls -> !tls.isNone())
+            .map(tls -> Certificates.open(tls).current());
+    return new AdminClient(server(cluster, certificates), certificates, cluster.login(), TIMEOUT);
   }
 
   /// Returns the first server that says it can serve, or else the first.

@@ -13,7 +13,6 @@ import meridian.admin.Request;
 import meridian.admin.Route;
 import meridian.admin.UserRequest;
 import meridian.admin.client.AdminClient;
-import meridian.model.TuplePrefix;
 import meridian.terminal.CsvFields;
 import meridian.terminal.FormatOption;
 import meridian.terminal.TableLayout;
@@ -147,20 +146,7 @@ abstract class RightsCommand<E> implements Runnable {
   }
 
   <Q extends Request> int change(Route<Q, String> route, Q request) throws InterruptedException {
-    prefixes(request)
-        .flatMap(text -> TuplePrefix.of(text).stream())
-        .forEach(prefix -> spec.commandLine().getErr().println("warning: " + prefix.advice()));
     return print(route, request, answer -> answer);
-  }
-
-  private static Stream<String> prefixes(Request request) {
-    return switch (request) {
-      case UserRequest.AddUser add -> prefixes(add.rights());
-      case UserRequest.Allow allow ->
-          Stream.of(allow.read(), allow.write(), allow.adminOf()).flatMap(List::stream);
-      case UserRequest.Forbid forbid -> forbid.prefixes().stream();
-      default -> Stream.empty();
-    };
   }
 
   <Q extends Request, A> int print(Route<Q, A> route, Q request, Function<A, String> shown)

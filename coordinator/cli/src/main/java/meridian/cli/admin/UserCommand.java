@@ -34,8 +34,8 @@ import picocli.CommandLine.Parameters;
       "  meridian admin user add ada --write cart/ --read price/ --at localhost:8101",
       "  meridian shell --connect meridian://ada:PASSWORD@localhost:7101",
       "",
-      "A PREFIX is text, or 0x and hexadecimal digits; '' matches all keys. Write access"
-          + " includes read access. Changes reach all nodes within a second."
+      "A PREFIX is text, a tuple such as '(\"order\", 42)', or 0x and hexadecimal digits; ''"
+          + " matches all keys. Write access includes read access. Changes reach all nodes within a second."
     },
     exitCodeOnInvalidInput = ExitCode.USAGE)
 final class UserCommand extends RightsCommand<UserInfo> {

@@ -20,9 +20,9 @@ import meridian.ledger.audit.RecordedTable;
 import meridian.ledger.format.Hash;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.KeyText;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.shell.KeyArgumentParser;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.snapshot.RecordedRows;
@@ -81,7 +81,7 @@ final class LedgerHistory extends VerifyingCommand {
     if (table.isPresent()) {
       listRow(table.get());
     } else if (key.size() == 1) {
-      listKey(KeyArgumentParser.parse(key.getFirst()));
+      listKey(KeyText.parse(key.getFirst()));
     } else {
       throw new IllegalArgumentException(
           "specify one key, or --table and the values of a primary key");

@@ -29,12 +29,12 @@ import meridian.ledger.format.Heads;
 import meridian.ledger.format.InvalidChain;
 import meridian.ledger.format.Proof;
 import meridian.model.Key;
+import meridian.model.KeyText;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.program.Program;
 import meridian.program.Step;
 import meridian.program.Syntax;
-import meridian.shell.KeyArgumentParser;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
@@ -161,7 +161,7 @@ final class LedgerProve extends LedgerSubcommand {
     if (subject.table.isPresent()) {
       proveRow(subject.table.get());
     } else if (subject.isRead()) {
-      ProvenRecord read = proveReads(List.of(KeyArgumentParser.parse(subject.key))).getFirst();
+      ProvenRecord read = proveReads(List.of(KeyText.parse(subject.key))).getFirst();
       save(read.file().unsafeBytes(), read.fields());
     } else if (federation.isPresent()) {
       proveInFederation();

@@ -5,9 +5,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
-import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Sha256;
@@ -15,8 +13,7 @@ import meridian.exit.ExitCode;
 import meridian.federation.audit.CertifiedHeads;
 import meridian.federation.audit.ConfigurationHistory;
 import meridian.federation.audit.FileKind;
-import meridian.files.AtomicFile;
-import meridian.files.DirectorySync;
+import meridian.files.PrivateFiles;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Hash;
 import meridian.ledger.format.Heads;
@@ -83,22 +80,6 @@ public final class AuditFiles {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
       throw new AuditException(ExitCode.CANNOT_CREATE, file + " is not a regular file");
     }
-    AtomicFile.replace(file, bytes);
-  }
-
-  /// Creates a missing directory and its parents with owner-only access, since an export contains
-  /// all data of the cluster.
-  static void createDirectory(Path directory) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      createDirectory(parent(directory));
-      Files.createDirectories(
-          directory,
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      DirectorySync.syncParent(directory);
-    }
-  }
-
-  private static Path parent(Path file) {
-    return Objects.requireNonNull(file.toAbsolutePath().getParent());
+    PrivateFiles.DATA.replace(file, bytes);
   }
 }

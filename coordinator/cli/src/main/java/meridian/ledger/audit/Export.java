@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +13,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.exit.ExitCode;
 import meridian.files.AtomicFile;
+import meridian.files.PrivateFiles;
 import meridian.ledger.format.ExportSegment;
 import meridian.ledger.format.Head;
 import meridian.ledger.format.Heads;
@@ -57,8 +57,8 @@ public record Export(Path directory) {
 
   /// Creates the directory, and excludes other writers until the result is closed.
   FileChannel lock() throws IOException {
-    AuditFiles.createDirectory(directory);
-    var lock = FileChannel.open(lockFile(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    PrivateFiles.DATA.createDirectories(directory);
+    var lock = PrivateFiles.DATA.open(lockFile());
     if (lock.tryLock() == null) {
       lock.close();
       throw new AuditException(ExitCode.CANNOT_CREATE, "another export is writing to " + directory);

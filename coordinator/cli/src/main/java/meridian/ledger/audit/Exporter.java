@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.files.DirectorySync;
+import meridian.files.PrivateFiles;
 import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.ChainVerifier;
 import meridian.ledger.format.Checkpoint;
@@ -129,7 +130,7 @@ public final class Exporter {
 
   private void copy(CertifiedChain chain, Checkpoint start) throws IOException {
     ShardId shard = chain.shard();
-    AuditFiles.createDirectory(export.directoryOf(shard));
+    PrivateFiles.DATA.createDirectories(export.directoryOf(shard));
     try {
       Checkpoint position = reuseLeftovers(start, chain.lastHeight());
       discardFrom(shard, position.height());

@@ -26,6 +26,7 @@ import meridian.federation.block.CommitProof;
 import meridian.federation.block.Header;
 import meridian.federation.membership.CodecSupport;
 import meridian.files.FileTrees;
+import meridian.files.PrivateFiles;
 import meridian.ledger.format.ChainRecord;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.NodeId;
@@ -70,7 +71,7 @@ public record FederatedExport(Export export, ConfigurationHistory trusted) {
   }
 
   private void copy(ChainSource source, ShardId shard, Consumer<Header> copied) throws IOException {
-    AuditFiles.createDirectory(export.directoryOf(shard));
+    PrivateFiles.DATA.createDirectories(export.directoryOf(shard));
     long[] stored = export.segmentHeights(shard);
     Header last =
         stored.length == 0

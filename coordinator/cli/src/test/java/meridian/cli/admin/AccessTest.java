@@ -511,15 +511,16 @@ class AccessTest {
         }
 
         // A client dies right after the commit of its TRUNCATE. REVOKE completes the move first.
-        db.transact(
-            tx -> {
-              Catalog stored = Catalog.read(tx);
-              long from = stored.named("log").orElseThrow().number();
-              Catalog emptied = Truncation.of(stored, Set.of(from));
-              emptied.write(tx, stored);
-              long to = emptied.named("log").orElseThrow().number();
-              tx.put(SqlKeyLayout.successor(from), Value.utf8(from + " " + to));
-            });
+        db.withReservedKeys()
+            .transact(
+                tx -> {
+                  Catalog stored = Catalog.read(tx);
+                  long from = stored.named("log").orElseThrow().number();
+                  Catalog emptied = Truncation.of(stored, Set.of(from));
+                  emptied.write(tx, stored);
+                  long to = emptied.named("log").orElseThrow().number();
+                  tx.put(SqlKeyLayout.successor(from), Value.utf8(from + " " + to));
+                });
         sql(root, "revoke all on log from viewers");
         sql(clerk, "insert into log(d) values (1)");
         sql(owner, "truncate log");

@@ -696,8 +696,8 @@ class ServersComeAndGoTest {
       Catalog catalog = db.read(ReadOptions.STRICT, Catalog::read);
       catalog
           .all(Definition.Sequence.class)
-          .forEach(one -> db.delete(SqlKeyLayout.counter(one.number())));
-      db.put(SqlKeyLayout.stamp(9), Value.number(9));
+          .forEach(one -> db.withReservedKeys().delete(SqlKeyLayout.counter(one.number())));
+      db.withReservedKeys().put(SqlKeyLayout.stamp(9), Value.number(9));
 
       assertEquals(
           Set.of("table number 9"),
@@ -796,10 +796,11 @@ class ServersComeAndGoTest {
           0,
           new CommandLine(new BackupCommand()).execute("--connect", address(1), "--to", archive));
       sql.execute("insert into t default values");
-      db.transact(
-          tx -> {
-            tx.scan(KeyRange.ALL).list().forEach(row -> tx.delete(row.key()));
-          });
+      db.withReservedKeys()
+          .transact(
+              tx -> {
+                tx.scan(KeyRange.ALL).list().forEach(row -> tx.delete(row.key()));
+              });
       stop("n2", "n3");
       run(new AdminCommand(), "recover --apply --fence n2,n3");
 
@@ -834,7 +835,7 @@ class ServersComeAndGoTest {
       // catalog.
       Catalog before = db.read(ReadOptions.STRICT, Catalog::read);
       Key stamp = SqlKeyLayout.stamp(before.table("t").orElseThrow().number());
-      db.put(SqlKeyLayout.stamp(50_000), Value.number(1));
+      db.withReservedKeys().put(SqlKeyLayout.stamp(50_000), Value.number(1));
       var lost = KeyRange.of(stamp, SqlKeyLayout.stamp(40_000));
       assertEquals(
           Set.of("table number 50000"),

@@ -16,6 +16,7 @@ import meridian.federation.membership.SignatureScheme;
 import meridian.federation.membership.SigningDomain;
 import meridian.federation.node.ServerIdentity;
 import meridian.files.DirectorySync;
+import meridian.files.PrivateFiles;
 import meridian.ledger.format.Decoder;
 import meridian.ledger.format.Encoder;
 import meridian.ledger.format.Hash;
@@ -63,7 +64,7 @@ public record FederatedDataDirectory(
   /// Creates a directory with a new server key.
   public static Signer create(Path data) throws IOException {
     requireEmpty(data);
-    Files.createDirectories(data);
+    PrivateFiles.SECRETS.createDirectories(data);
     Files.createFile(data.resolve(FEDERATIONS));
     Signer signer = KeyFile.create(data.resolve(KEY));
     DirectorySync.sync(data.resolve(".."));

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import meridian.cert.PrivateFile;
 import meridian.federation.membership.SignatureScheme;
 import meridian.files.DirectorySync;
+import meridian.files.PrivateFiles;
 import meridian.ledger.format.Ed25519Signer;
 import meridian.ledger.format.Signer;
 
@@ -21,7 +21,7 @@ public final class KeyFile {
   public static Signer create(Path file) throws IOException {
     byte[] secret = new byte[Ed25519Signer.SECRET_BYTES];
     new SecureRandom().nextBytes(secret);
-    PrivateFile.create(file);
+    PrivateFiles.SECRETS.create(file);
     Files.writeString(file, HexFormat.of().formatHex(secret) + "\n", StandardOpenOption.SYNC);
     DirectorySync.sync(file.toAbsolutePath().resolveSibling("."));
     return new Ed25519Signer(secret);

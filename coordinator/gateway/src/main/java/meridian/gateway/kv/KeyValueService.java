@@ -89,7 +89,7 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
 
   /// Returns a new session with the request's token and timeout. This does not block.
   Database session(Message request) {
-    Database db = connection.newSession(allowance);
+    Database db = connection.newSession(allowance).withReservedKeys();
     MessageFields.text(request, "session").ifPresent(db::resume);
     return MessageFields.text(request, "timeout")
         .map(text -> MessageFields.shortDuration("timeout", text, 1))

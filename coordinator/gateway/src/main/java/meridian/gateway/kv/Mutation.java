@@ -13,15 +13,12 @@ import meridian.client.Transaction;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
-import meridian.model.LeaseSpace;
 import meridian.model.ReservedKeys;
-import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
 import meridian.program.Step;
 import meridian.program.Syntax;
-import meridian.sql.catalog.SqlKeyLayout;
 
 /// A write of a request. The factory methods refuse reserved keys.
 sealed interface Mutation {
@@ -95,11 +92,7 @@ sealed interface Mutation {
       throw CallFailure.invalid(
           "the range has all keys: give a prefix, start or end, or confirm it with all");
     }
-    KeyRange tables = SqlKeyLayout.NUMBERED;
-    List<KeyRange> parts =
-        Stream.of(KeyRange.of(Key.EMPTY, tables.start()), KeyRange.from(tables.end().orElseThrow()))
-            .flatMap(side -> ReservedKeys.outside(side.intersect(range)).stream())
-            .toList();
+    List<KeyRange> parts = ReservedKeys.outside(range);
     if (parts.isEmpty()) {
       checkWritable(range.start());
     }
@@ -112,23 +105,12 @@ sealed interface Mutation {
     return key;
   }
 
-  /// Rejects writes to keys reserved for SQL tables, idempotency receipts or leases. A grant on a
-  /// table allows writing its underlying keys. Without this check, a user who has only a password
-  /// for the gateway could write those keys directly, and bypass the table's constraints.
+  /// Rejects a write to a reserved key. The call's session would allow it, because it also writes
+  /// receipts.
   static void checkWritable(Key key) {
-    if (SqlKeyLayout.isReserved(key)) {
-      throw new CallFailure(
-          FailureReason.PERMISSION_DENIED,
-          "the key " + key + " is reserved for tables: use SQL, or another key");
-    }
-    if (key.startsWith(UserSpace.RECEIPTS.root())) {
-      throw new CallFailure(
-          FailureReason.PERMISSION_DENIED,
-          "the key " + key + " is reserved for the results of idempotent requests");
-    }
-    if (key.startsWith(LeaseSpace.ROOT)) {
-      throw new CallFailure(
-          FailureReason.PERMISSION_DENIED, "the key " + key + " is reserved for leases");
+    Optional<String> reserved = ReservedKeys.complaintAboutWriting(key);
+    if (reserved.isPresent()) {
+      throw new CallFailure(FailureReason.PERMISSION_DENIED, reserved.get());
     }
   }
 

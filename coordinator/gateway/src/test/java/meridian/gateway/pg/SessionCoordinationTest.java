@@ -191,7 +191,7 @@ class SessionCoordinationTest {
         List.of("insert into t values (60, 0)", "begin; insert into t values (60, 0); commit")) {
       try (Connection holder = gateway.connect()) {
         each(holder, "select pg_advisory_lock(6)");
-        kv.delete(SqlKeyLayout.advisoryLock(DatabaseId.DEFAULT, List.of(6L)));
+        kv.withReservedKeys().delete(SqlKeyLayout.advisoryLock(DatabaseId.DEFAULT, List.of(6L)));
         assertEquals("08006", state(holder, write));
         assertFalse(holder.isValid(5));
       }

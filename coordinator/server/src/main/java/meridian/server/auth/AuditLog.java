@@ -17,7 +17,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import meridian.cert.PrivateFile;
+import meridian.files.PrivateFiles;
 import meridian.server.monitor.TaskHealth;
 
 /// Writes the audit log: logins, refusals and changes, as JSON lines. No line contains a password.
@@ -116,7 +116,7 @@ public final class AuditLog implements AutoCloseable {
         Files.move(to, before, StandardCopyOption.REPLACE_EXISTING);
       }
       if (Files.notExists(to)) {
-        PrivateFile.create(to);
+        PrivateFiles.SECRETS.create(to);
       }
       StringBuilder text = new StringBuilder();
       lines.forEach(line -> text.append(line.encode()).append('\n'));

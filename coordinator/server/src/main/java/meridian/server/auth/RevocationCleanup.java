@@ -158,7 +158,7 @@ public final class RevocationCleanup {
     for (List<Entry> page : data.get().scan(receipts).pages()) {
       var batch = new Batch();
       page.forEach(receipt -> batch.delete(receipt.key()));
-      data.get().batch(batch);
+      data.get().withReservedKeys().batch(batch);
     }
   }
 }

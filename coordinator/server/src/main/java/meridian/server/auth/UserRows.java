@@ -22,6 +22,7 @@ import meridian.rights.Role;
 import meridian.rights.Token;
 import meridian.rights.User;
 import meridian.rights.Users;
+import meridian.txn.MetadataRow;
 
 /// The storage format of users and roles: one JSON row each in the directory. Later releases may
 /// add fields, but existing fields keep their meaning.
@@ -82,6 +83,16 @@ public final class UserRows implements PolledDirectoryValue.Rows<Users> {
     before.keySet().stream()
         .filter(name -> !after.containsKey(name))
         .forEach(name -> tx.delete(Key.tuple(kind, name)));
+  }
+
+  /// Returns the row that a backup would have of a new administrator.
+  public static MetadataRow administrator(String name, String password) {
+    var user = new User(name, Passwords.hash(password), true, new TreeSet<>());
+    return new MetadataRow(
+        MetadataRow.USERS,
+        USER + " " + name,
+        Key.tuple(USER, name),
+        Value.utf8(encode(user).encode()));
   }
 
   private static JsonObject encode(User user) {

@@ -9,7 +9,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.TupleParser;
+import meridian.model.KeyText;
 import meridian.model.TupleText;
 import meridian.server.monitor.SqlSchemaCache;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -22,7 +22,7 @@ final class KeyBrowser {
   private KeyBrowser() {}
 
   static Rows page(String uri, ConsoleRequest.Keys request, SqlSchemaCache schema) {
-    Key prefix = TupleParser.parse(request.prefix()).orElseGet(() -> Key.utf8(request.prefix()));
+    Key prefix = KeyText.parse(request.prefix());
     Key start =
         request.after().map(hex -> Key.of(HexFormat.of().parseHex(hex)).next()).orElse(Key.EMPTY);
     KeyRange range = KeyRange.prefix(prefix).intersect(KeyRange.from(start));

@@ -3,8 +3,8 @@ package meridian.server.http;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.admin.UserRequest;
-import meridian.config.ClusterFile;
 import meridian.model.Key;
+import meridian.model.KeyText;
 import meridian.model.Limits;
 import meridian.rights.Grant;
 import meridian.rights.Right;
@@ -22,26 +22,16 @@ final class GrantPrefixes {
   }
 
   static List<Key> revoked(UserRequest.Forbid request) {
-    return request.prefixes().stream().map(GrantPrefixes::parse).toList();
+    return request.prefixes().stream().map(KeyText::parse).toList();
   }
 
   private static Grant grant(Right right, String text) {
-    Key prefix = parse(text);
+    Key prefix = KeyText.parse(text);
     if (prefix.size() > Limits.KEY_BYTES_MAX) {
       throw new IllegalArgumentException(
           "the prefix has %d bytes, but the key limit is %d: use a shorter one"
               .formatted(prefix.size(), Limits.KEY_BYTES_MAX));
     }
     return new Grant(right, prefix);
-  }
-
-  private static Key parse(String text) {
-    try {
-      return ClusterFile.key(text);
-    } catch (IllegalArgumentException malformed) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a prefix: expected two hexadecimal digits per byte after 0x",
-          malformed);
-    }
   }
 }

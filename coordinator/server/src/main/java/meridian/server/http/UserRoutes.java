@@ -16,6 +16,7 @@ import meridian.admin.UserRequest;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.KeyText;
 import meridian.rights.Grant;
 import meridian.rights.Grants;
 import meridian.rights.Right;
@@ -275,6 +276,6 @@ final class UserRoutes {
   }
 
   private static List<String> prefixes(Grants grants, Right right) {
-    return grants.prefixes(right).stream().map(Key::toString).toList();
+    return grants.prefixes(right).stream().map(KeyText::format).toList();
   }
 }

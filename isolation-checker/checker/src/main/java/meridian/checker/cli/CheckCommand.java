@@ -7,6 +7,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -171,7 +172,7 @@ public final class CheckCommand implements Callable<Integer> {
       codes.add(check(file, asked, must, out));
     }
     if (html != null) {
-      Files.writeString(html, page.text());
+      writePrivately(html, page.text());
     }
     return CheckerExitCodes.worstOf(codes);
   }
@@ -221,7 +222,7 @@ public final class CheckCommand implements Callable<Integer> {
     }
     out.flush();
     if (certificate != null) {
-      Files.writeString(certificate, Json.text(Certificate.of(report)));
+      writePrivately(certificate, Json.text(Certificate.of(report)));
     }
     if (html != null) {
       page.add(file.toString(), recording.format(), report, anomalies);
@@ -331,5 +332,15 @@ public final class CheckCommand implements Callable<Integer> {
 
   private CommandLine.ParameterException usageError(String message) {
     return new CommandLine.ParameterException(spec.commandLine(), message);
+  }
+
+  /// Reports quote the keys and values of a history, so a new one is readable only by its owner.
+  private static void writePrivately(Path file, String text) throws IOException {
+    if (Files.notExists(file)
+        && file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      Files.createFile(
+          file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    }
+    Files.writeString(file, text);
   }
 }

@@ -61,6 +61,7 @@ final class PerTestRecording {
     catalog.ifPresent(
         next ->
             connect()
+                .withReservedKeys()
                 .transact(
                     tx -> {
                       next.write(tx, Catalog.EMPTY);

@@ -65,7 +65,7 @@ record SharedTestCluster(
     while (!rows.isEmpty()) {
       Batch batch = new Batch();
       rows.forEach(row -> batch.delete(row.key()));
-      cleaner.batch(batch);
+      cleaner.withReservedKeys().batch(batch);
       // Resume after the last key, so that the loop ends even if the application keeps rewriting
       // its keys.
       var rest = new KeyRange(rows.getLast().key().next(), Optional.empty());

@@ -317,11 +317,14 @@ class HalfAppliedTest {
                 new ScriptedClient(cluster, other)
                     .start(
                         db ->
-                            db.transact(
-                                tx -> {
-                                  Catalog.EMPTY.nextVersion(Catalog.EMPTY).write(tx, Catalog.EMPTY);
-                                  return true;
-                                }));
+                            db.withReservedKeys()
+                                .transact(
+                                    tx -> {
+                                      Catalog.EMPTY
+                                          .nextVersion(Catalog.EMPTY)
+                                          .write(tx, Catalog.EMPTY);
+                                      return true;
+                                    }));
             operator.await("the schema change", created::isDone);
             assertEquals(rebuilt.equals(S2), created.isCompletedExceptionally());
             LOST.forEach(id -> operator.set(id, State.RETIRED));

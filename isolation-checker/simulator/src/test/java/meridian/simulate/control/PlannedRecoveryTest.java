@@ -280,22 +280,24 @@ class PlannedRecoveryTest {
                       assertThrows(
                           MeridianException.class,
                           () ->
-                              db.transact(
-                                  tx -> {
-                                    Catalog.EMPTY
-                                        .nextVersion(Catalog.EMPTY)
-                                        .write(tx, Catalog.EMPTY);
-                                  })));
+                              db.withReservedKeys()
+                                  .transact(
+                                      tx -> {
+                                        Catalog.EMPTY
+                                            .nextVersion(Catalog.EMPTY)
+                                            .write(tx, Catalog.EMPTY);
+                                      })));
           assertTrue(
               refused.getMessage().contains("could reuse table versions"), refused::toString);
           boolean isRaised =
               client.call(
                   operator,
                   db ->
-                      db.transact(
-                          tx -> {
-                            return CatalogFence.raiseIfEmpty(db, tx, DatabaseId.DEFAULT);
-                          }));
+                      db.withReservedKeys()
+                          .transact(
+                              tx -> {
+                                return CatalogFence.raiseIfEmpty(db, tx, DatabaseId.DEFAULT);
+                              }));
           assertTrue(isRaised);
           operator.restart(List.of(ControlCluster.COORDINATOR));
         });

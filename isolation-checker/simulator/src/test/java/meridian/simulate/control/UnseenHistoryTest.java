@@ -392,10 +392,11 @@ class UnseenHistoryTest {
         .call(
             operator,
             db -> {
-              db.transact(
-                  tx -> {
-                    assertTrue(CatalogFence.raiseIfEmpty(db, tx, DatabaseId.DEFAULT));
-                  });
+              db.withReservedKeys()
+                  .transact(
+                      tx -> {
+                        assertTrue(CatalogFence.raiseIfEmpty(db, tx, DatabaseId.DEFAULT));
+                      });
               return new Seen(db.epoch(), db.read(ReadOptions.STRICT, Catalog::read));
             });
   }

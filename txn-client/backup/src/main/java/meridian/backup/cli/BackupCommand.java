@@ -104,7 +104,8 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Back up only the keys with this prefix; 0x and hexadecimal digits for bytes.",
+      description =
+          "Back up only the keys with this prefix: text, a tuple, or 0x and hexadecimal digits.",
       defaultValue = "")
   private String prefix = "";
 
@@ -188,7 +189,7 @@ public final class BackupCommand implements Callable<Integer> {
         Duration.ofHours(1),
         Duration.ofMillis(ChangeFeed.KEEP_MILLIS_MAX));
     checkServiceOptions();
-    var keys = KeyRange.prefix(KeyUtils.prefix(prefix, err));
+    var keys = KeyRange.prefix(KeyUtils.parse(prefix));
     BackupLocation folder = storage.folder(location);
     BackupSeries.refuseGeneration(folder);
     Optional<Backup> base =

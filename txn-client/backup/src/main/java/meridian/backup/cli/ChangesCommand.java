@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import meridian.backup.BackupException;
@@ -64,18 +65,21 @@ import picocli.CommandLine.Spec;
     footer = {
       "  meridian changes --connect localhost:7101 --prefix order/ --follow",
       "  meridian changes --connect localhost:7101 --feed search --to changes.jsonl",
+      "  meridian changes --connect localhost:7101 --feed search --confirm TOKEN",
       "  meridian changes --connect localhost:7101 --table orders --snapshot --follow"
     })
 public final class ChangesCommand implements Callable<Integer> {
   private static final Duration SYNC_INTERVAL = Duration.ofSeconds(5);
   private static final long BYTES_PER_MB = 1_000_000;
+  private static final Set<String> CONFIRM_OPTIONS =
+      Set.of("--confirm", "--feed", "--table", "--connect", "--tls");
 
   @Mixin private ClusterConnectionOptions connection = new ClusterConnectionOptions();
 
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Only the keys with this prefix; 0x and hexadecimal digits for bytes.")
+      description = "Only the keys with this prefix: text, a tuple, or 0x and hexadecimal digits.")
   private Optional<String> prefix = Optional.empty();
 
   @Option(
@@ -87,13 +91,21 @@ public final class ChangesCommand implements Callable<Integer> {
   @Option(
       names = "--feed",
       paramLabel = "NAME",
-      description = "Start at this feed's position, and advance it behind the output.")
+      description =
+          "Start at this feed's position. With --to, advance it behind the file; on standard output, only to the token of --after.")
   private Optional<String> feedName = Optional.empty();
 
   @Option(
       names = "--no-confirm",
-      description = "Advance the feed only to --after, not behind the output.")
+      description = "Advance the feed only to --after, not behind the file of --to.")
   private boolean skipsConfirm;
+
+  @Option(
+      names = "--confirm",
+      paramLabel = "TOKEN",
+      description =
+          "Write nothing, but advance the feed to a token whose changes the consumer has stored.")
+  private Optional<String> confirmed = Optional.empty();
 
   @Option(
       names = "--after",
@@ -156,6 +168,14 @@ public final class ChangesCommand implements Callable<Integer> {
   }
 
   private void run(PrintWriter err) throws IOException {
+    if (confirmed.isPresent()) {
+      confirm(confirmed.get(), err);
+      return;
+    }
+    // Nothing shows that the reader of a pipe or a device has stored what was written to it.
+    refuseIf(
+        file.filter(path -> Files.exists(path) && !Files.isRegularFile(path)).isPresent(),
+        "--to requires a regular file: omit it to write to standard output");
     refuseIf(
         prefix.isPresent() && (!tables.isEmpty() || feedName.isPresent()),
         "--table and --feed select their own keys: omit --prefix");
@@ -184,7 +204,7 @@ public final class ChangesCommand implements Callable<Integer> {
       }
       Optional<ChangeFeed> feed = feedName.map(name -> feed(database, name));
       reached = feed.map(ChangeFeed::position).orElse(Timestamp.ZERO);
-      KeyRange keys = keys(feed, err);
+      KeyRange keys = keys(feed);
       Optional<WatchToken> first =
           start.or(() -> feed.map(named -> WatchToken.after(named.position())));
       if (file.isPresent()) {
@@ -214,6 +234,30 @@ public final class ChangesCommand implements Callable<Integer> {
     } catch (PermanentException never) {
       throw FeedReader.explained(never, "start again with --snapshot");
     }
+  }
+
+  private void confirm(String token, PrintWriter err) {
+    var given = spec.commandLine().getParseResult().matchedOptions();
+    refuseIf(
+        feedName.isEmpty()
+            || !given.stream().allMatch(option -> CONFIRM_OPTIONS.contains(option.longestName())),
+        "--confirm requires --feed, and takes no options for the output");
+    refuseIf(!isToken(token), "--confirm expects a token from the output of this feed");
+    WatchToken position = position(token);
+    try (Database database = connection.open(err)) {
+      ChangeFeed feed = feed(database, feedName.orElseThrow());
+      refuseIf(
+          !position.range().covers(keys(Optional.of(feed)))
+              || (position.cluster() != 0 && position.cluster() != database.epoch().cluster()),
+          "the token is from other keys or another cluster: use one from the output of this feed");
+      database.feeds().confirm(feed, position.cursor().timestamp());
+    }
+  }
+
+  /// Whether the feed advances behind the output. Only a synced file proves delivery: the lines in
+  /// a pipe are lost if its reader crashes (rule W13).
+  private boolean confirmsOutput() {
+    return file.isPresent() && !skipsConfirm;
   }
 
   /// Fails, or falls back to the usual start, once the missed changes have proved too old.
@@ -330,6 +374,10 @@ public final class ChangesCommand implements Callable<Integer> {
           warnOfEmptyFile(watch.start(), err);
         }
         copy(database, watch, feed, out, err);
+        if (feed.isPresent() && !confirmsOutput()) {
+          err.println(
+              "note: the feed keeps these changes until you pass their token to --confirm or --after");
+        }
         err.println("continue with --after " + watch.token());
         err.flush();
       }
@@ -360,11 +408,18 @@ public final class ChangesCommand implements Callable<Integer> {
       if (!writesSnapshot || format instanceof TableEventWriter) {
         lines.recordStart(watch.start(), watch::token);
       }
-      if (skipsConfirm && after.isPresent() && isFirst) {
-        database.feeds().confirm(feed.orElseThrow(), watch.start());
+      // A token tells what the consumer has received, whereas a time may be a mere look ahead.
+      boolean confirmsStart = after.filter(text -> skipsConfirm || isToken(text)).isPresent();
+      if (feed.isPresent() && !confirmsOutput() && confirmsStart && isFirst) {
+        database.feeds().confirm(feed.get(), watch.start());
       }
       new FeedReader(
-              database, watch, feed.filter(_ -> !skipsConfirm), Timestamp.ZERO, Ticker.SYSTEM, err)
+              database,
+              watch,
+              feed.filter(_ -> confirmsOutput()),
+              Timestamp.ZERO,
+              Ticker.SYSTEM,
+              err)
           .copy(lines, SYNC_INTERVAL, end);
     }
   }
@@ -378,10 +433,10 @@ public final class ChangesCommand implements Callable<Integer> {
     return start.map(token -> From.after(token.format())).orElse(From.now());
   }
 
-  private KeyRange keys(Optional<ChangeFeed> feed, PrintWriter err) {
+  private KeyRange keys(Optional<ChangeFeed> feed) {
     KeyRange keys =
         feed.map(ChangeFeed::keys)
-            .orElseGet(() -> KeyRange.prefix(KeyUtils.prefix(prefix.orElse(""), err)));
+            .orElseGet(() -> KeyRange.prefix(KeyUtils.parse(prefix.orElse(""))));
     if (tables.isEmpty()) {
       return keys;
     }
@@ -402,12 +457,14 @@ public final class ChangesCommand implements Callable<Integer> {
                     "there is no feed %s: see `meridian admin feed`".formatted(name)));
   }
 
+  private static boolean isToken(String text) {
+    return text.startsWith("w");
+  }
+
   private static WatchToken position(String text) {
     try {
       WatchToken token =
-          text.startsWith("w")
-              ? WatchToken.parse(text)
-              : WatchToken.after(TimestampText.parse(text));
+          isToken(text) ? WatchToken.parse(text) : WatchToken.after(TimestampText.parse(text));
       refuseIf(
           token.isInSnapshot() || token.cursor().key().isPresent(),
           "the token is from the middle of a revision: use one that this command has written");

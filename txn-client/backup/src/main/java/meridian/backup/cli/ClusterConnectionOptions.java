@@ -9,6 +9,7 @@ import meridian.backup.ProgressReporter;
 import meridian.backup.RequestRetrier;
 import meridian.client.Address;
 import meridian.client.Database;
+import meridian.client.Login;
 import meridian.client.Meridian;
 import meridian.client.Options;
 import meridian.client.RetriableException;
@@ -40,21 +41,31 @@ final class ClusterConnectionOptions {
   Database open(PrintWriter err) {
     String where = where();
     try {
-      Options options = Options.defaults().withTls(TlsFiles.parse(tls, Path.of("")));
-      var progress = new ProgressReporter(err, "connected");
-      return new RequestRetrier()
-          .retry(
-              () -> {
-                try {
-                  return Meridian.connect(where, options.withTimeout(TIMEOUT));
-                } catch (RetriableException notYet) {
-                  progress.warnOnce(notYet.getMessage() + "; retrying for two minutes");
-                  throw notYet;
-                }
-              });
+      return open(where, TlsFiles.parse(tls, Path.of("")), err);
     } catch (IllegalArgumentException wrong) {
       throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
     }
+  }
+
+  /// Connects with another login, whose user and password need no escaping.
+  static Database openAs(Address cluster, PrintWriter err) {
+    Login login = cluster.login().orElseThrow();
+    return open(login.user() + ":" + login.password() + "@" + cluster, cluster.tls(), err);
+  }
+
+  private static Database open(String where, TlsFiles files, PrintWriter err) {
+    Options options = Options.defaults().withTls(files).withTimeout(TIMEOUT);
+    var progress = new ProgressReporter(err, "connected");
+    return new RequestRetrier()
+        .retry(
+            () -> {
+              try {
+                return Meridian.connect(where, options);
+              } catch (RetriableException notYet) {
+                progress.warnOnce(notYet.getMessage() + "; retrying for two minutes");
+                throw notYet;
+              }
+            });
   }
 
   /// Returns the address that [#open] has accepted.

@@ -31,7 +31,8 @@ final class EtcdOptions {
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Only etcd's keys with this prefix; 0x and hexadecimal digits for bytes.")
+      description =
+          "Only etcd's keys with this prefix: text, a tuple, or 0x and hexadecimal digits.")
   private String prefix = "";
 
   @Option(names = "--follow", description = "Keep applying etcd's changes until the cutover.")
@@ -101,7 +102,7 @@ final class EtcdOptions {
       throw usage(
           "use only one of --follow, --cutover and --forget, and --forget without --replace");
     }
-    var scope = new ImportScope(KeyUtils.prefix(prefix, err));
+    var scope = new ImportScope(KeyUtils.parse(prefix));
     if (forgets) {
       try (Database database = cluster.get()) {
         err.println(

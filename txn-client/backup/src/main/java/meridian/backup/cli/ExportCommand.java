@@ -60,7 +60,7 @@ public final class ExportCommand extends ImportExportCommand {
   @Option(
       names = "--prefix",
       paramLabel = "KEY",
-      description = "Only the keys with this prefix; 0x and hexadecimal digits for bytes.",
+      description = "Only the keys with this prefix: text, a tuple, or 0x and hexadecimal digits.",
       defaultValue = "")
   private String prefix = "";
 
@@ -85,7 +85,7 @@ public final class ExportCommand extends ImportExportCommand {
     if (guardsFormulas && as != TextFormat.CSV) {
       throw new BackupException(ExitCode.USAGE, "--guard-formulas needs --format csv");
     }
-    Key start = KeyUtils.prefix(prefix, err);
+    Key start = KeyUtils.parse(prefix);
     if (file.isEmpty()) {
       // System.out would hide write errors, such as a full disk.
       export(as, start, new FileOutputStream(FileDescriptor.out), err);

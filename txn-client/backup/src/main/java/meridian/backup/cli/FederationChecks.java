@@ -43,7 +43,7 @@ final class FederationChecks {
   }
 
   /// Only a federation's procedures have their own rights.
-  private static boolean isFederation(Database database) {
+  static boolean isFederation(Database database) {
     return database.procedures().haveOwnRights();
   }
 }

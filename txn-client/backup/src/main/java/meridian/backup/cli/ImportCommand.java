@@ -222,7 +222,7 @@ public final class ImportCommand extends ImportExportCommand {
               FederationChecks.refuse(
                   database, "the expiry of the key " + key, "remove the deadlines from the input"));
       var epoch = EpochCheck.begin(database);
-      var writer = new BatchWriter(database);
+      var writer = new BatchWriter(database.withReservedKeys());
       try {
         new ImportRun(rows, bad == BadRows.skip, err)
             .run(

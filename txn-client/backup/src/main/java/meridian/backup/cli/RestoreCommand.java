@@ -6,10 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.Callable;
 import meridian.backup.BackupException;
-import meridian.backup.EpochCheck;
 import meridian.backup.KeyMapping;
 import meridian.backup.KeyUtils;
 import meridian.backup.ProgressReporter;
@@ -18,13 +16,10 @@ import meridian.backup.TimestampText;
 import meridian.backup.format.Backup;
 import meridian.backup.format.BackupSeries;
 import meridian.backup.format.LogReplay;
-import meridian.backup.job.MetadataRestore;
 import meridian.backup.job.PinnedSnapshot;
-import meridian.backup.job.RestoreRun;
 import meridian.backup.job.TableCompletion;
 import meridian.backup.job.TableFinder;
 import meridian.backup.job.TableRestore;
-import meridian.backup.job.TablespaceRestore;
 import meridian.backup.store.BackupLocation;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
@@ -33,8 +28,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.CatalogFence;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.terminal.FormatOption;
 import meridian.terminal.OutputFormat;
 import meridian.txn.MetadataRow;
@@ -56,11 +49,12 @@ import tools.jackson.databind.ObjectMapper;
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:the backup is restored or, with --check, intact",
+      " 1:the --table has its rows, but a foreign key does not hold; run the same command again",
       " 3:the outcome of a write is unknown; run the same command again",
       "64:invalid arguments",
       "65:the backup is damaged, unfinished or missing; nothing was written",
       "69:the cluster is unreachable or refuses the request",
-      "73:the cluster has other data there; nothing was written",
+      "73:the cluster has other data there, or lacks something that the data needs; nothing was written",
       "74:a file could not be read",
       "75:the cluster has lost restored keys, or the backup lacks the drop of the --table; run the same command again",
       ExitCode.HELP_NO_PERMISSION
@@ -68,7 +62,7 @@ import tools.jackson.databind.ObjectMapper;
     footerHeading = "%nExamples:%n",
     footer = {
       "  meridian restore --from /backups/monday --connect localhost:7101",
-      "  meridian restore --from /backups/monday --connect localhost:7101 --with all",
+      "  meridian restore --from /backups/monday --connect localhost:7101 --without users",
       "  meridian restore --from /backups/monday --connect localhost:7101 --under old/",
       "  meridian restore --from /backups/week --connect localhost:7101 --at 2026-12-22T04:00:00Z",
       "  meridian restore --from /backups/shop --connect localhost:7101 --table orders",
@@ -116,18 +110,11 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--under",
       paramLabel = "PREFIX",
-      description = "Add this prefix to each key; 0x and hexadecimal digits for bytes.",
+      description = "Add this prefix to each key: text, a tuple, or 0x and hexadecimal digits.",
       defaultValue = "")
   private String prefix = "";
 
-  @Option(
-      names = "--with",
-      paramLabel = "KIND",
-      split = ",",
-      description =
-          "Restore these too, as an administrator: users (with their rights), settings,"
-              + " procedures, or all. Existing entries of the same name are kept.")
-  private List<Kind> kinds = new ArrayList<>();
+  @Mixin private RestoreChoice choice = new RestoreChoice();
 
   @Option(
       names = "--shards",
@@ -135,9 +122,6 @@ public final class RestoreCommand implements Callable<Integer> {
       description =
           "First split the empty range into up to N shards of similar size, as an administrator.")
   private int shards = 1;
-
-  @Option(names = "--no-keys", description = "Restore only what --with names.")
-  private boolean skipsKeys;
 
   @Option(
       names = "--no-expiry",
@@ -159,14 +143,6 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
-  /// The kinds of metadata in a backup.
-  enum Kind {
-    users,
-    settings,
-    procedures,
-    all
-  }
-
   @Override
   public Integer call() {
     return CommandBody.of(spec, "; run the same command again to resume", this::run);
@@ -176,7 +152,7 @@ public final class RestoreCommand implements Callable<Integer> {
     checkOptions();
     BackupLocation from = storage.folder(location);
     Optional<Timestamp> at = time.map(TimestampText::parse);
-    Key old = KeyUtils.prefix(selected.orElse(""), err);
+    Key old = KeyUtils.parse(selected.orElse(""));
     if (isList) {
       list(from);
     } else if (table.isPresent()) {
@@ -190,8 +166,8 @@ public final class RestoreCommand implements Callable<Integer> {
           new KeyMapping(
               old,
               newName
-                  .map(text -> KeyUtils.prefix(text, err))
-                  .orElseGet(() -> KeyUtils.join(KeyUtils.prefix(prefix, err), old)));
+                  .map(KeyUtils::parse)
+                  .orElseGet(() -> KeyUtils.join(KeyUtils.parse(prefix), old)));
       replay(
           BackupSeries.select(from, at).only(List.of(KeyRange.prefix(old))), at, mapping, out, err);
     }
@@ -208,8 +184,8 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void checkOptions() {
-    refuseTogether("--table", "--prefix", "--under", "--with", "--check");
-    refuseTogether("--prefix", "--with", "--check");
+    refuseTogether("--table", "--prefix", "--under", "--with", "--no-keys", "--check");
+    refuseTogether("--prefix", "--with", "--no-keys", "--check");
     refuseTogether("--as", "--under");
     refuseTogether("--shards", "--table", "--prefix", "--no-keys", "--check", "--list");
     refuseTogether("--no-expiry", "--table", "--no-keys", "--check", "--list");
@@ -229,15 +205,13 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new BackupException(
           ExitCode.USAGE, "--as expects a table name of up to 63 letters, digits and underscores");
     }
-    if (skipsKeys && kinds.isEmpty()) {
-      throw new BackupException(ExitCode.USAGE, "--no-keys leaves nothing to restore: add --with");
-    }
-    if (!prefix.isEmpty() && !kinds.isEmpty()) {
+    if (!prefix.isEmpty() && choice.requiresMetadata()) {
       throw new BackupException(
           ExitCode.USAGE,
           "--under does not change the keys that rights and procedures name: restore those in a"
               + " second command, with --no-keys");
     }
+    var _ = choice.omitted();
   }
 
   private void list(BackupLocation from) throws IOException {
@@ -275,7 +249,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException {
     try (Database database = connection.open(err)) {
       String asked = newName.orElse(table.orElseThrow());
-      if (new TableCompletion(database, asked, at, err).run()) {
+      if (new TableCompletion(database, asked, at).run()) {
         out.printf("the interrupted restore of table %s is complete%n", asked);
         return;
       }
@@ -286,7 +260,10 @@ public final class RestoreCommand implements Callable<Integer> {
               : finder.newest(
                   PinnedSnapshot.next(database), database.read(ReadOptions.STRICT, Catalog::read));
       String name = newName.orElse(found.sighting().table().name());
-      long rows = new TableRestore(database, name, err).run(found.backup(), found.sighting(), at);
+      ClusterRestore.refuseOpenCluster(database, found.backup(), choice.omitted());
+      long rows =
+          new TableRestore(database, name, choice.omitted(), err)
+              .run(found.backup(), found.sighting(), at);
       if (rows == 0) {
         err.println(
             "warning: the table was empty at that time: for an earlier state, use --at and --as");
@@ -341,69 +318,36 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException {
     String what = "the backup of " + TimestampText.text(backup.timestamp());
     Optional<List<MetadataRow>> metadata = backup.metadata();
-    if (metadata.isEmpty() && !kinds.isEmpty()) {
-      throw new BackupException(ExitCode.USAGE, what + " has only keys: omit --with");
+    if (metadata.isEmpty() && choice.requiresMetadata()) {
+      throw new BackupException(ExitCode.USAGE, what + " has only keys: omit --with and --no-keys");
     }
-    List<MetadataRow> rows = metadata.orElse(List.of());
     if (isCheck) {
       out.printf("%s is intact%n", what);
-    } else {
-      try (Database database = connection.open(err)) {
-        if (rows.stream().anyMatch(this::isChosen)) {
-          FederationChecks.refuse(database, "--with", "restore only the keys");
+      return;
+    }
+    var restore =
+        new ClusterRestore(
+            backup,
+            metadata.orElse(List.of()),
+            mapping,
+            choice.omitted(),
+            shards,
+            dropsExpiry,
+            spec);
+    try (Database database = connection.open(err)) {
+      if (choice.skipsKeys()) {
+        restore.withoutKeys(database);
+      } else if (selected.isPresent()) {
+        restore.besideWriters(database);
+      } else if (!mapping.to().isEmpty()) {
+        restore.underPrefix(database, connection.address());
+      } else {
+        if (metadata.isEmpty()) {
+          err.println("note: the backup has only keys, and no users, policies or procedures");
+          err.flush();
         }
-        if (shards > 1) {
-          FederationChecks.refuse(database, "--shards", "omit it, since the shards cannot change");
-        }
-        var chosen =
-            new MetadataRestore(database.metadata(), rows.stream().filter(this::isChosen).toList());
-        if (!skipsKeys) {
-          var epoch = EpochCheck.begin(database);
-          new TablespaceRestore(database.metadata(), backup, mapping)
-              .run(rows.stream().filter(this::isChosen).toList(), err);
-          var run = new RestoreRun(database, backup, mapping, err);
-          if (dropsExpiry) {
-            run.dropExpiry();
-          } else {
-            FederationChecks.refuseExpiringKeys(database, backup, mapping, err);
-          }
-          long keys =
-              selected.isPresent()
-                  ? run.runBesideWriters()
-                  : run.run(() -> split(backup, mapping, err));
-          epoch.confirm();
-          if (selected.isEmpty()
-              && mapping.apply(backup.keys()).overlaps(SqlKeyLayout.definitions())) {
-            CatalogFence.raiseOverCopy(database);
-          }
-          out.printf(Locale.ROOT, "%s is restored: %,d keys written%n", what, keys);
-        }
-        // Last, because restored users end an anonymous connection.
-        chosen.run(out);
+        restore.whole(database, connection.address());
       }
     }
-    List<MetadataRow> left = rows.stream().filter(row -> !isChosen(row)).toList();
-    if (!left.isEmpty() && selected.isEmpty()) {
-      out.printf("the backup also has %s; --with restores them%n", MetadataRestore.summary(left));
-    }
-  }
-
-  private void split(Backup backup, KeyMapping mapping, PrintWriter err) {
-    List<KeyRange> gaps = backup.gaps(mapping.from(), shards).stream().map(mapping::apply).toList();
-    if (gaps.size() + 1 < shards) {
-      err.printf(
-          "note: the backup's files allow only %d of the %d shards%n", gaps.size() + 1, shards);
-      err.flush();
-    }
-    if (!gaps.isEmpty()) {
-      ServiceLoader.load(ShardSplitter.class)
-          .findFirst()
-          .orElseThrow()
-          .split(connection.address(), gaps, spec);
-    }
-  }
-
-  private boolean isChosen(MetadataRow row) {
-    return kinds.stream().anyMatch(kind -> kind == Kind.all || kind.name().equals(row.kind()));
   }
 }

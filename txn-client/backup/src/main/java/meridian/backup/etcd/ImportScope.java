@@ -12,7 +12,6 @@ import meridian.model.Limits;
 import meridian.model.ReservedKeys;
 import meridian.model.Value;
 import meridian.model.Write;
-import meridian.sql.catalog.SqlKeyLayout;
 
 /// The keys that an import covers: those with a prefix, except the reserved ones.
 public record ImportScope(Key prefix) {
@@ -21,7 +20,6 @@ public record ImportScope(Key prefix) {
 
   private static final List<KeyRange> UNRESERVED =
       ReservedKeys.outside(KeyRange.ALL).stream()
-          .flatMap(range -> without(range, SqlKeyLayout.NUMBERED))
           .flatMap(range -> without(range, KeyRange.prefix(STATES)))
           .toList();
 

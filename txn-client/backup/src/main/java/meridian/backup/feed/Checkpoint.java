@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.files.AtomicFile;
+import meridian.files.PrivateFiles;
 import meridian.model.Timestamp;
 
 /// How far `meridian changes` has written an output file. It is stored beside that file, whose own
@@ -66,6 +66,6 @@ record Checkpoint(Mark begin, Mark end, Timestamp through, String source) {
                 end.modifiedMillis,
                 through.packed(),
                 source);
-    AtomicFile.replace(path(output), text.getBytes(StandardCharsets.UTF_8));
+    PrivateFiles.DATA.replace(path(output), text.getBytes(StandardCharsets.UTF_8));
   }
 }

@@ -20,9 +20,9 @@ final class ChecksummedFileWriter implements Closeable {
   private final MessageDigest digest = Sha256.start();
   private long written;
 
-  ChecksummedFileWriter(BackupLocation folder, String name, boolean isPrivate) throws IOException {
+  ChecksummedFileWriter(BackupLocation folder, String name) throws IOException {
     this.name = name;
-    this.upload = folder.storage().write(name, isPrivate);
+    this.upload = folder.storage().write(name);
     var buffered = new BufferedOutputStream(upload.out(), BUFFER_BYTES);
     this.out =
         folder.encryption().isPresent()

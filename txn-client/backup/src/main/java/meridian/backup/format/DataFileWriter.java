@@ -30,7 +30,7 @@ public final class DataFileWriter implements Closeable {
 
   /// Overwrites an existing file, which is safe because no manifest lists it yet.
   public DataFileWriter(BackupLocation folder, String name, int compression) throws IOException {
-    file = new ChecksummedFileWriter(folder, name, false);
+    file = new ChecksummedFileWriter(folder, name);
     compressed = CompressionCodec.of(name).compress(file.stream(), compression);
     out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER_BYTES));
   }

@@ -32,7 +32,7 @@ public final class MetadataFile {
   /// Writes the file to the disk. Only its owner may read it, since it has hashes of passwords.
   public static Manifest.Checksum write(BackupLocation folder, List<MetadataRow> rows)
       throws IOException {
-    try (var file = new ChecksummedFileWriter(folder, folder.storage().exclusiveName(NAME), true)) {
+    try (var file = new ChecksummedFileWriter(folder, folder.storage().exclusiveName(NAME))) {
       encode(rows, file.stream());
       return file.finish();
     }

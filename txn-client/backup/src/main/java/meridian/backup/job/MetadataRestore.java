@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.client.Metadata;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -42,17 +43,29 @@ public final class MetadataRestore {
   }
 
   public void run(PrintWriter out) {
-    cluster.restore(rows);
+    run(List.of(), out);
+  }
+
+  /// @param unreported further rows, which are not from the backup
+  public void run(List<MetadataRow> unreported, PrintWriter out) {
+    cluster.restore(Stream.concat(rows.stream(), unreported.stream()).toList());
     if (!rows.isEmpty()) {
       out.println("restored " + summary(rows));
     }
     kept.forEach(name -> out.printf("not restored: %s, since the cluster has its own%n", name));
   }
 
+  /// Whether some rows include a user, and not only roles.
+  public static boolean hasUser(List<MetadataRow> rows) {
+    return rows.stream().anyMatch(row -> row.name().startsWith("user "));
+  }
+
   /// Returns the number of entries of each kind, such as `procedures: 1, users: 12`.
   public static String summary(List<MetadataRow> rows) {
     var names = new TreeMap<String, Set<String>>();
-    rows.forEach(row -> names.computeIfAbsent(row.kind(), kind -> new HashSet<>()).add(row.name()));
+    rows.forEach(
+        row ->
+            names.computeIfAbsent(Extra.of(row).label(), kind -> new HashSet<>()).add(row.name()));
     return names.entrySet().stream()
         .map(kind -> kind.getKey() + ": " + kind.getValue().size())
         .collect(Collectors.joining(", "));

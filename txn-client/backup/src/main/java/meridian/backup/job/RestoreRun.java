@@ -47,7 +47,7 @@ public final class RestoreRun {
           (keys, progress) ->
               new ClusterRowScanner(
                   database, keys, ReadOptions.STRICT, ReadThrottle.unlimited(), progress),
-          new BatchWriter(database),
+          new BatchWriter(database.withReservedKeys()),
           Ticker.SYSTEM);
     }
   }
@@ -80,12 +80,22 @@ public final class RestoreRun {
 
   /// @return how many rows were written
   public long run() throws IOException {
-    return run(() -> {});
+    return runWith(io.writer());
   }
 
+  /// Throws if the target has other data than the backup's. Writes nothing.
+  public void check() throws IOException {
+    refuseLongKeys();
+    if (!isTargetEmpty()) {
+      refuseOtherData();
+    }
+  }
+
+  /// Like [#run], for a target that has passed [#check].
+  ///
   /// @param ifEmpty runs before the first write, if the target has no rows
-  public long run(Runnable ifEmpty) throws IOException {
-    return write(io.writer(), RestoreRun::refuseOther, true, ifEmpty);
+  public long runChecked(Runnable ifEmpty) throws IOException {
+    return write(io.writer(), RestoreRun::refuseOther, false, ifEmpty);
   }
 
   /// Like [#run], with the given writer.
@@ -108,7 +118,7 @@ public final class RestoreRun {
     var overtaken = new LongAdder();
     long sent =
         write(
-            BatchWriter.ofAbsentKeys(database, overtaken),
+            BatchWriter.ofAbsentKeys(database.withReservedKeys(), overtaken),
             merges ? _ -> differing.increment() : RestoreRun::refuseOther,
             !merges,
             () -> {});
@@ -138,7 +148,7 @@ public final class RestoreRun {
     // the restore. They are the first non-expiring key found in the target, and the first one
     // written.
     List<Key> witnesses = new ArrayList<>();
-    boolean isEmpty = database.scan(target).limit(1).stream().findAny().isEmpty();
+    boolean isEmpty = isTargetEmpty();
     if (!isEmpty) {
       firstPermanentKey().ifPresent(witnesses::add);
       if (comparesFirst) {
@@ -171,6 +181,10 @@ public final class RestoreRun {
     writer.finish();
     confirmCluster(witnesses);
     return written.sum();
+  }
+
+  private boolean isTargetEmpty() {
+    return database.scan(target).limit(1).stream().findAny().isEmpty();
   }
 
   private void putAll(BatchWriter writer, Consumer<Row> put) throws IOException {

@@ -119,7 +119,9 @@ public final class SimulatedBackup implements AutoCloseable {
   public long restoreUnder(Key prefix, Database database, Ticker ticker) throws IOException {
     var io =
         new RestoreRun.Io(
-            (keys, _) -> read(database, keys), new BatchWriter(database, Runnable::run), ticker);
+            (keys, _) -> read(database, keys),
+            new BatchWriter(database.withReservedKeys(), Runnable::run),
+            ticker);
     try (var replay = new LogReplay(Backup.open(folder), SORT_BYTES)) {
       return new RestoreRun(
               database,

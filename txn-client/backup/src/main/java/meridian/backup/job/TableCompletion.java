@@ -3,7 +3,6 @@ package meridian.backup.job;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
-import java.io.PrintWriter;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
 import java.sql.Connection;
@@ -12,9 +11,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.backup.BackupException;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.Transaction;
+import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
 import meridian.model.Timestamp;
@@ -24,27 +25,29 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 
-/// The statements that give a restored table its replicas, triggers and foreign keys. They are
-/// stored in the transaction that publishes the table, so a repeated command runs those that an
-/// interrupted one has left.
+/// The statements that give a restored table its replicas and foreign keys. They are stored in the
+/// transaction that publishes the table, so a repeated command runs those that an interrupted one
+/// has left.
 public final class TableCompletion {
+  private static final String DUPLICATE_OBJECT = "42710";
+
   private final Database database;
   private final String name;
   private final Optional<Timestamp> at;
-  private final PrintWriter err;
   private final Key note;
 
   /// @param name the table's name in the cluster
   /// @param at the time that the command asks for. Another time is another restore
-  public TableCompletion(Database database, String name, Optional<Timestamp> at, PrintWriter err) {
-    this.database = database;
+  public TableCompletion(Database database, String name, Optional<Timestamp> at) {
+    this.database = database.withReservedKeys();
     this.name = name;
     this.at = at;
-    this.err = err;
     this.note = SqlKeyLayout.note(DatabaseId.DEFAULT, "restored " + name.toLowerCase(Locale.ROOT));
   }
 
   /// Runs the stored statements of this restore, and returns whether there were any.
+  ///
+  /// @throws BackupException if one fails; it then remains stored
   public boolean run() {
     Optional<TableDefinition> table = database.read(ReadOptions.STRICT, Catalog::read).table(name);
     if (table.isEmpty()) {
@@ -91,9 +94,13 @@ public final class TableCompletion {
         var statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException failure) {
-      err.printf(
-          "warning: cannot complete table %s: %s%n  correct that, and run %s%n",
-          name, failure.getMessage(), sql);
+      if (DUPLICATE_OBJECT.equals(failure.getSQLState())) {
+        return; // an interrupted run has added the constraint
+      }
+      throw new BackupException(
+          ExitCode.FAILED,
+          "table %s has its rows, but `%s` has failed: %s. Correct that, and run the same command again"
+              .formatted(name, sql, failure.getMessage()));
     }
   }
 }

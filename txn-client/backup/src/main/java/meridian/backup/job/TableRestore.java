@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
@@ -47,15 +48,17 @@ import meridian.sql.syntax.Token;
 public final class TableRestore {
   private final Database database;
   private final String name;
+  private final Set<Extra> omitted;
   private final PrintWriter err;
 
   /// Holds the number of the unfinished copy. Only the run that reserved it may publish it.
   private final Key claim;
 
   /// @param name the table's name in the cluster
-  public TableRestore(Database database, String name, PrintWriter err) {
-    this.database = database;
+  public TableRestore(Database database, String name, Set<Extra> omitted, PrintWriter err) {
+    this.database = database.withReservedKeys();
     this.name = name;
+    this.omitted = omitted;
     this.err = err;
     this.claim = SqlKeyLayout.note(DatabaseId.DEFAULT, "restore " + name.toLowerCase(Locale.ROOT));
   }
@@ -63,7 +66,11 @@ public final class TableRestore {
   /// @param at the time that the command asks for
   /// @return the number of rows
   public long run(Backup backup, Sighting source, Optional<Timestamp> at) throws IOException {
-    var table = new RestoredTable(source.catalog(), source.table(), name);
+    // A copy must neither repeat the original's effects on other tables, nor restrict their rows.
+    boolean isCopy = !name.equalsIgnoreCase(source.table().name());
+    boolean keepsTriggers = !isCopy && !omitted.contains(Extra.TRIGGERS);
+    boolean keepsForeignKeys = !isCopy && !omitted.contains(Extra.FOREIGN_KEYS);
+    var table = new RestoredTable(source.catalog(), source.table(), name, keepsTriggers);
     var ranges = new ArrayList<>(source.table().keys().all());
     table
         .sequences()
@@ -73,6 +80,9 @@ public final class TableRestore {
         before,
         withTable(before, table, before.numberLast() + 1),
         database.read(ReadOptions.STRICT, before::allowsSecondFormat));
+    if (keepsForeignKeys) {
+      requireParents(before, table);
+    }
     Backup needed = backup.only(ranges);
     needed.verify(new ProgressReporter(err, "verified"));
     try (var replay = new LogReplay(needed, LogReplay.SORT_BYTES)) {
@@ -94,7 +104,6 @@ public final class TableRestore {
         }
         copied.add(keys);
       }
-      boolean isCopy = !name.equalsIgnoreCase(source.table().name());
       Catalog current = database.read(ReadOptions.STRICT, Catalog::read);
       List<String> foreignKeys = table.foreignKeyStatements(withTable(current, table, number));
       for (int i = 0; i < counters.size(); i++) {
@@ -106,24 +115,27 @@ public final class TableRestore {
           reconcile(live, saved, taken, isCopy);
         }
       }
-      List<String> triggers = new RoutineCatalog(source.catalog()).createTriggers(source.table());
       var later = new ArrayList<String>();
       if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
         later.add("ALTER TABLE %s SET (replicated = true)".formatted(Token.quoted(name)));
       }
-      if (isCopy) {
-        foreignKeys.forEach(
-            sql -> err.println("note: to give the copy its foreign key, run " + sql));
-        triggers.forEach(
-            sql -> err.println("note: the copy has no triggers; the original had " + sql));
-        err.flush();
-      } else {
-        later.addAll(triggers);
+      if (keepsForeignKeys) {
         later.addAll(foreignKeys);
+      } else {
+        foreignKeys.forEach(sql -> err.println("note: to add its foreign key, run " + sql));
       }
-      var completion = new TableCompletion(database, name, at, err);
+      if (!keepsTriggers) {
+        new RoutineCatalog(source.catalog())
+            .createTriggers(source.table())
+            .forEach(sql -> err.println("note: it has no triggers; the original had " + sql));
+      }
+      err.flush();
+      var completion = new TableCompletion(database, name, at);
       database.transact(
           tx -> {
+            if (keepsForeignKeys) {
+              requireParents(Catalog.read(tx), table);
+            }
             publish(tx, table, target, counters);
             completion.store(tx, number, later);
             epoch.confirm(); // A later recovery invalidates the reads of this transaction.
@@ -247,6 +259,22 @@ public final class TableRestore {
           "%s exists in the cluster, and a restore replaces nothing: use --as %s_restored"
               .formatted(name, name));
     }
+    List<String> missing = table.missingRelations(stored);
+    if (!missing.isEmpty()) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          "the functions of table %s use %s, which the cluster lacks: restore or create that first, or add --without triggers"
+              .formatted(name, String.join(", ", missing)));
+    }
+    table
+        .conflictingFunction(stored)
+        .ifPresent(
+            function -> {
+              throw new BackupException(
+                  ExitCode.CANNOT_CREATE,
+                  "table %s needs the function %s to return %s: drop the existing one"
+                      .formatted(name, function.signature(), function.source().result()));
+            });
     table
         .conflictingType(stored)
         .ifPresent(
@@ -268,6 +296,16 @@ public final class TableRestore {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
           "table %s does not fit the cluster's schema: %s".formatted(name, unfit.getMessage()));
+    }
+  }
+
+  private void requireParents(Catalog stored, RestoredTable table) {
+    List<String> missing = table.missingParents(stored);
+    if (!missing.isEmpty()) {
+      throw new BackupException(
+          ExitCode.CANNOT_CREATE,
+          "table %s references the key %s, which the cluster lacks: restore that table first, or add --without foreign-keys"
+              .formatted(name, String.join(" and ", missing)));
     }
   }
 

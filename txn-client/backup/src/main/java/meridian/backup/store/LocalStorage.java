@@ -10,13 +10,13 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.backup.BackupException;
 import meridian.exit.ExitCode;
 import meridian.files.DirectorySync;
+import meridian.files.PrivateFiles;
 
 /// A directory in the file system.
 public record LocalStorage(Path directory) implements Storage {
@@ -42,20 +42,9 @@ public record LocalStorage(Path directory) implements Storage {
   }
 
   @Override
-  public Upload write(String name, boolean isPrivate) throws IOException {
+  public Upload write(String name) throws IOException {
     Path path = directory.resolve(name);
-    if (isPrivate && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-      Files.deleteIfExists(path);
-      Files.createFile(
-          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-    }
-    return new OpenFile(
-        path,
-        FileChannel.open(
-            path,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE));
+    return new OpenFile(path, PrivateFiles.DATA.open(path, StandardOpenOption.TRUNCATE_EXISTING));
   }
 
   @Override
@@ -64,7 +53,7 @@ public record LocalStorage(Path directory) implements Storage {
     // rename in Files.move. A hard link would do both atomically, but not every file system
     // supports hard links.
     try (var _ = journal("lock");
-        Upload file = write("incomplete", true)) {
+        Upload file = write("incomplete")) {
       file.out().write(content);
       file.commit();
       Files.move(directory.resolve("incomplete"), directory.resolve(name));
@@ -85,7 +74,7 @@ public record LocalStorage(Path directory) implements Storage {
       throw new BackupException(
           ExitCode.CANNOT_CREATE, directory + " is a file: name a new or an empty directory");
     }
-    DirectorySync.create(directory);
+    PrivateFiles.DATA.createDirectories(directory);
     Path path = directory.resolve(name);
     return new OpenFile(path, LockedFile.open(path, String.valueOf(inUse().getMessage())));
   }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import meridian.backup.BackupException;
 import meridian.exit.ExitCode;
+import meridian.files.PrivateFiles;
 
 /// Keeps two commands from writing to the same file.
 public final class LockedFile {
@@ -16,9 +17,7 @@ public final class LockedFile {
   ///
   /// @param whenTaken the error message if another command holds the lock
   public static FileChannel open(Path path, String whenTaken) throws IOException {
-    FileChannel file =
-        FileChannel.open(
-            path, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+    FileChannel file = PrivateFiles.DATA.open(path, StandardOpenOption.READ);
     if (!lock(file)) {
       file.close();
       throw new BackupException(ExitCode.CANNOT_CREATE, whenTaken);

@@ -122,7 +122,7 @@ public record S3Storage(S3Client client, String bucket, Path prefix, Duration ti
   }
 
   @Override
-  public Upload write(String name, boolean isPrivate) throws IOException {
+  public Upload write(String name) throws IOException {
     Path copy = Files.createTempFile("meridian-upload", "");
     OutputStream file = Files.newOutputStream(copy);
     return new Upload() {

@@ -38,9 +38,7 @@ public sealed interface Storage permits LocalStorage, S3Storage {
   InputStream read(String name) throws IOException;
 
   /// Creates or replaces a file.
-  ///
-  /// @param isPrivate whether only its owner may read it, where files have owners
-  Upload write(String name, boolean isPrivate) throws IOException;
+  Upload write(String name) throws IOException;
 
   /// Creates a private file atomically and durably.
   ///

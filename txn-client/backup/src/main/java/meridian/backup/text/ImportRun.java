@@ -9,8 +9,10 @@ import meridian.backup.ProgressReporter;
 import meridian.backup.Row;
 import meridian.backup.text.RowParser.Parsed;
 import meridian.exit.ExitCode;
+import meridian.model.Key;
 import meridian.model.Lifetime;
 import meridian.model.Limits;
+import meridian.model.ReservedKeys;
 import meridian.model.Write;
 
 /// Parses and validates all rows of an import, and passes the valid ones to a consumer.
@@ -77,8 +79,21 @@ public final class ImportRun {
         if (complaint.isPresent()) {
           throw new IllegalArgumentException(complaint.get());
         }
+        refuseReserved(row.key());
         yield row;
       }
     };
+  }
+
+  /// Accepts the results of requests, since an export has them and they stay valid in a copy.
+  private static void refuseReserved(Key key) {
+    Optional<ReservedKeys> reserved =
+        ReservedKeys.of(key).filter(keys -> keys != ReservedKeys.RECEIPTS);
+    if (reserved.isPresent()) {
+      throw new IllegalArgumentException(
+          reserved.get() == ReservedKeys.SQL
+              ? "the key " + key + " belongs to SQL, whose tables are copied by backup and restore"
+              : reserved.get().complaint(key));
+    }
   }
 }

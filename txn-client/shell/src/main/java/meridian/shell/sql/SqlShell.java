@@ -8,12 +8,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 import meridian.exit.ExitCode;
+import meridian.files.PrivateFiles;
 import meridian.model.Limits;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ClusterCommands;
@@ -249,7 +251,9 @@ final class SqlShell implements AutoCloseable {
     try (Statement query = connection.createStatement()) {
       query.setFetchSize(Limits.PAGE_ROWS_MAX);
       try (ResultSet rows = query.executeQuery(sql);
-          var csv = new PrintWriter(Files.newBufferedWriter(file, StandardCharsets.UTF_8))) {
+          var csv =
+              new PrintWriter(
+                  PrivateFiles.DATA.newWriter(file, StandardOpenOption.TRUNCATE_EXISTING))) {
         QueryOutput.forCopy(csv).print(rows, sql, () -> isCancelled);
         if (csv.checkError()) {
           throw new IOException("not all rows could be written");
@@ -340,7 +344,9 @@ final class SqlShell implements AutoCloseable {
     closeOutput();
     if (file.isPresent()) {
       try {
-        out = new PrintWriter(Files.newBufferedWriter(file.get(), StandardCharsets.UTF_8));
+        out =
+            new PrintWriter(
+                PrivateFiles.DATA.newWriter(file.get(), StandardOpenOption.TRUNCATE_EXISTING));
       } catch (IOException e) {
         throw new ShellError(ExitCode.IO, "cannot write " + file.get() + ": " + reason(e));
       }

@@ -394,10 +394,12 @@ class SqlShellTest {
     shell.close();
     shell = shell(false);
     run("select * from city;");
-    database.transact(
-        tx -> {
-          surviving.write(tx, Catalog.read(tx));
-        });
+    database
+        .withReservedKeys()
+        .transact(
+            tx -> {
+              surviving.write(tx, Catalog.read(tx));
+            });
     CatalogFence.raise(database, new ClusterEpoch(0, 1, 7), List.of());
 
     assertEquals(ExitCode.FAILED, shell.run("select 1;\ninsert into city(id) values (4);"));

@@ -72,38 +72,39 @@ public final class CatalogFence {
 
   private static SortedMap<String, String> raise(
       Database kv, DatabaseId database, ClusterEpoch epoch, List<KeyRange> lost) {
-    return kv.transact(
-        tx -> {
-          Catalog stored = database.catalog(tx);
-          SortedMap<String, String> damage = new TreeMap<>();
-          Predicate<Key> isAvailable = key -> isAvailable(key, lost);
-          long numberLast = stored.numberLast();
-          for (Optional<Long> orphan = tableAfter(tx, numberLast, lost);
-              orphan.isPresent();
-              orphan = tableAfter(tx, numberLast, lost)) {
-            numberLast = orphan.get();
-            tx.delete(SqlKeyLayout.stamp(numberLast));
-            damage.put(
-                "table number " + numberLast,
-                "its definition is lost: restore the table from a backup");
-          }
-          numberLast = Math.max(numberLast, fenceStrays(tx, stored, lost, damage));
-          if (numberLast > database.base() && !stored.isDropped()) {
-            List<TableDefinition> tables =
-                stored.all(TableDefinition.class).stream()
-                    .filter(table -> table.keys().stamps().stream().anyMatch(isAvailable))
-                    .toList();
-            compareStamps(tx, tables, isAvailable, damage);
-            skipValues(tx, stored, lost);
-            restamped(
-                    stored,
-                    tables,
-                    Math.addExact(stored.version(), skippedVersions(epoch)),
-                    numberLast + epoch.number() * NUMBER_STEP)
-                .write(tx, stored, isAvailable);
-          }
-          return damage;
-        });
+    return kv.withReservedKeys()
+        .transact(
+            tx -> {
+              Catalog stored = database.catalog(tx);
+              SortedMap<String, String> damage = new TreeMap<>();
+              Predicate<Key> isAvailable = key -> isAvailable(key, lost);
+              long numberLast = stored.numberLast();
+              for (Optional<Long> orphan = tableAfter(tx, numberLast, lost);
+                  orphan.isPresent();
+                  orphan = tableAfter(tx, numberLast, lost)) {
+                numberLast = orphan.get();
+                tx.delete(SqlKeyLayout.stamp(numberLast));
+                damage.put(
+                    "table number " + numberLast,
+                    "its definition is lost: restore the table from a backup");
+              }
+              numberLast = Math.max(numberLast, fenceStrays(tx, stored, lost, damage));
+              if (numberLast > database.base() && !stored.isDropped()) {
+                List<TableDefinition> tables =
+                    stored.all(TableDefinition.class).stream()
+                        .filter(table -> table.keys().stamps().stream().anyMatch(isAvailable))
+                        .toList();
+                compareStamps(tx, tables, isAvailable, damage);
+                skipValues(tx, stored, lost);
+                restamped(
+                        stored,
+                        tables,
+                        Math.addExact(stored.version(), skippedVersions(epoch)),
+                        numberLast + epoch.number() * NUMBER_STEP)
+                    .write(tx, stored, isAvailable);
+              }
+              return damage;
+            });
   }
 
   /// Raises the fence before the first schema change of a recovered store, and returns whether it
@@ -301,13 +302,15 @@ public final class CatalogFence {
             .min(BigInteger.valueOf(Long.MAX_VALUE))
             .longValue();
     Key counter = SqlKeyLayout.counter(sequence.number());
-    return kv.transact(
-        tx -> {
-          boolean isBehind = tx.get(counter).orElse(Value.number(0)).asNumber().orElse(0) < needed;
-          if (isBehind) {
-            tx.put(counter, Value.number(needed));
-          }
-          return isBehind;
-        });
+    return kv.withReservedKeys()
+        .transact(
+            tx -> {
+              boolean isBehind =
+                  tx.get(counter).orElse(Value.number(0)).asNumber().orElse(0) < needed;
+              if (isBehind) {
+                tx.put(counter, Value.number(needed));
+              }
+              return isBehind;
+            });
   }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -17,6 +18,7 @@ import meridian.sql.syntax.Token;
 /// Fits a table of an earlier catalog into the current one. Rows and index entries do not contain
 /// their table's number, so they can be copied unchanged.
 ///
+/// It brings the schemas, types, sequences and functions that it needs and the catalog lacks.
 /// Unfinished schema changes are left out. So are foreign keys to other tables, whose rows may have
 /// changed since: [#foreignKeyStatements] adds and validates them.
 public final class RestoredTable {
@@ -24,10 +26,13 @@ public final class RestoredTable {
   private final TableDefinition original;
   private final TableDefinition table;
   private final String name;
+  private final List<Definition.Trigger> triggers;
+  private final TableDependencies dependencies;
   private final List<Definition.Sequence> sequences;
 
   /// @param name the table's name after the restore
-  public RestoredTable(Catalog source, TableDefinition stored, String name) {
+  /// @param keepsTriggers whether the restored table has the triggers of the original
+  public RestoredTable(Catalog source, TableDefinition stored, String name, boolean keepsTriggers) {
     this.source = source;
     this.original = SchemaChangeGuards.without(stored, stored.unfinished());
     this.name = name;
@@ -43,10 +48,24 @@ public final class RestoredTable {
                             || !index.isOfConstraint()
                             || alone.isUsedByConstraint(index))
                 .toList());
+    this.triggers =
+        keepsTriggers ? new RoutineCatalog(source).triggersOf(stored.name()) : List.of();
+    this.dependencies = new TableDependencies(source, table, triggers);
+    List<Definition.Sequence> inFunctions = dependencies.all(Definition.Sequence.class);
     this.sequences =
         source.all(Definition.Sequence.class).stream()
-            .filter(one -> isIdentity(one) || isInDefault(one))
+            .filter(
+                one ->
+                    isIdentity(one)
+                        || isOwned(one)
+                        || isInDefault(one)
+                        || inFunctions.contains(one))
             .toList();
+  }
+
+  private boolean isOwned(Definition.Sequence sequence) {
+    return table.columns().stream()
+        .anyMatch(column -> column.declared().ownedSequences().contains(sequence.number()));
   }
 
   public boolean isIdentity(Definition.Sequence sequence) {
@@ -77,7 +96,7 @@ public final class RestoredTable {
   }
 
   /// Returns the next version of a catalog, with the table. An identity column gets its own
-  /// sequence; the sequence of a default is added only if the catalog lacks it.
+  /// sequence; any other is added only if the catalog lacks it.
   ///
   /// @param number the first of the unused numbers for the table and its [#sequences]
   public Catalog addTo(Catalog target, long number) {
@@ -91,8 +110,10 @@ public final class RestoredTable {
     UnaryOperator<String> moved = old -> prepared.sibling(name, source.qualified(old).name());
     var all = new ArrayList<>(target.all(Definition.Named.class));
     var numbers = new ArrayList<>(List.of(table.number()));
+    var added = new TreeSet<Long>();
     for (Definition.Sequence one : sequences) {
       if (isIdentity(one) || target.named(one.name()).isEmpty()) {
+        added.add(one.number());
         String chosen = isIdentity(one) ? names.apply(moved.apply(one.name())) : one.name();
         all.add(
             one.identified(number + numbers.size(), chosen)
@@ -106,7 +127,7 @@ public final class RestoredTable {
             name,
             0,
             table.columns().stream()
-                .map(column -> renumbered(column, old -> number + numbers.indexOf(old)))
+                .map(column -> renumbered(column, added, old -> number + numbers.indexOf(old)))
                 .toList(),
             table.placesUsed(),
             table.indexes().stream()
@@ -117,7 +138,76 @@ public final class RestoredTable {
             table.comment(),
             TableDefinition.Contents.WRITTEN,
             placementIn(target)));
-    return target.nextVersion(prepared.withRelations(all, prepared.numberLast()));
+    return target.nextVersion(withTriggers(prepared.withRelations(all, prepared.numberLast())));
+  }
+
+  private Catalog withTriggers(Catalog target) {
+    Catalog next = target;
+    for (Definition.Trigger one : triggers) {
+      long function =
+          counterpart(next, (Definition.Routine) source.get(one.function())).orElseThrow().number();
+      next =
+          next.with(
+              new Definition.Trigger(
+                  next.numberLast() + 1, name, function, one.source(), one.isEnabled()));
+    }
+    return next;
+  }
+
+  private static Optional<Definition.Routine> counterpart(
+      Catalog target, Definition.Routine saved) {
+    return new RoutineCatalog(target)
+        .named(saved.name()).stream()
+            .filter(live -> live.source().types().equals(saved.source().types()))
+            .findFirst();
+  }
+
+  /// Returns a function of the table that exists in `target`, but with another type of result.
+  public Optional<Definition.Routine> conflictingFunction(Catalog target) {
+    return dependencies.all(Definition.Routine.class).stream()
+        .filter(
+            saved ->
+                counterpart(target, saved)
+                    .filter(live -> !live.source().result().equals(saved.source().result()))
+                    .isPresent())
+        .findFirst();
+  }
+
+  /// Returns the names of the tables and views that its functions use, and that `target` lacks.
+  public List<String> missingRelations(Catalog target) {
+    return dependencies.all(Definition.Named.class).stream()
+        .filter(one -> !(one instanceof Definition.Sequence) && target.named(one.name()).isEmpty())
+        .map(Definition.Named::name)
+        .toList();
+  }
+
+  /// Returns the keys that its foreign keys reference and `target` lacks, such as `city (name)`.
+  public List<String> missingParents(Catalog target) {
+    var missing = new ArrayList<String>();
+    for (ForeignKey key : original.constraints(ForeignKey.class)) {
+      TableDefinition saved = source.table(key.parent()).orElseThrow();
+      List<String> columns = saved.columnNames(key.parentPlaces());
+      if (key.parent() != table.number()
+          && target.table(saved.name()).filter(live -> hasKey(live, columns)).isEmpty()) {
+        missing.add(saved.name() + " (" + String.join(", ", columns) + ")");
+      }
+    }
+    return missing;
+  }
+
+  private static boolean hasKey(TableDefinition parent, List<String> columns) {
+    List<Integer> places =
+        columns.stream()
+            .flatMap(column -> parent.columnNamed(column).stream())
+            .map(ColumnDefinition::place)
+            .toList();
+    return places.size() == columns.size()
+        && (parent.keyOn(places).isPresent()
+            || parent.indexes().stream()
+                .anyMatch(
+                    index ->
+                        index.kind() != IndexDefinition.Kind.PLAIN
+                            && Set.copyOf(index.places()).equals(Set.copyOf(places))));
   }
 
   /// Returns the table's placement among the tablespaces of the same names. A replicated table has
@@ -169,15 +259,24 @@ public final class RestoredTable {
         .findFirst();
   }
 
-  /// Adds the schemas and types that the table needs and a catalog lacks.
+  /// Adds the schemas, types and functions that the table needs and a catalog lacks.
   private Catalog withDependencies(Catalog target) {
     Catalog next = target;
     var names = new ArrayList<>(List.of(name));
     sequences.stream().filter(one -> !isIdentity(one)).forEach(one -> names.add(one.name()));
-    for (Definition.UserType type : source.typesOf(table)) {
+    for (Definition.UserType type : dependencies.all(Definition.UserType.class)) {
       names.add(type.name());
       if (next.userType(type.name()).isEmpty()) {
         next = next.with(type.identified(next.numberLast() + 1, type.name()));
+      }
+    }
+    for (Definition.Routine function : dependencies.all(Definition.Routine.class)) {
+      names.add(function.name());
+      if (counterpart(next, function).isEmpty()) {
+        next =
+            next.with(
+                new Definition.Routine(
+                    next.numberLast() + 1, function.name(), function.source(), function.comment()));
       }
     }
     for (String stored : names) {
@@ -210,10 +309,16 @@ public final class RestoredTable {
             });
   }
 
-  private static ColumnDefinition renumbered(ColumnDefinition column, LongUnaryOperator numbers) {
-    // A sequence of OWNED BY may be shared with the original table, so the restored one does not
-    // own it.
-    ColumnDefinition plain = column.with(column.declared().owning(List.of()));
+  /// @param added the sequences that the restore creates. The table does not take over one that
+  ///   exists, which may belong to the original
+  private static ColumnDefinition renumbered(
+      ColumnDefinition column, Set<Long> added, LongUnaryOperator numbers) {
+    List<Long> owned =
+        column.declared().ownedSequences().stream()
+            .filter(added::contains)
+            .map(numbers::applyAsLong)
+            .toList();
+    ColumnDefinition plain = column.with(column.declared().owning(owned));
     return column.filling() instanceof Filling.Identity(long sequence, boolean isAlways)
         ? plain.with(new Filling.Identity(numbers.applyAsLong(sequence), isAlways))
         : plain;

@@ -122,10 +122,13 @@ public record RoutineCatalog(Catalog catalog) {
           case ViewDefinition view -> Stream.of(view.query());
           default -> Stream.empty();
         };
-    return stored
-        .filter(sql -> sql.contains(CALL))
-        .flatMap(sql -> Lexer.tokens(sql, Profile.JDBC).stream())
-        .anyMatch(token -> token.value().equals(function.signature()));
+    return stored.anyMatch(sql -> calls(sql, function));
+  }
+
+  static boolean calls(String storedSql, Definition.Routine function) {
+    return storedSql.contains(CALL)
+        && Lexer.tokens(storedSql, Profile.JDBC).stream()
+            .anyMatch(token -> token.value().equals(function.signature()));
   }
 
   private String shortName(Definition.Routine function) {

@@ -24,12 +24,6 @@ public final class SqlKeyLayout {
   /// The [#version] of the default database.
   static final Key VERSION = version(DatabaseId.DEFAULT);
 
-  /// The keys that are [reserved][#isReserved].
-  public static final KeyRange NUMBERED =
-      new KeyRange(
-          Key.wrap(in(DatabaseId.DEFAULT, Long.MIN_VALUE).toBytes()),
-          KeyRange.prefix(Key.wrap(in(DatabaseId.DEFAULT, Long.MAX_VALUE).toBytes())).end());
-
   private SqlKeyLayout() {}
 
   /// Returns the prefix of all SQL keys.
@@ -74,7 +68,7 @@ public final class SqlKeyLayout {
   /// Whether a key is reserved for SQL: its prefix `sql` is followed by an encoded number. A key
   /// such as `sqlite` is not reserved.
   public static boolean isReserved(Key key) {
-    return NUMBERED.contains(key);
+    return SqlSpace.KEYS.contains(key);
   }
 
   /// Returns the prefix of a table's stamp, rows and index entries.

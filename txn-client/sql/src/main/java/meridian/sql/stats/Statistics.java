@@ -56,7 +56,7 @@ public final class Statistics {
   private record Cached(TableStatistics statistics, Timestamp until) {}
 
   public Statistics(Database connection) {
-    this.kv = connection;
+    this.kv = connection.withReservedKeys();
     this.cache = CACHES.computeIfAbsent(connection, any -> new Cache());
     this.versionSeen = cache.version.get();
   }
