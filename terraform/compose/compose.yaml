@@ -50,8 +50,7 @@ services:
       - --postgres=0.0.0.0:5432
       - --http=0.0.0.0:6101
       - --insecure
-      # Add both for applications that were written for PostgreSQL:
-      # - --postgres-conventions
+      # Add this for applications that do not retry transactions:
       # - --read-committed
     ports: ["127.0.0.1:5432:5432", "127.0.0.1:6101:6101"]
   # The profile keeps `up` from creating a new cluster when the volumes are missing.

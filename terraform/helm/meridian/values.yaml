@@ -44,8 +44,6 @@ server:
 
 gateway:
   count: 2
-  # Set both for applications that were written for PostgreSQL.
-  postgresConventions: false # --postgres-conventions
   readCommitted: false # --read-committed; otherwise applications must retry serialization failures
   # How long a stopping gateway accepts connections, while Kubernetes removes it from the Service.
   shutdownDelaySeconds: 5 # 0 for an image of release 0.4.0, which lacks the option

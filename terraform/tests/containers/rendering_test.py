@@ -77,13 +77,12 @@ class RenderingTest(unittest.TestCase):
             self.assertGreater(pod["terminationGracePeriodSeconds"], delay + 5)
         self.assertNotIn("--shutdown-delay", str(gateway_pod(shutdownDelaySeconds=0)))
 
-    def test_the_options_for_postgresql_applications_are_offered_but_off(self):
-        compose = (TERRAFORM / "compose/compose.yaml").read_text()
-        for value, option in ("postgresConventions", "--postgres-conventions"), ("readCommitted", "--read-committed"):
-            self.assertNotIn(option, gateway_pod()["containers"][0]["args"])
-            self.assertIn(option, gateway_pod(**{value: True})["containers"][0]["args"])
-            self.assertNotIn(option, yaml.safe_load(compose)["services"]["gateway"]["command"])
-            self.assertIn(option, yaml.safe_load(compose.replace("# - ", "- "))["services"]["gateway"]["command"])
+    def test_read_committed_is_offered_but_off(self):
+        compose, option = (TERRAFORM / "compose/compose.yaml").read_text(), "--read-committed"
+        self.assertNotIn(option, gateway_pod()["containers"][0]["args"])
+        self.assertIn(option, gateway_pod(readCommitted=True)["containers"][0]["args"])
+        self.assertNotIn(option, yaml.safe_load(compose)["services"]["gateway"]["command"])
+        self.assertIn(option, yaml.safe_load(compose.replace("# - ", "- "))["services"]["gateway"]["command"])
 
     def test_an_upgrade_restarts_one_zone_and_creates_no_cluster(self):
         objects = render("--is-upgrade", updateZone="b", server={"settings": {"log-format": "json"}})
@@ -121,6 +120,7 @@ class RenderingTest(unittest.TestCase):
             "3 replicas require as many zones": {"zones": []},
             "at least 3": {"servers": 2},
             "sevrers": {"sevrers": 4},
+            "remove this value": {"gateway": {"postgresConventions": True}},
             "one of a, b, c": {"updateZone": "d"},
             "52 characters": {"release": "s" * 44},
             "remove data": {"server": {"settings": {"data": "/tmp"}}},

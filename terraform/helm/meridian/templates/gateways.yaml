@@ -51,9 +51,6 @@ spec:
             {{- with .Values.gateway.shutdownDelaySeconds }}
             - --shutdown-delay={{ . }}s
             {{- end }}
-            {{- if .Values.gateway.postgresConventions }}
-            - --postgres-conventions
-            {{- end }}
             {{- if .Values.gateway.readCommitted }}
             - --read-committed
             {{- end }}

@@ -57,3 +57,6 @@
     {{- end }}
   {{- end }}
 {{- end }}
+{{- if hasKey .Values.gateway "postgresConventions" }}
+  {{- fail "gateway.postgresConventions: since release 0.6.0 a gateway always has PostgreSQL's conventions, so remove this value" }}
+{{- end }}

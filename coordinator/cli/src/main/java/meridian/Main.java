@@ -22,6 +22,7 @@ import meridian.cli.federation.FederationCommand;
 import meridian.cli.learner.LearnerCommand;
 import meridian.cli.ledger.LedgerCommand;
 import meridian.client.Version;
+import meridian.config.RemovedKeys;
 import meridian.dev.DevCommand;
 import meridian.shell.AnsiStyle;
 import meridian.shell.ShellCommand;
@@ -158,7 +159,10 @@ public final class Main implements Runnable {
     CommandLine command = wrong.getCommandLine();
     PrintWriter err = command.getErr();
     err.println(withoutJdbcUrls(String.valueOf(wrong.getMessage()), args));
-    if (command.getParent() == null && args.length > 0 && isOnlyOfAdmin(args[0], command)) {
+    List<String> steps = upgradeSteps(wrong);
+    if (!steps.isEmpty()) {
+      steps.forEach(err::println);
+    } else if (command.getParent() == null && args.length > 0 && isOnlyOfAdmin(args[0], command)) {
       err.println("Did you mean: meridian admin " + args[0] + "?");
     } else {
       CommandLine.UnmatchedArgumentException.printSuggestions(wrong, err);
@@ -166,6 +170,21 @@ public final class Main implements Runnable {
     err.println("Try '" + command.getCommandSpec().qualifiedName() + " --help'.");
     err.flush();
     return USAGE;
+  }
+
+  /// Explains each unknown option that an earlier release had.
+  private static List<String> upgradeSteps(ParameterException wrong) {
+    return wrong instanceof CommandLine.UnmatchedArgumentException unknown
+        ? unknown.getUnmatched().stream()
+            .filter(argument -> argument.startsWith("--"))
+            .map(argument -> argument.split("=", 2)[0])
+            .flatMap(
+                option ->
+                    RemovedKeys.upgradeStep(option.substring(2))
+                        .map(step -> option + ": " + step)
+                        .stream())
+            .toList()
+        : List.of();
   }
 
   private static boolean isOnlyOfAdmin(String name, CommandLine root) {

@@ -1,5 +1,8 @@
 package meridian;
 
+import meridian.exit.ExitCode;
+import java.io.StringWriter;
+import java.io.PrintWriter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -52,6 +55,16 @@ class CommandTreeTest {
                           .with("iowa-oregon=" + text)
                           .rttMicros(new RegionId("iowa"), new RegionId("oregon")),
                       ChronoUnit.MICROS));
+
+  @Test
+  void aRemovedOptionNamesItsUpgradeStep() {
+    for (String command : List.of("gateway", "server", "coordinator", "dev")) {
+      var err = new StringWriter();
+      String[] words = {command, "--postgres-conventions"};
+      assertEquals(ExitCode.USAGE, Main.commandLine(words).setErr(new PrintWriter(err, true)).execute(words));
+      assertTrue(err.toString().contains("so remove this option"), err::toString);
+    }
+  }
 
   @Test
   void everyDurationOptionAcceptsAUnit() throws Exception {

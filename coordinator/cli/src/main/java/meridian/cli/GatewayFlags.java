@@ -47,16 +47,7 @@ final class GatewayFlags {
           "Run READ COMMITTED transactions as PostgreSQL does, instead of serializably. For applications without retry code.")
   private boolean isReadCommitted;
 
-  @Option(
-      names = "--postgres-conventions",
-      description =
-          "Make postgres the default of the SQL setting meridian.conventions. For applications written for PostgreSQL.")
-  private boolean hasPostgresConventions;
-
   void addTo(Map<String, String> flags) {
-    if (hasPostgresConventions) {
-      flags.put(GatewayConfig.CONVENTIONS, "true");
-    }
     if (isReadCommitted) {
       flags.put(GatewayConfig.READ_COMMITTED, "true");
     }

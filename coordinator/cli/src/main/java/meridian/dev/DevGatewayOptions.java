@@ -37,12 +37,6 @@ final class DevGatewayOptions {
   boolean isReadCommitted;
 
   @Option(
-      names = "--postgres-conventions",
-      description =
-          "Make postgres the default of the SQL setting meridian.conventions. For applications written for PostgreSQL.")
-  boolean hasPostgresConventions;
-
-  @Option(
       names = "--no-gateways",
       description =
           "Open no PostgreSQL and HTTP ports. This is the default with -e or standard input.")

@@ -36,7 +36,7 @@ final class DevGateways implements AutoCloseable {
   private final List<Integer> httpPorts = new ArrayList<>();
   private Optional<Vertx> vertx = Optional.empty();
   private TlsFiles tls = TlsFiles.NONE;
-  private boolean hasPostgresDefaults;
+  private boolean isReadCommitted;
 
   void start(DevCluster cluster, DevGatewayOptions options) throws IOException, BadConfig {
     Optional<DevCredentials> security = DevCredentials.of(cluster.plan().data());
@@ -61,11 +61,11 @@ final class DevGateways implements AutoCloseable {
   private void add(List<Endpoint> endpoints, RegionId region, DevGatewayOptions options)
       throws IOException, BadConfig {
     int offset = gateways.size();
-    hasPostgresDefaults = options.isReadCommitted && options.hasPostgresConventions;
+    isReadCommitted = options.isReadCommitted ;
     vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
     var config =
         GatewayConfig.embedded(tls, options.origins)
-            .withSqlDefaults(options.isReadCommitted, options.hasPostgresConventions);
+            .withReadCommitted(options.isReadCommitted);
     var gateway =
         new Gateway(
             config,
@@ -112,9 +112,9 @@ final class DevGateways implements AutoCloseable {
             .orElse("-h " + HOST + " -p " + port);
     String curl = tls.ca().map(ca -> "--cacert " + ca + " -u root https://").orElse("");
     String advice =
-        hasPostgresDefaults
+        isReadCommitted
             ? ""
-            : "    for applications written for PostgreSQL, start with --read-committed --postgres-conventions%n"
+            : "    for applications that do not retry transactions, start with --read-committed%n"
                 .formatted();
     return "  PostgreSQL: psql %s%s%n%s  HTTP, gRPC: curl %s%s:%d/v1/scan -d '{}'%s%n"
         .formatted(

@@ -1,13 +1,23 @@
 package meridian.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.config.BadConfig;
+import meridian.config.ConfigSources;
+import meridian.config.GatewayConfig;
 import meridian.exit.ExitCode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class GatewayCommandTest {
@@ -27,6 +37,18 @@ class GatewayCommandTest {
     var command = new CommandLine(new GatewayCommand()).setErr(new PrintWriter(err, true));
     assertEquals(ExitCode.USAGE, command.execute("--print-config", "--shutdown-delay=-1s"));
     assertTrue(err.toString().contains("expected a whole number"), err::toString);
+  }
+
+  @Test
+  void aRemovedKeyNamesItsUpgradeStep(@TempDir Path folder) throws IOException {
+    String step = "always has PostgreSQL's conventions, so remove this option";
+    Path file = Files.writeString(folder.resolve("gateway.yaml"), "postgres-conventions: true");
+    assertRefused(step, "--config=" + file);
+    var variables =
+        new ConfigSources(
+            Optional.empty(), Map.of(), Map.of("MERIDIAN_POSTGRES_CONVENTIONS", "true"));
+    var refusal = assertThrows(BadConfig.class, () -> GatewayConfig.standalone(variables));
+    assertTrue(refusal.getMessage().contains(step), refusal::getMessage);
   }
 
   private static void assertRefused(String why, String... flags) {

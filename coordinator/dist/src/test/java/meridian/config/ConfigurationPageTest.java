@@ -76,7 +76,6 @@ class ConfigurationPageTest {
       gateway-health | address of the gateway's probes and metrics
       slow-statement | SQL statements that take this long are logged
       read-committed | the default of the SQL setting `meridian.read_committed`
-      postgres-conventions | makes `postgres` the default of the SQL setting `meridian.conventions`
       insecure | allow remote connections without TLS
       delays | emulate latency between regions; loopback only
       rtt | override emulated round trips: `[oregon-taiwan=80ms]`

@@ -68,8 +68,7 @@ public final class Gateway implements AutoCloseable {
             certificates.map(ours -> () -> currentContext(ours)),
             config.connections(),
             link,
-            config.isReadCommitted(),
-            config.hasPostgresConventions());
+            config.isReadCommitted());
     try {
       postgres = Optional.of(PgServer.start(options, callers, heap, budget, PgLimits.standard()));
     } catch (IOException failure) {

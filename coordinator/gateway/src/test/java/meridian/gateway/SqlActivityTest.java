@@ -71,8 +71,7 @@ class SqlActivityTest {
             10,
             Optional.empty(),
             200_000,
-            false,
-            true),
+            false),
         Endpoint.parseAll(uri),
         "",
         _ -> {});
@@ -101,13 +100,6 @@ class SqlActivityTest {
 
   private static Connection connect(HostPort gateway, String user) throws SQLException {
     return DriverManager.getConnection("jdbc:postgresql://" + gateway + "/shop", user, SECRET);
-  }
-
-  @Test
-  void theGatewaysConfigurationSetsTheDefaultConventions() throws SQLException {
-    try (Connection ada = connect(near, "ada")) {
-      assertEquals("postgres", run(ada, "show meridian.conventions"));
-    }
   }
 
   /// The cells of the result, or the SQLSTATE of the error.

@@ -291,8 +291,8 @@ public final class ConfigSection {
                         + ": unknown key '"
                         + path
                         + key
-                        + "'; valid keys: "
-                        + String.join(", ", known));
+                        + "'; "
+ + RemovedKeys.upgradeStep(path + key).orElseGet(() -> "valid keys: " + String.join(", ", known)));
               }
             });
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The sources of a process's configuration. Flags override environment variables, which override
 /// the file.
@@ -19,7 +20,8 @@ public record ConfigSources(
     Optional<Path> file, Map<String, String> flags, Map<String, String> environment) {
   private static final String PREFIX = "MERIDIAN_";
 
-  /// Merges the sources. Environment variables are read only for the given keys.
+  /// Merges the sources. Environment variables are read only for the given keys, and for the
+  /// [RemovedKeys], which must cause an error.
   ///
   /// @throws BadConfig if the file cannot be read
   public Yaml.Fields merged(List<String> keys) throws BadConfig {
@@ -30,7 +32,7 @@ public record ConfigSources(
   Yaml.Fields merged(List<String> keys, Map<String, String> renamed) throws BadConfig {
     Path here = Path.of("");
     Map<String, Yaml> given = new LinkedHashMap<>();
-    for (String key : keys) {
+    for (String key : Stream.concat(keys.stream(), RemovedKeys.all().stream().sorted()).toList()) {
       String variable =
           PREFIX + renamed.getOrDefault(key, key).replace('-', '_').toUpperCase(Locale.ROOT);
       String value = environment.get(variable);

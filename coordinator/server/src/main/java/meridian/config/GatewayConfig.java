@@ -21,7 +21,6 @@ import meridian.tls.TlsFiles;
 /// @param health the address for probes and metrics
 /// @param slowStatementMicros the duration from which a statement is logged
 /// @param isReadCommitted the default of the setting `meridian.read_committed`
-/// @param hasPostgresConventions whether `meridian.conventions` is `postgres` by default
 public record GatewayConfig(
     Optional<HostPort> postgres,
     Optional<HostPort> http,
@@ -30,9 +29,7 @@ public record GatewayConfig(
     int connections,
     Optional<HostPort> health,
     long slowStatementMicros,
-    boolean isReadCommitted,
-    boolean hasPostgresConventions) {
-  public static final String CONVENTIONS = "postgres-conventions";
+    boolean isReadCommitted) {
   public static final String READ_COMMITTED = "read-committed";
   public static final String HEALTH = "health";
   public static final String CHILD_HEALTH = "gateway-health";
@@ -56,8 +53,7 @@ public record GatewayConfig(
           CHILD_HEAP,
           CHILD_HEALTH,
           SLOW_STATEMENT,
-          READ_COMMITTED,
-          CONVENTIONS);
+          READ_COMMITTED);
   private static final List<String> STANDALONE_KEYS =
       List.of(
           POSTGRES,
@@ -68,7 +64,6 @@ public record GatewayConfig(
           HEALTH,
           SLOW_STATEMENT,
           READ_COMMITTED,
-          CONVENTIONS,
           SHUTDOWN_DELAY,
           "connect",
           "region",
@@ -90,21 +85,12 @@ public record GatewayConfig(
         CONNECTIONS_DEFAULT,
         Optional.empty(),
         SLOW_MICROS_DEFAULT,
-        false,
         false);
   }
 
-  public GatewayConfig withSqlDefaults(boolean readCommitted, boolean postgresConventions) {
+  public GatewayConfig withReadCommitted(boolean readCommitted) {
     return new GatewayConfig(
-        postgres,
-        http,
-        tls,
-        origins,
-        connections,
-        health,
-        slowStatementMicros,
-        readCommitted,
-        postgresConventions);
+        postgres, http, tls, origins, connections, health, slowStatementMicros, readCommitted);
   }
 
   /// A gateway that a node runs as its child process.
@@ -197,8 +183,7 @@ public record GatewayConfig(
         (int) top.number(CONNECTIONS, CONNECTIONS_DEFAULT, 1, CONNECTIONS_MAX),
         top.address(healthKey),
         top.micros(SLOW_STATEMENT, SLOW_MICROS_DEFAULT),
-        top.flag(READ_COMMITTED, false),
-        top.flag(CONVENTIONS, false));
+        top.flag(READ_COMMITTED, false));
   }
 
   public static Optional<String> complaintAboutOrigin(String origin) {

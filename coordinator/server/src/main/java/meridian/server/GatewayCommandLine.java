@@ -61,9 +61,6 @@ public final class GatewayCommandLine {
     command.add("--postgres-connections=" + ports.connections());
     ports.health().ifPresent(address -> command.add("--health=" + address));
     command.add("--slow-statement=" + ports.slowStatementMicros() + "us");
-    if (ports.hasPostgresConventions()) {
-      command.add("--postgres-conventions");
-    }
     if (ports.isReadCommitted()) {
       command.add("--read-committed");
     }

@@ -43,8 +43,7 @@ public final class PgServer implements AutoCloseable {
       Optional<Supplier<SSLContext>> tls,
       int connections,
       ClusterLink link,
-      boolean isReadCommitted,
-      boolean hasPostgresConventions) {}
+      boolean isReadCommitted) {}
 
   /// The state that all connections of a server share.
   ///

@@ -57,7 +57,6 @@ final class PgSession implements AutoCloseable {
   // The settings last applied to the SQL engine.
   private String zoneName = "";
   private String searchPath = "";
-  private String conventions = "";
   private String home = "";
   private String defaultTablespace = "";
   private ZoneId zone = ZoneOffset.UTC;
@@ -86,6 +85,7 @@ final class PgSession implements AutoCloseable {
                 canceller.restartTimeout();
               }
             });
+    sql.locking().setRestartsAtCommit(true);
     sql.advisoryLocks().onLoss(channel::endInput); // an idle holder must learn of it too
     this.names = new StatementRegistry(retained);
 
@@ -274,15 +274,6 @@ final class PgSession implements AutoCloseable {
   /// Passes changed settings on to the engine.
   void applySettings() throws SQLException {
     transaction.applyLockSettings();
-    if (!conventions.equals(settings.get(Setting.MERIDIAN_CONVENTIONS))) {
-      transaction.forbidReplay(); // a replay would resolve names differently
-      conventions = settings.get(Setting.MERIDIAN_CONVENTIONS);
-      boolean isPostgres = conventions.equals("postgres");
-      sql.engine()
-          .setLetterCase(
-              isPostgres ? SearchPath.LetterCase.REQUIRED : SearchPath.LetterCase.PREFERRED);
-      sql.locking().setRestartsAtCommit(isPostgres);
-    }
     if (!searchPath.equals(settings.get(Setting.SEARCH_PATH))) {
       transaction.forbidReplay(); // a replay would resolve names differently
       searchPath = settings.get(Setting.SEARCH_PATH);

@@ -289,13 +289,6 @@ final class Planner implements AutoCloseable {
       return Result.of(tag + " " + prepared.getLargeUpdateCount());
     }
     List<Node> nodes = statement.nodes();
-    if (statement.startsWith("ALTER")
-        && SqlTree.find(nodes, 0, "restart", "with") < nodes.size()
-        && sql.isInTransaction()
-        && !sql.locking().restartsAtCommit()) {
-      warnings.accept(
-          "the sequence has restarted, and ROLLBACK will not undo that; with meridian.conventions = postgres it would");
-    }
     if ((tag.equals("CREATE TABLE") || tag.equals("CREATE MATERIALIZED VIEW"))
         && hasQuery(statement)) {
       return Result.of(

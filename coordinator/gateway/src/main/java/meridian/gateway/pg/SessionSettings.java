@@ -55,9 +55,6 @@ final class SessionSettings {
     defaults.put(Setting.SESSION_AUTHORIZATION.label(), user);
     defaults.put(Setting.MAX_CONNECTIONS.label(), String.valueOf(server.connections()));
     defaults.put(Setting.MERIDIAN_READ_COMMITTED.label(), server.isReadCommitted() ? "on" : "off");
-    if (server.hasPostgresConventions()) {
-      defaults.put(Setting.MERIDIAN_CONVENTIONS.label(), "postgres");
-    }
     Map<String, String> given = options(startup.getOrDefault("options", ""));
     given.putAll(startup);
     given.keySet().removeAll(Set.of("user", "database", "options"));
@@ -104,7 +101,11 @@ final class SessionSettings {
   }
 
   private static SQLException unknown(String name) {
-    return new SQLException("unrecognized configuration parameter \"" + name + '"', "42704");
+    String remedy =
+        name.equalsIgnoreCase("meridian.conventions")
+            ? ": since release 0.6.0 a gateway always has PostgreSQL's conventions, so remove this setting"
+            : "";
+    return new SQLException("unrecognized configuration parameter \"" + name + '"' + remedy, "42704");
   }
 
   String user() {

@@ -24,7 +24,6 @@ enum Setting {
   IDLE_SESSION_TIMEOUT("0", Durations::canonical),
   INTERVALSTYLE("postgres", oneOf("postgres", "iso_8601")),
   LOCK_TIMEOUT("0", Durations::canonical),
-  MERIDIAN_CONVENTIONS("meridian", oneOf("meridian", "postgres")),
   MERIDIAN_COPY("atomic", oneOf("atomic", "pieces")),
   MERIDIAN_HOME("", text -> text),
   MERIDIAN_LARGE_CHANGES("atomic", oneOf("atomic", "pieces")),

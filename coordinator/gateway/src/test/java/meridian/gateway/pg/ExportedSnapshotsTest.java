@@ -25,10 +25,10 @@ class ExportedSnapshotsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anotherGatewayReadsTheExportedRowsAndDefinitions(
-      boolean isLikePostgres, @TempDir Path directory) throws Exception {
+      boolean isReadCommitted, @TempDir Path directory) throws Exception {
     try (var server = new TestServer(directory);
-        var one = new TestGateway(server.callers(), isLikePostgres);
-        var other = new TestGateway(server.callers(), isLikePostgres);
+        var one = new TestGateway(server.callers(), isReadCommitted);
+        var other = new TestGateway(server.callers(), isReadCommitted);
         Connection exporter = one.connect();
         Connection importer = other.connect()) {
       for (String begin : List.of(BEGIN + ", read only", BEGIN, "begin")) {

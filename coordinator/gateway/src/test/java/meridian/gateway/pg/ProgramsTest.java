@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ProgramsTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void throughAGateway(boolean isLikePostgres) throws Exception {
-    try (var gateway = new TestGateway(TestGateway.inMemory(), isLikePostgres);
-        Connection connection = gateway.connect(isLikePostgres ? "" : "&preferQueryMode=simple")) {
+  void throughAGateway(boolean isReadCommitted) throws Exception {
+    try (var gateway = new TestGateway(TestGateway.inMemory(), isReadCommitted);
+        Connection connection = gateway.connect(isReadCommitted ? "" : "&preferQueryMode=simple")) {
       compare(connection, true);
     }
   }

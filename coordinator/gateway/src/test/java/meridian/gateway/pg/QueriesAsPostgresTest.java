@@ -86,59 +86,13 @@ class QueriesAsPostgresTest {
   }
 
   @Test
-  void aDefinitionKeepsTheReleasedConventionsAndWarns() throws IOException, SQLException {
-    try (var gateway = new TestGateway();
-        Connection ours = gateway.connect();
-        Statement statement = ours.createStatement()) {
-      statement.execute(
-          "create table t(f float8 check (f > 0), c char(2) check (c ~ '^(a|b)$'), n int generated always as (floor(f)) virtual, at timestamptz default now())");
-      assertNull(statement.getWarnings());
-      for (String sql :
-          List.of(
-              "alter table t add b text generated always as (f > 0) stored",
-              "alter table t add l int generated always as (octet_length(c)) stored",
-              "create view v as select b, l, f::int as i from t")) {
-        statement.execute(sql);
-        assertTrue(
-            String.valueOf(statement.getWarnings()).contains("meridian.conventions = postgres"),
-            sql);
-      }
-      statement.execute(
-          "set meridian.conventions = postgres; insert into t(f, c) values (2.5, 'a'); create view w as select f::int as j from t");
-      assertNull(statement.getWarnings());
-      assertEquals(List.of("[[b=TRUE, l=1, i=3, j=2]]"), answer(ours, "select * from v, w"));
-    }
-  }
-
-  @Test
   void aSetOperationRefusesToShowBlanksThatItHasLost() throws IOException, SQLException {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect()) {
-      answer(ours, "set meridian.conventions = postgres; create table t(c char(3))");
+      answer(ours, "create table t(c char(3))");
       for (String operator : List.of("union", "except", "except all", "intersect all")) {
         String sql = "select coalesce(c, '12') from t " + operator + " select c from t";
         assertEquals("0A000", answer(ours, sql).getFirst(), operator);
-      }
-    }
-  }
-
-  @Test
-  void aDropInAnotherLetterCaseWarns() throws IOException, SQLException {
-    try (var gateway = new TestGateway();
-        Connection ours = gateway.connect();
-        Statement statement = ours.createStatement()) {
-      statement.execute(
-          "create table \"User\"(a int, \"B\" int, c int); create view \"V\" as select 1; create sequence \"S\"");
-      statement.execute("alter table \"User\" drop column c");
-      assertNull(statement.getWarnings());
-      for (String sql :
-          List.of(
-              "alter table \"User\" drop column b",
-              "drop view v",
-              "drop sequence s",
-              "drop table \"user\"")) {
-        statement.execute(sql);
-        assertTrue(String.valueOf(statement.getWarnings()).contains("letter case is ignored"), sql);
       }
     }
   }

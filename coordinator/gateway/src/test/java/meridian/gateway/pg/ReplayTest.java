@@ -255,10 +255,12 @@ class ReplayTest {
   }
 
   @Test
-  void aRestartWithinATransactionWarns() throws Exception {
-    String restart = "alter sequence log_id_seq restart with 5";
-    assertEquals("C ALTER SEQUENCE, Z I", client.ask(restart));
-    assertEquals("C BEGIN, N 01000, C ALTER SEQUENCE, Z T", client.ask("begin; " + restart));
+  void aRestartWithinATransactionIsRolledBackWithoutAWarning() throws Exception {
+    String restart = "alter sequence log_id_seq restart with ";
+    assertEquals("C ALTER SEQUENCE, Z I", client.ask(restart + 5));
+    assertEquals("C BEGIN, C ALTER SEQUENCE, Z T", client.ask("begin; " + restart + 1));
+    assertEquals(
+        "C ROLLBACK, D 5, C SELECT 1, Z I", client.ask("rollback; select nextval('log_id_seq')"));
   }
 
   @Test

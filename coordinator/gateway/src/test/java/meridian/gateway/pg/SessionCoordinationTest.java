@@ -322,7 +322,7 @@ class SessionCoordinationTest {
   }
 
   @Test
-  void aNameInAnotherCaseMatchesUnlessThatDeletesWhatPostgresKeeps() throws SQLException {
+  void aNameInAnotherCaseDeletesNothingThatPostgresKeeps() throws SQLException {
     each(
         first,
         "create schema \"App\"",
@@ -331,24 +331,24 @@ class SessionCoordinationTest {
         "insert into \"Post\" values (1, 2)");
     for (String sql :
         List.of(
-            "drop table if exists post",
-            "alter table if exists post drop id",
             "drop type if exists role cascade",
             "alter table \"Post\" drop column if exists userid",
             "drop schema if exists app cascade",
             "create schema if not exists app")) {
       assertEquals("0A000", state(second, sql), sql);
     }
-    assertEquals("1 2", rows(first, "select * from post"));
+    each(second, "drop table if exists post", "alter table if exists post drop id");
+    assertEquals("1 2 admin", rows(first, "select *, 'admin'::\"Role\" from \"Post\""));
     each(driver, "create table Orders(Id int, Note text)");
+    assertEquals("42P01", state(first, "truncate Orders"));
     each(
         first,
-        "truncate Orders, post",
-        "alter table post drop userid",
-        "alter table Orders add n int",
-        "alter table Orders drop Note",
-        "drop table if exists Orders",
-        "drop table post",
+        "truncate \"Orders\", \"Post\"",
+        "alter table \"Post\" drop \"userId\"",
+        "alter table \"Orders\" add n int",
+        "alter table \"Orders\" drop \"Note\"",
+        "drop table if exists \"Orders\"",
+        "drop table \"Post\"",
         "drop schema \"App\"",
         "drop type if exists public.\"Role\"",
         "create schema if not exists public");
@@ -370,7 +370,6 @@ class SessionCoordinationTest {
   void aRestartBelongsToItsTransaction() throws SQLException {
     String insert = "insert into undone(n) values (0) returning id";
     String restart = "alter sequence undone_id_seq restart with ";
-    each(first, "set meridian.conventions = postgres");
     each(first, "create table undone(id serial, n int)", insert, "begin", restart + 1);
     assertEquals("1", rows(first, insert));
     assertEquals("2", rows(second, insert));
@@ -399,13 +398,12 @@ class SessionCoordinationTest {
   }
 
   @Test
-  void postgresConventionsRequireTheExactName() throws SQLException {
+  void aRelationNeedsItsExactName() throws SQLException {
     each(
         first,
         "create table \"Item\"(id serial)",
         "create index \"ById\" on \"Item\"(id)",
-        "insert into item values (1)",
-        "set meridian.conventions = postgres");
+        "insert into \"Item\" values (1)");
     for (String sql :
         List.of(
             "insert into item values (1)",
@@ -420,27 +418,6 @@ class SessionCoordinationTest {
     each(first, "drop table if exists item", "drop index if exists byid", "drop index \"ById\"");
     assertEquals("1", rows(first, "table \"Item\""));
     each(first, "truncate \"Item\" restart identity", "drop table \"Item\"");
-  }
-
-  @Test
-  void releasedConventionsApplyWithAWarning() throws SQLException {
-    each(first, "create table \"Tag\"(\"tagId\" int)", "create view tags as select 1 as n");
-    each(second, "set meridian.conventions = postgres");
-    assertEquals("0A000", state(second, "create table if not exists tag(id int)"));
-    assertEquals("42809", state(second, "drop table tags"));
-    for (String sql :
-        List.of(
-            "create table if not exists tag(id int)",
-            "alter table tag add if not exists tagid int",
-            "alter table if exists tag add n int",
-            "drop table tags")) {
-      try (var statement = first.createStatement()) {
-        statement.execute(sql);
-        assertEquals("01000", statement.getWarnings().getSQLState(), sql);
-      }
-    }
-    assertEquals("1 2", rows(first, "insert into tag values (1, 2) returning *"));
-    assertEquals("42P01", state(first, "table tags"));
   }
 
   @Test

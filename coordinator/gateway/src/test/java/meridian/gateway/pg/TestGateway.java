@@ -51,15 +51,14 @@ public final class TestGateway implements AutoCloseable {
     this(callers, tls, connections, budget, limits, false);
   }
 
-  /// @param isLikePostgres whether it has `--postgres-conventions` and `--read-committed`
-  public TestGateway(CallerConnectionPool callers, boolean isLikePostgres) throws IOException {
+  public TestGateway(CallerConnectionPool callers, boolean isReadCommitted) throws IOException {
     this(
         callers,
         Optional.empty(),
         PgServer.CONNECTIONS_DEFAULT,
         MessageBudget.ofHeap(),
         PgLimits.standard(),
-        isLikePostgres);
+        isReadCommitted);
   }
 
   private TestGateway(
@@ -68,7 +67,7 @@ public final class TestGateway implements AutoCloseable {
       int connections,
       MessageBudget budget,
       PgLimits limits,
-      boolean isLikePostgres)
+      boolean isReadCommitted)
       throws IOException {
     this.callers = callers;
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -79,8 +78,7 @@ public final class TestGateway implements AutoCloseable {
                 tls,
                 connections,
                 ClusterLink.start(List.of(), Optional.empty(), new GatewayActivity(Long.MAX_VALUE)),
-                isLikePostgres,
-                isLikePostgres),
+                isReadCommitted),
             callers,
             heap,
             budget,

@@ -1,4 +1,3 @@
-set meridian.conventions = postgres
 create table t(id int, b boolean, f float8, r real, n numeric, c char(4), v varchar, x text, j jsonb, y bytea, ts timestamp, tz timestamptz)
 insert into t values (1, true, 5, 0.15, 100, 'a', 'a ', 'a ', '{"a":1,"b":2}', '\x00ff', '2024-01-02 03:04:05.5', '2024-03-09 17:00Z'), (2, false, -2.5, 9.8, 1.15, null, 'b', 'a😀', '7', null, null, null)
 alter table t add g1 text generated always as (b::text || f::text || n::text) stored, add g2 text generated always as (b) stored, add g3 text generated always as (y::text) stored, add g4 numeric generated always as (extract(second from ts)) stored
@@ -19,6 +18,8 @@ create view v as select f::int as a, x like 'a_' as b, 'a😀' like c::text || '
 select * from v
 create view huge as select f * 1e308::float8 as a from t
 select * from huge
+create view even as select concat(coalesce(c, 'none'), '|') as a, coalesce(c, 'none') as b, case when id = 1 then 'abcd' else c end as d, greatest(c, 'aaaa') as e from t
+select *, b = 'a' as f from even
 create view ragged as select coalesce(c, 'zz') from t -- differs: refused with 0A000
 select c = v as a, c = x as b, 'a'::char(4) = v as d, c in (select x from t) as e, c = 'a ' as f from t
 select c from t union all select v from t -- differs: refused with 0A000
@@ -47,7 +48,6 @@ comment on table v is 'x'
 drop view if exists t
 drop sequence if exists t
 drop index if exists t
-reset meridian.conventions
 create materialized view m as select 1 as a
 alter materialized view t rename to u
 alter materialized view if exists v rename to u

@@ -198,9 +198,7 @@ drop table d
 select nextval('ids_seq')
 -- DROP TABLE keeps a view
 create view kept as select 1 n
-set meridian.conventions = postgres
 drop table if exists kept
-reset meridian.conventions
 select * from kept
 -- The length of an array in a check
 create table tagged(tags text[] check (array_length(tags, 1) between 1 and 2))

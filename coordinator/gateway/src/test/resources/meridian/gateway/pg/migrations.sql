@@ -109,7 +109,6 @@ select time '00:00:00.0000006' = '00:00:00.000001' as a, timestamp '2020-01-01 0
 select to_timestamp('2020 1.26', 'YYYY SS.FF1') as a, interval '1.26' second(1) as b, interval '0.0000006 s' as c
 select '90'::text::interval minute -- differs: refused with 0A000
 select pg_typeof(count(*)) as a, pg_typeof(now()) as b, pg_typeof(array[1.5]) as c, array_dims(array[[1], [2]]) from w
-set meridian.conventions = postgres
 create table kept(id int, f float8, c char(4) check (c like 'a___'), x text check (x like '_'), j jsonb, fi int generated always as (f::int) stored, fa int generated always as (f) stored, fr float8 generated always as (round(f)) stored, jt text generated always as (j::text) stored)
 insert into kept(id, f, c, x, j) values (1, 2.5, 'a', '😀', '{"a":[1,2]}'), (2, null, null, null, null)
 select * from kept

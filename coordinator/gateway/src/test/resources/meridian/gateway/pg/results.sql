@@ -78,7 +78,6 @@ execute emptied('{NULL}')
 select interval '1 month 2 days' < all (array[interval '3 days']), interval '36 hours' = '1 month 2 days', quote_literal(1.50), quote_nullable(true)
 select date '2024-01-01' union select null::date + time '01:00'
 -- A name within a string is folded like any other.
-set meridian.conventions = postgres
 create sequence ORDER_SEQ; create sequence "Mixed"; create schema App; create sequence App.Ids
 select nextval('ORDER_SEQ'), currval('Order_Seq'), nextval('PUBLIC.ORDER_SEQ'::regclass), nextval('"Mixed"'), nextval('APP.IDS')
 select nextval('Mixed')

@@ -195,7 +195,7 @@ final class AggregateCall {
     } else if (!isSum
         && value.stored().isExact()
         && value.type().scale() < 6
-        && binder.followsPostgres()) {
+        && binder.isGateway()) {
       value =
           binder.arithmetic.apply(
               "+", value, Constants.number("0.000000")); // H2 adds 10 places, PostgreSQL has 16
@@ -209,7 +209,7 @@ final class AggregateCall {
     Typed result = ofH2(List.of(mayLoseType ? value.cast(value.type()) : value));
     Kind kind = value.kind();
     if (kind.isFloat()) {
-      return binder.followsPostgres()
+      return binder.isGateway()
           ? result.cast(isSum ? Type.of(kind) : Type.FLOAT8)
           : result.as(result.type().as(Kind.FLOAT8));
     }
@@ -353,7 +353,7 @@ final class AggregateCall {
         || clauses.withinGroup().size() != 1
         || fraction.literal().orElse("").matches("0?\\.50*|[01]")) {
       Typed result = ofH2(List.of(fraction));
-      return name.endsWith("cont") && result.kind().isNumber() && binder.followsPostgres()
+      return name.endsWith("cont") && result.kind().isNumber() && binder.isGateway()
           ? result.cast(Type.FLOAT8)
           : result;
     }
@@ -463,7 +463,7 @@ final class AggregateCall {
   private Typed finiteIfStatistical(Typed value) {
     return name.matches("(stddev|var|covar|corr|regr_(?!count)).*")
             && (value.stored().isFloat() || value.stored() == Kind.DECFLOAT)
-            && binder.overrides(Convention.FLOAT_RANGE)
+            && binder.isGateway()
         ? binder.library("statistical_input", value.type(), value)
         : value;
   }

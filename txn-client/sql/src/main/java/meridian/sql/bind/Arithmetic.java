@@ -39,11 +39,7 @@ record Arithmetic(Binder binder) {
         && (left.kind() != right.kind() || kind == Kind.FLOAT8)
         && !operator.equals("%")) {
       // H2 would compute with a REAL's decimal text, or keep only seven digits.
-      if (binder.followsPostgres()
-          || left.stored() == Kind.FLOAT4
-          || right.stored() == Kind.FLOAT4
-          || (!CommonType.ofNumbers(left.type(), right.type()).stored().isFloat()
-              && binder.overrides(Convention.DECIMAL_FLOATS))) {
+      if (binder.isGateway() || left.stored() == Kind.FLOAT4 || right.stored() == Kind.FLOAT4) {
         left = asDouble(left);
         right = asDouble(right);
       }
@@ -66,7 +62,7 @@ record Arithmetic(Binder binder) {
     }
     Typed result =
         operator.equals("/") ? quotient(left, right, common) : operation(operator, left, right);
-    return common.stored().isFloat() && binder.overridesFor(Convention.FLOAT_RANGE, left, right)
+    return common.stored().isFloat() && binder.isGateway() && binder.mayBeExtreme(left, right)
         ? binder.library("float" + operator, result.type(), left, right)
         : result;
   }
@@ -175,8 +171,7 @@ record Arithmetic(Binder binder) {
     }
     boolean isDecimal = given.stream().anyMatch(one -> one.kind() == Kind.NUMERIC);
     boolean isExact =
-        name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.*")
-            && binder.overrides(isDecimal ? Convention.FLOAT_POWERS : Convention.FLOAT_RANGE);
+        name.matches(isDecimal ? "exp|pow.*|sqrt|ln|log.*" : "exp|pow.*") && binder.isGateway();
     List<Typed> arguments =
         given.stream()
             .map(one -> number(one, isExact && isDecimal ? Type.NUMERIC : Type.FLOAT8))
@@ -206,7 +201,7 @@ record Arithmetic(Binder binder) {
   /// needs. That also keeps H2 from dropping the call from a stored definition, whose column may be
   /// widened.
   private Typed scaled(String name, Typed value, Typed places) {
-    if (value.kind().isFloat() && binder.overrides(Convention.DECIMAL_PLACES)) {
+    if (value.kind().isFloat() && binder.isExactGateway()) {
       throw Operators.undefined(name, List.of(value, places));
     }
     int digits = Constants.integer(places).orElse(0);
@@ -223,12 +218,12 @@ record Arithmetic(Binder binder) {
                 ? value
                 : operation("+", value, Constants.number("0." + "0".repeat(digits + 1)));
       } else if (value.kind() == Kind.NUMERIC
-          && (!binder.isIn(Place.TABLE) || binder.hasPostgresConventions())) {
+          && (!binder.isIn(Place.TABLE) || binder.isGateway())) {
         wide = value.cast(WIDE);
       }
     }
     Typed rounded = binder.calls.ofH2(name, List.of(wide, places));
-    if (Constants.integer(places).isEmpty() && binder.overrides(Convention.DECIMAL_PLACES)) {
+    if (Constants.integer(places).isEmpty() && binder.isExactGateway()) {
       return rounded.cast(Type.NUMERIC); // H2 would keep the decimal places of the operand
     }
     return rounded.as(rounded.type().as(value.kind().max(Kind.NUMERIC)));

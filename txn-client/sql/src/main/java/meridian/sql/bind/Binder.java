@@ -1,7 +1,6 @@
 package meridian.sql.bind;
 
 import java.sql.SQLException;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
@@ -67,18 +66,17 @@ public final class Binder {
   final ArrayKeys arrayKeys = new ArrayKeys(this);
   final PaddedStrings paddedStrings = new PaddedStrings(this);
 
-  /// The conventions on which the result depends.
-  final Set<Convention> kept = EnumSet.noneOf(Convention.class);
-
   /// Receives each expression that has been bound.
   BiConsumer<Expr, Type> observer = (expression, type) -> {};
 
   /// Whether the current expression is that of a generated column.
   boolean isGenerating;
 
-  /// Whether the statement creates a domain. No earlier release had one, so PostgreSQL's rules
-  /// apply in every session.
+  /// Whether the statement creates a domain, which has PostgreSQL's rules in every session.
   boolean definesDomain;
+
+  /// Whether the current operation is enclosed in a dump's [H2Conventions#MARKER].
+  boolean keepsH2Result;
 
   /// Whether the statement has the [StatementText#STORED_MARK] of a dump. Its expressions then
   /// already have the guards that give them their meaning, and must not get more with each reload.
@@ -192,40 +190,25 @@ public final class Binder {
     return lowering.place() == place;
   }
 
+  /// Whether PostgreSQL's rules apply, and not those of JDBC.
   boolean isGateway() {
-    return environment.profile() == Profile.GATEWAY || definesDomain;
+    return !keepsH2Result && (environment.profile() == Profile.GATEWAY || definesDomain);
   }
 
-  boolean hasPostgresConventions() {
-    return definesDomain || environment.hasPostgresConventions();
+  /// Whether PostgreSQL's finer rules apply too, such as those for padding and letter case. Some
+  /// refuse a statement, so the queries that tools send to the system catalogs are exempt.
+  boolean isExactGateway() {
+    return isGateway() && !environment.isSystemCatalog();
   }
 
-  /// Whether numbers have PostgreSQL's types. Where that decides a result, ask [#overrides]
-  /// instead.
-  boolean followsPostgres() {
-    return isGateway() && (!isIn(Place.TABLE) || hasPostgresConventions());
-  }
-
-  /// Whether PostgreSQL's rule replaces a convention here. If not, a gateway's definition causes a
-  /// warning, so ask only when the two can differ.
-  boolean overrides(Convention convention) {
-    if (isGateway() && convention.appliesIn(lowering.place()) && !hasPostgresConventions()) {
-      kept.add(convention);
-      return false;
-    }
-    return isGateway();
-  }
-
-  /// Like [#overrides], for a convention about extreme values, which in a definition only a column
-  /// supplies.
-  boolean overridesFor(Convention convention, Typed... operands) {
-    return (isIn(Place.STATEMENT) || Stream.of(operands).anyMatch(one -> one.has(Sql.Trait.COLUMN)))
-        && overrides(convention);
+  /// Whether an operand may have an extreme value. In a definition, only a column supplies one.
+  boolean mayBeExtreme(Typed... operands) {
+    return isIn(Place.STATEMENT) || Stream.of(operands).anyMatch(one -> one.has(Sql.Trait.COLUMN));
   }
 
   /// Notes an operation that PostgreSQL does not allow in a generated column.
   void dependsOnSession(String operation) {
-    if (isGenerating && overrides(Convention.MUTABLE_COLUMNS)) {
+    if (isGenerating && isGateway()) {
       throw new SqlError(
           "42P17",
           "generation expression is not immutable: "
@@ -275,7 +258,7 @@ public final class Binder {
     return environment.describe(H2Text.of(Sql.of(template, samples)).sql());
   }
 
-  /// Whether all of PostgreSQL's rules apply: no stored text and no JDBC convention is involved.
+  /// Whether a gateway runs the text at once, so that it is not stored.
   boolean isGatewayStatement() {
     return isGateway() && isIn(Place.STATEMENT);
   }

@@ -18,8 +18,7 @@ public record BoundDefinition(
     List<Type> result,
     String query,
     Optional<ComputedIndex> index,
-    Optional<Domain> domain,
-    List<String> warnings) {
+    Optional<Domain> domain) {
   /// The parts of CREATE DOMAIN, in H2's syntax. The checks read the value as `?1`.
   public record Domain(String type, Optional<String> initial, List<String> checks) {}
 

@@ -47,6 +47,9 @@ record Calls(Binder binder) {
         || binder.environment.isAggregate(name)) {
       return new AggregateCall(binder, call, scope).bind();
     }
+    if (name.equals(H2Conventions.MARKER) && call.arguments().size() == 1) {
+      return binder.expressions.withH2Result(call.arguments().getFirst(), scope);
+    }
     List<Expr> written =
         name.equals("nextval") || name.equals("currval")
             ? call.arguments().stream().map(Calls::withoutRegclass).toList()
@@ -98,14 +101,7 @@ record Calls(Binder binder) {
     return switch (name) {
       case "coalesce", "ifnull", "nvl", "greatest", "least" -> Optional.of(choice(name, arguments));
       case "enum_range", "enum_first", "enum_last" -> Enums.function(name, arguments);
-      case Convention.MARKER -> {
-        if (binder.hasPostgresConventions()) {
-          throw SqlError.unsupported(
-              name + " with PostgreSQL's conventions",
-              "restore this dump with meridian.conventions = meridian");
-        }
-        yield Optional.of(first).filter(any -> arguments.size() == 1);
-      }
+
       case "nullif" ->
           arguments.size() == 2
               ? Optional.of(nullIf(first, arguments.getLast()))
@@ -262,7 +258,7 @@ record Calls(Binder binder) {
     if (isExtreme && binder.arrayKeys.appliesTo(type)) {
       return binder.arrayKeys.array(extremeKey(name, unified, binder.arrayKeys::of), type);
     }
-    if (isExtreme && type.kind() == Kind.JSON && binder.overrides(Convention.JSON_COMPARISON)) {
+    if (isExtreme && type.kind() == Kind.JSON && binder.isGateway()) {
       throw SqlError.unsupported(name + " of JSON", "use CASE with a comparison");
     }
     Typed call = Typed.of(type, template(name, arguments.size()), unified.values().toArray());
@@ -310,7 +306,7 @@ record Calls(Binder binder) {
           value,
           binder.comparisons.compare("=", value, other));
     }
-    if (value.kind() == Kind.TEXT && binder.hasPostgresConventions()) {
+    if (value.kind() == Kind.TEXT && binder.isExactGateway()) {
       value = value.as(Type.TEXT); // VARCHAR has no equality of its own
     }
     // H2 would return an integer even if the other argument has a fraction.

@@ -57,7 +57,7 @@ record Casts(Binder binder) {
     if (binder.isGateway() && MISSING_TYPES.contains(name.name())) {
       throw SqlError.unsupported("the type " + name.name(), "use text or jsonb");
     }
-    return binder.hasPostgresConventions() && name.element().matches("(?i)VARCHAR|CHAR\\w* VARYING")
+    return binder.isExactGateway() && name.element().matches("(?i)VARCHAR|CHAR\\w* VARYING")
         ? Type.VARCHAR
         : ofH2(name.element());
   }
@@ -102,7 +102,8 @@ record Casts(Binder binder) {
     }
     if (type.kind() == Kind.TIME
         && (type.scale() < 6 || value.literal().orElse("").contains("59.999999"))
-        && binder.overridesFor(Convention.END_OF_DAY, value)) {
+        && binder.isExactGateway()
+        && binder.mayBeExtreme(value)) {
       Type exact = Type.of(Kind.TIME);
       return binder
           .library("time_for_rounding", exact, convert(value, exact), type.scale())
@@ -110,7 +111,8 @@ record Casts(Binder binder) {
     }
     if (type.kind().hasDate()
         && name.element().matches(".*\\([0-5]\\).*")
-        && binder.overridesFor(Convention.ROUNDING, value)) {
+        && binder.isGateway()
+        && binder.mayBeExtreme(value)) {
       Type exact = Type.of(type.kind());
       return binder
           .library("timestamp_for_rounding", exact, convert(value, exact))
@@ -187,7 +189,8 @@ record Casts(Binder binder) {
     }
     if (to == Kind.FLOAT4
         && (from.isText() || value.isUnknown() || from == Kind.FLOAT8 || from == Kind.NUMERIC)
-        && binder.overridesFor(Convention.FLOAT_RANGE, value)) {
+        && binder.isGateway()
+        && binder.mayBeExtreme(value)) {
       return binder.library("float_to_real", type, from.isText() ? value.cast(Type.TEXT) : value);
     }
     if (from.isText() || value.isUnknown()) {
@@ -205,7 +208,7 @@ record Casts(Binder binder) {
     if (to == Kind.JSON && from != Kind.JSON && from != Kind.BYTEA) {
       return fromText(value.cast(Type.TEXT), type, name);
     }
-    if (from.isFloat() && to == Kind.NUMERIC && binder.overrides(Convention.DECIMAL_FLOATS)) {
+    if (from.isFloat() && to == Kind.NUMERIC && binder.isGateway()) {
       return value
           .cast(type, from == Kind.FLOAT4 ? "DECFLOAT(6)" : "DECFLOAT(15)")
           .cast(type, name);
@@ -216,7 +219,7 @@ record Casts(Binder binder) {
         .cast(type, name);
   }
 
-  /// Rounds a float as PostgreSQL does, where that convention applies.
+  /// Through a gateway, rounds a float as PostgreSQL does.
   Optional<Typed> roundedToEven(Typed value) {
     boolean isWhole =
         value.stored().isInteger()
@@ -224,7 +227,7 @@ record Casts(Binder binder) {
                 .anyMatch(value.sql()::startsWith);
     return value.kind().isFloat()
             && (binder.isIn(Place.STATEMENT) || !isWhole)
-            && binder.overrides(Convention.ROUNDING)
+            && binder.isGateway()
         ? Optional.of(Typed.of(Type.FLOAT8, "MERIDIAN_ROUND_EVEN(#)", value))
         : Optional.empty();
   }
@@ -247,21 +250,15 @@ record Casts(Binder binder) {
           case JSON ->
               "CAST(# AS VARBINARY)"; // H2 parses bytes, but turns a text into a JSON string
           case TIMESTAMP ->
-              binder.isIn(Place.TABLE) && !binder.overrides(Convention.OFFSETS)
-                  ? "#"
-                  : "MERIDIAN_WITHOUT_OFFSET(#)";
+              binder.isIn(Place.TABLE) && !binder.isGateway() ? "#" : "MERIDIAN_WITHOUT_OFFSET(#)";
           case TIMESTAMPTZ ->
-              binder.isIn(Place.TABLE) && !binder.overrides(Convention.OFFSETS)
-                  ? "#"
-                  : "MERIDIAN_WITH_OFFSET(#)";
+              binder.isIn(Place.TABLE) && !binder.isGateway() ? "#" : "MERIDIAN_WITH_OFFSET(#)";
           case TIME ->
-              binder.isIn(Place.STATEMENT) || binder.overrides(Convention.OFFSETS)
+              binder.prefersLibrary()
                   ? "REGEXP_REPLACE(#, '(:[0-9.]+) *(Z|UTC|[+-][0-9:]+) *$', '\\1')"
                   : "#";
           case DATE ->
-              binder.isIn(Place.STATEMENT) || binder.overrides(Convention.OFFSETS)
-                  ? "CAST(MERIDIAN_WITHOUT_OFFSET(#) AS TIMESTAMP(9))"
-                  : "#";
+              binder.prefersLibrary() ? "CAST(MERIDIAN_WITHOUT_OFFSET(#) AS TIMESTAMP(9))" : "#";
           default -> "#";
         };
     return value.wrapped(value.sql().startsWith("MERIDIAN_WITH") ? "#" : template).cast(type, name);
@@ -314,7 +311,8 @@ record Casts(Binder binder) {
     if (type.precision() > 0
         && binder.isIn(Place.TABLE)
         && value.kind().isText()
-        && binder.overridesFor(Convention.CODE_UNITS, value)) {
+        && binder.isGateway()
+        && binder.mayBeExtreme(value)) {
       return binder.library("scalar_text", Type.TEXT, text, type.precision()).cast(type, name);
     }
     boolean isChecked =
@@ -372,7 +370,7 @@ record Casts(Binder binder) {
     if (value.kind().hasDate() || value.type().isArray()) {
       binder.dependsOnSession("the text of " + value.type());
     }
-    if (!differs || !binder.overrides(Convention.TEXT_FORMS)) {
+    if (!differs || !binder.isGateway()) {
       return value.cast(Type.TEXT);
     }
     return switch (value.kind()) {
@@ -394,11 +392,11 @@ record Casts(Binder binder) {
       throw PaddedStrings.refusal("an array or a set operation with values of other lengths");
     }
     if (value.type().isArray()) {
-      return element.stored() == Kind.BPCHAR && binder.overrides(Convention.PADDING)
+      return element.stored() == Kind.BPCHAR && binder.isGateway()
           ? binder.library("array_pad", Type.of(Kind.BPCHAR).array(), value, element.precision())
           : value;
     }
-    return value.stored() == Kind.BPCHAR && binder.overrides(Convention.PADDING)
+    return value.stored() == Kind.BPCHAR && binder.isGateway()
         ? Typed.of(Type.TEXT, "RPAD(#, #)", value, value.type().precision())
         : value;
   }
@@ -408,17 +406,14 @@ record Casts(Binder binder) {
     if (value.kind().isNetwork()) {
       return value.as(Type.TEXT);
     }
-    return value.kind() == Kind.BOOL
-            && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.TEXT_FORMS))
+    return value.kind() == Kind.BOOL && (!binder.isIn(Place.TABLE) || binder.isGateway())
         ? text(value).wrapped("LEFT(#, 1)")
         : text(value.kind() == Kind.BPCHAR ? padded(value).as(Type.TEXT) : value);
   }
 
   /// Removes the blanks from a CHAR of no fixed length, which H2 holds as a text.
   Typed unpadded(Typed value) {
-    return value.kind() == Kind.BPCHAR
-            && value.stored() == Kind.TEXT
-            && binder.overrides(Convention.PADDING)
+    return value.kind() == Kind.BPCHAR && value.stored() == Kind.TEXT && binder.isGateway()
         ? Typed.of(Type.TEXT, "RTRIM(#)", value)
         : value;
   }

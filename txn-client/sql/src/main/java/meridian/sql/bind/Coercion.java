@@ -62,7 +62,7 @@ record Coercion(Binder binder) {
     boolean isNeeded =
         (to == Kind.ENUM && from != to)
             || (target.hasAddresses() && !value.type().equals(target))
-            || (target.stored().isFloat() && from.isExact() && binder.followsPostgres())
+            || (target.stored().isFloat() && from.isExact() && binder.isGateway())
             || (from == Kind.INTERVAL
                 && target.isMixedInterval()
                 && !value.type().isMixedInterval())
@@ -170,15 +170,10 @@ record Coercion(Binder binder) {
     }
     if (type.stored() == Kind.DAYS
         && values.stream().anyMatch(Intervals::mayCarryHours)
-        && binder.overrides(Convention.CARRIED_HOURS)) {
+        && binder.isExactGateway()) {
       return Type.INTERVAL;
     }
-    return type.kind().isFloat()
-            && ((type.kind() == Kind.FLOAT4 && type.stored() != Kind.FLOAT4)
-                ? binder.overrides(Convention.DECIMAL_FLOATS)
-                : binder.followsPostgres())
-        ? Type.of(type.kind())
-        : type;
+    return type.kind().isFloat() && binder.isGateway() ? Type.of(type.kind()) : type;
   }
 
   /// Converts values that form one result to their common type.
@@ -201,7 +196,7 @@ record Coercion(Binder binder) {
             .toList();
     if (target.stored() == Kind.HOURS
         && values.stream().anyMatch(Intervals::mayCarryHours)
-        && binder.hasPostgresConventions()) {
+        && binder.isExactGateway()) {
       // Less than a day of hours is held in H2's type for days, which would prevail.
       return new Unified(
           target, converted.stream().map(one -> one.cast(target.unlimited())).toList());
@@ -220,12 +215,12 @@ record Coercion(Binder binder) {
     Type type = common(values);
     if (hasChar(type, values)
         && (binder.isIn(Place.STATEMENT) || PaddedStrings.differInLength(values))
-        && binder.overrides(Convention.PADDING)) {
+        && binder.isGateway()) {
       return withChar(values, otherwise);
     }
 
     List<Typed> fitting = values.stream().map(one -> fits(one, type) ? one : Typed.NULL).toList();
-    Unified unified = unify(fitting);
+    Unified unified = unify(binder.paddedStrings.ofOneLength(fitting));
     return new Unified(
         unified.type(),
         IntStream.range(0, values.size())
@@ -244,7 +239,7 @@ record Coercion(Binder binder) {
     return values.stream().anyMatch(one -> one.kind() == Kind.BPCHAR)
         && hasChar(common(values), values)
         && PaddedStrings.differInLength(values)
-        && binder.overrides(Convention.PADDING);
+        && binder.isGateway();
   }
 
   private static boolean hasChar(Type common, List<Typed> values) {
@@ -346,9 +341,7 @@ record Coercion(Binder binder) {
       return value;
     }
     if (column.isCheckedText()
-        || (value.kind().isFloat()
-            && kind == Kind.NUMERIC
-            && binder.overrides(Convention.DECIMAL_FLOATS))) {
+        || (value.kind().isFloat() && kind == Kind.NUMERIC && binder.isGateway())) {
       return binder.casts.convert(value, column);
     }
     if (kind.isInteger()) {

@@ -38,8 +38,7 @@ record Comparisons(Binder binder) {
   /// Returns a value that H2 finds equal to another exactly if PostgreSQL does. H2 compares JSON as
   /// text.
   Typed equalityKey(Typed value) {
-    if (value.kind() == Kind.JSON
-        && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.JSON_COMPARISON))) {
+    if (value.kind() == Kind.JSON && (!binder.isIn(Place.TABLE) || binder.isGateway())) {
       return Typed.of(Type.BYTEA, "MERIDIAN_JSON_KEY(#)", value);
     }
     if (binder.arrayKeys.hasElementKeys(value.type())) {
@@ -85,9 +84,7 @@ record Comparisons(Binder binder) {
     if (value.kind() != Kind.JSON) {
       return equalityKey(value);
     }
-    return binder.overrides(Convention.JSON_COMPARISON)
-        ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value)
-        : value;
+    return binder.isGateway() ? Typed.of(Type.BYTEA, "MERIDIAN_JSON_ORDER(#)", value) : value;
   }
 
   /// Converts values so that H2 compares them with each other correctly.
@@ -120,10 +117,7 @@ record Comparisons(Binder binder) {
                     CommonType.of(a, b).orElse(a.kind().isText() || a.kind().isInteger() ? b : a));
     boolean isDouble =
         common.kind().isFloat()
-            && ((common.kind() == Kind.FLOAT4
-                    && types.stream().anyMatch(type -> type.kind() == Kind.NUMERIC))
-                ? binder.overrides(Convention.DECIMAL_FLOATS)
-                : binder.followsPostgres())
+            && binder.isGateway()
             && types.stream().anyMatch(type -> type.kind().isExact());
     // PostgreSQL resolves a list to one type, but has operators for a REAL and a DOUBLE PRECISION.
     return isDouble ? (types.size() > 2 ? Type.of(common.kind()) : Type.FLOAT8) : common;
@@ -141,7 +135,7 @@ record Comparisons(Binder binder) {
         && value.kind() != common.kind()
         && !binder.isIn(Place.STATEMENT)) {
       binder.dependsOnSession("a comparison of a local time with a TIMESTAMPTZ");
-      if (value.sql().isConstant() && binder.overrides(Convention.LOCAL_CONSTANTS)) {
+      if (value.sql().isConstant() && binder.isGateway()) {
         return value.wrapped(NOT_FOLDED);
       }
     }
@@ -183,7 +177,7 @@ record Comparisons(Binder binder) {
     if (binder.isIn(Place.TABLE)
         && left.kind() == Kind.JSON
         && operator.matches("=|<>")
-        && binder.overrides(Convention.JSON_COMPARISON)) {
+        && binder.isGateway()) {
       Typed equal =
           Typed.of(
               Type.BOOL,
@@ -226,7 +220,7 @@ record Comparisons(Binder binder) {
         (binder.isGateway() && operands.stream().anyMatch(one -> one.has(Sql.Trait.VOLATILE)))
             || ((value.kind().isNetwork()
                     || value.type().isArray()
-                    || (value.kind() == Kind.FLOAT4 && binder.followsPostgres()))
+                    || (value.kind() == Kind.FLOAT4 && binder.isGateway()))
                 && !value.has(Sql.Trait.VOLATILE));
     if (needsPairs && isSymmetric) {
       return connect(

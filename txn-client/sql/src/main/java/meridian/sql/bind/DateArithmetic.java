@@ -118,9 +118,7 @@ record DateArithmetic(Binder binder) {
     }
     boolean mayKeepOffset =
         binder.isIn(Place.TABLE) && (!binder.isGateway() || time.has(Sql.Trait.COLUMN));
-    if (!isZoned
-        || interval.stored() == Kind.HOURS
-        || (mayKeepOffset && !binder.overrides(Convention.FIXED_DAYS))) {
+    if (!isZoned || interval.stored() == Kind.HOURS || (mayKeepOffset && !binder.isGateway())) {
       return operation(type, time, operator, interval);
     }
     // H2 adds days and months at the value's own offset, and PostgreSQL in the session's zone.
@@ -137,8 +135,8 @@ record DateArithmetic(Binder binder) {
     boolean keepsApart =
         type.stored() == Kind.DAYS
             && (binder.isIn(Place.STATEMENT) || left.sql().trait() != Sql.Trait.SUM)
-            && binder.overrides(Convention.CARRIED_HOURS);
-    if (type.stored() == Kind.HOURS && binder.hasPostgresConventions()) {
+            && binder.isExactGateway();
+    if (type.stored() == Kind.HOURS && binder.isExactGateway()) {
       // Less than a day of hours is held in H2's type for days, which would prevail.
       return Intervals.withAllFields(operation(type, left, operator, right));
     }
@@ -158,7 +156,7 @@ record DateArithmetic(Binder binder) {
             .map(IntervalValue::parse)
             .filter(one -> one.seconds().signum() != 0)
             .isPresent()
-        && binder.overrides(Convention.CARRIED_HOURS)) {
+        && binder.isExactGateway()) {
       return scaled(Intervals.exact(interval), operator, factor);
     }
     boolean isProduct = operator.equals("*");

@@ -136,8 +136,7 @@ record DateCalls(Binder binder, String name, List<Typed> arguments) {
       Type wanted = ZONELESS.matcher(field).matches() ? Type.TIMESTAMPTZ : Type.TIMESTAMP;
       operand = value.stored() == wanted.stored() ? value : value.cast(wanted);
     }
-    if (SECONDS.containsKey(field)
-        && (!binder.isIn(Place.TABLE) || binder.overrides(Convention.WHOLE_SECONDS))) {
+    if (SECONDS.containsKey(field) && (!binder.isIn(Place.TABLE) || binder.isGateway())) {
       return Typed.of(Type.NUMERIC, "MERIDIAN_SECONDS(#, #)", operand, SECONDS.get(field))
           .cast(Type.numeric(17, 6));
     }
@@ -190,9 +189,7 @@ record DateCalls(Binder binder, String name, List<Typed> arguments) {
             || (given.size() == 2
                 && value.kind() != Kind.INTERVAL
                 && (binder.isIn(Place.TABLE) || name.equals("to_char"))
-                && (binder.hasPostgresConventions()
-                    || given.get(1).literal().filter(Convention::isCommonFormat).isEmpty())
-                && binder.overrides(Convention.FORMATS));
+                && binder.isGateway());
     if (given.size() > 1) {
       if (value.kind() == Kind.INTERVAL) {
         return binder.library("interval_to_char", Type.TEXT, value, given.get(1));

@@ -20,9 +20,6 @@ public interface Environment {
 
   Profile profile();
 
-  /// Whether the session has given up every [Convention].
-  boolean hasPostgresConventions();
-
   /// Returns H2's text for an expression, with its constants computed.
   String simplified(String expression);
 

@@ -33,6 +33,16 @@ record ExpressionBinder(Binder binder) {
     return bound;
   }
 
+  /// Binds one operation by JDBC's rules, and its operands by those of the session.
+  Typed withH2Result(Expr operation, Scope scope) {
+    binder.keepsH2Result = true;
+    try {
+      return dispatch(operation, scope, false);
+    } finally {
+      binder.keepsH2Result = false;
+    }
+  }
+
   /// Binds the condition of WHERE, ON or a similar clause.
   Sql filter(Expr condition, Scope scope) {
     return condition(condition, scope, true).sql();
@@ -44,6 +54,8 @@ record ExpressionBinder(Binder binder) {
 
   /// @param isFilter whether NULL has the same effect as false
   private Typed bind(Expr expression, Scope scope, boolean isFilter) {
+    boolean parentKeepsH2Result = binder.keepsH2Result;
+    binder.keepsH2Result = false;
     try {
       binder.spend(1);
       Typed bound = dispatch(expression, scope, isFilter);
@@ -58,6 +70,8 @@ record ExpressionBinder(Binder binder) {
       return bound;
     } catch (SqlError invalid) {
       throw invalid.at(expression.at());
+    } finally {
+      binder.keepsH2Result = parentKeepsH2Result;
     }
   }
 
@@ -174,7 +188,7 @@ record ExpressionBinder(Binder binder) {
   private Optional<Field> column(List<String> parts, Scope scope) {
     Optional<Range> table = namesake(parts.subList(0, parts.size() - 1), scope);
     Optional<Field> exact =
-        !binder.hasPostgresConventions()
+        !binder.isExactGateway()
             ? Optional.empty()
             : parts.size() == 1
                 ? scope.exactColumn(parts.getFirst())
@@ -303,7 +317,7 @@ record ExpressionBinder(Binder binder) {
                 .distinct()
                 .count()
             > 1
-        && binder.overrides(Convention.DECIMAL_PLACES)) {
+        && binder.isExactGateway()) {
       unified =
           binder.coercion.unify(
               unified.values().stream().map(one -> one.cast(Type.NUMERIC)).toList());
@@ -394,7 +408,7 @@ record ExpressionBinder(Binder binder) {
             binder.isIn(Place.STATEMENT) ? scope.repeated() : scope.storedSubquery());
     if (query.sql().has(Sql.Trait.VOLATILE)
         && query.sql().freeColumns().isEmpty()
-        && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) {
+        && binder.prefersLibrary()) {
       // H2 would evaluate it for each row. An operator runs once, and each occurrence needs its
       // own.
       return valueOf(subquery, binder.lowering.derive(query).selectAll());

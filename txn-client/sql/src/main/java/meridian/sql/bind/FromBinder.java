@@ -160,12 +160,9 @@ record FromBinder(Binder binder) {
             table.name(),
             new From.Alias(Optional.of(alias), table.alias().columns(), List.of()));
     Item item = stored(binder.isIn(Place.TABLE) ? aliased : table, lookUp(table), source(table));
-    return binder.isGateway()
-            && (binder.isIn(Place.STATEMENT)
-                ? binder.hasPostgresConventions()
-                : !scope.mayBeVolatile)
+    return binder.isExactGateway()
+            && (binder.isIn(Place.STATEMENT) || !scope.mayBeVolatile)
             && binder.environment.names().isVolatileView(table.name())
-            && binder.overrides(Convention.REPEATED_VIEWS)
         ? evaluatedOnce(item)
         : item;
   }
@@ -299,7 +296,7 @@ record FromBinder(Binder binder) {
                 .filter(name -> Scope.find(right.relation.fields(), name).isPresent())
                 .filter(
                     name ->
-                        !binder.hasPostgresConventions()
+                        !binder.isExactGateway()
                             || Field.names(right.relation.fields()).contains(name))
                 .toList()
             : join.using();

@@ -63,10 +63,7 @@ record JsonCalls(Binder binder) {
   /// Prepares a value for H2's JSON constructors, which convert only simple types correctly.
   Typed element(Typed value) {
     Kind stored = value.stored();
-    if (binder.isIn(Place.TABLE)
-        && stored.isNumber()
-        && !stored.isExact()
-        && binder.overrides(Convention.TEXT_FORMS)) {
+    if (binder.isIn(Place.TABLE) && stored.isNumber() && !stored.isExact() && binder.isGateway()) {
       return binder.casts.convert(binder.casts.text(value), Type.JSON);
     }
     Kind scalar =
@@ -81,7 +78,7 @@ record JsonCalls(Binder binder) {
             || (((scalar.isNumber() && !scalar.isExact())
                     || scalar == Kind.TIMESTAMPTZ
                     || scalar == Kind.ARRAY)
-                && binder.overrides(Convention.TEXT_FORMS));
+                && binder.isGateway());
     boolean isSimple =
         stored.isText()
             || stored.isExact()
@@ -108,7 +105,7 @@ record JsonCalls(Binder binder) {
     if (value.kind() == Kind.ROW
         && !value.has(Sql.Trait.VOLATILE)
         && value.type().members().stream().anyMatch(field -> field.type().stored() == Kind.BPCHAR)
-        && binder.overrides(Convention.PADDING)) {
+        && binder.isGateway()) {
       Typed row = shown(Typed.row(List.of(), Field.values(binder.expressions.fields(value))));
       return Typed.of(row.type(), "CASE WHEN # IS DISTINCT FROM NULL THEN # END", value, row);
     }

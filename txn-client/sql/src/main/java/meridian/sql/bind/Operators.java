@@ -147,16 +147,13 @@ record Operators(Binder binder) {
     return json.kind() == Kind.JSON
             && key.kind().isInteger()
             && (binder.isIn(Place.STATEMENT) || Constants.integer(key).orElse(0) <= 0)
-            && binder.overrides(Convention.JSON_SCALARS)
+            && binder.isGateway()
         ? binder.library("json_enclose_scalar", Type.JSON, json)
         : json;
   }
 
   /// Unlike the functions, the operators for regular expressions see the padding of a CHAR.
   private Typed searched(Typed text) {
-    return text.kind() == Kind.BPCHAR
-            && (binder.isGatewayStatement() || binder.hasPostgresConventions())
-        ? binder.casts.output(text)
-        : text;
+    return text.kind() == Kind.BPCHAR && binder.isGateway() ? binder.casts.output(text) : text;
   }
 }

@@ -18,7 +18,7 @@ final class PaddedStrings {
 
   /// Prepares one operand of a comparison. Trailing blanks count only in a TEXT.
   Typed comparable(Typed value, List<Type> all) {
-    if (!isMixed(all) || !binder.overrides(Convention.MIXED_STRINGS)) {
+    if (!isMixed(all) || !binder.isExactGateway()) {
       return value;
     }
     if (all.contains(Type.TEXT)) {
@@ -35,9 +35,7 @@ final class PaddedStrings {
   /// Refuses values that PostgreSQL combines into a CHAR of no fixed length.
   void checkCombined(String construct, List<Typed> values) {
     List<Type> types = values.stream().filter(one -> !one.isUnknown()).map(Typed::type).toList();
-    if (isMixed(types)
-        && types.getFirst().kind() == Kind.BPCHAR
-        && binder.overrides(Convention.MIXED_STRINGS)) {
+    if (isMixed(types) && types.getFirst().kind() == Kind.BPCHAR && binder.isExactGateway()) {
       throw refusal(construct + " with another type of string");
     }
   }
@@ -56,9 +54,7 @@ final class PaddedStrings {
   /// Returns the type of an array's elements or of a set operation's column. H2 compares these
   /// values itself, so each cannot keep its own blanks.
   Type combined(Type common, List<Typed> values) {
-    return common.kind() == Kind.BPCHAR
-            && differInLength(values)
-            && binder.overrides(Convention.MIXED_STRINGS)
+    return common.kind() == Kind.BPCHAR && differInLength(values) && binder.isExactGateway()
         ? Type.UNPADDED
         : common;
   }
@@ -82,7 +78,7 @@ final class PaddedStrings {
   void checkParameters() {
     if (hasArray
         && !(binder.parameters.assumed().isEmpty() && binder.parameters.expected().isEmpty())
-        && binder.overrides(Convention.MIXED_STRINGS)) {
+        && binder.isExactGateway()) {
       throw refusal("an array of a statement with parameters");
     }
   }

@@ -46,8 +46,7 @@ record QuantifiedComparison(Binder binder, Expr.Quantified written, Scope scope)
             : subquery.query();
     BoundQuery query = binder.queries.bind(unsorted, scope.repeated());
     boolean isVolatile = query.sql().has(Sql.Trait.VOLATILE);
-    if (isVolatile
-        && (binder.isIn(Place.STATEMENT) || binder.overrides(Convention.REPEATED_VIEWS))) {
+    if (isVolatile && binder.prefersLibrary()) {
       query = binder.lowering.derive(query).selectAll();
     }
     Typed result =

@@ -249,7 +249,7 @@ record QueryBinder(Binder binder) {
       return given.cast(type);
     }
     Typed value = binder.coercion.implicit(given, type);
-    if (type.stored() == Kind.HOURS && binder.hasPostgresConventions()) {
+    if (type.stored() == Kind.HOURS && binder.isExactGateway()) {
       // H2 holds less than a day in its type for days, which would prevail.
       return value.cast(type.unlimited());
     }

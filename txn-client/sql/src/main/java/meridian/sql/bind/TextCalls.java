@@ -55,9 +55,9 @@ final class TextCalls {
           case "regexp_like", "regexp_replace", "regexp_substr" ->
               versioned(
                   binder.isIn(Place.TABLE)
-                      && Convention.affectsRegex(
+                      && H2Conventions.affectsRegex(
                           name, arguments.stream().map(Typed::literal).toList())
-                      && binder.overrides(Convention.REGULAR_EXPRESSIONS));
+                      && binder.isGateway());
           case "concat" ->
               Typed.of(Type.TEXT, count == 1 ? "CONCAT(#, '')" : "CONCAT(#)", outputs());
           case "concat_ws" ->
@@ -75,16 +75,9 @@ final class TextCalls {
           case "quote_literal", "quote_nullable" ->
               count == 1 ? binder.library(name, Type.TEXT, binder.casts.text(first)) : null;
           case "quote_ident" ->
-              binder.overrides(Convention.QUOTED_NAMES)
-                  ? binder.library(name, Type.TEXT, outputs())
-                  : null;
+              binder.isGateway() ? binder.library(name, Type.TEXT, outputs()) : null;
           case "array_to_string" ->
-              first.type().isArray()
-                      && count > 1
-                      && (isStatement
-                          || binder.followsPostgres()
-                          || (!first.type().element().stored().isText()
-                              && binder.overrides(Convention.TEXT_FORMS)))
+              first.type().isArray() && count > 1 && binder.prefersLibrary()
                   ? binder.library(
                       name, Type.TEXT, binder.casts.padded(first), arguments.subList(1, count))
                   : null;
@@ -157,7 +150,7 @@ final class TextCalls {
     if (isPositive && name.equals("left")) {
       return Typed.of(Type.TEXT, "SUBSTR(#, 1, #)", text, length);
     }
-    if (!binder.isIn(Place.TABLE) || binder.overridesFor(Convention.CODE_UNITS, text)) {
+    if (!binder.isIn(Place.TABLE) || (binder.isGateway() && binder.mayBeExtreme(text))) {
       return Typed.of(Type.TEXT, Calls.template("meridian_" + name, 2), text, length);
     }
     return Typed.of(
@@ -218,8 +211,7 @@ final class TextCalls {
             && !pattern.has(Sql.Trait.VOLATILE)
             && !pattern.has(Sql.Trait.COLUMN);
     if ((binder.isIn(Place.STATEMENT)
-            || (pattern.literal().orElse("_").contains("_")
-                && binder.overrides(Convention.CODE_UNITS)))
+            || (pattern.literal().orElse("_").contains("_") && binder.isGateway()))
         && (!mayUseIndex
             || pattern
                 .literal()

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import meridian.sql.lower.BoundQuery;
 import meridian.sql.lower.Field;
 import meridian.sql.lower.H2Text;
@@ -98,13 +97,10 @@ final class UtilityBinder {
         statement.actions(SchemaAction.CreateDomain.class).stream()
             .findFirst()
             .map(binder.domains::define);
-    List<String> warnings =
-        Stream.concat(statement.warnings().stream(), binder.kept.stream().map(Convention::warning))
-            .toList();
+
     binder.definition =
         Optional.of(
-            new BoundDefinition(
-                statement, subject, declared, result, queryText, index, domain, warnings));
+            new BoundDefinition(statement, subject, declared, result, queryText, index, domain));
     return sql;
   }
 

@@ -55,7 +55,7 @@ final class WithBinder {
     }
     for (Query.Named named : queries) {
       try {
-        if (binder.hasPostgresConventions()
+        if (binder.isExactGateway()
             && scope.query(named.name()).isPresent()
             && !scope.hasQueryExactly(named.name())) {
           throw SqlError.unsupported(

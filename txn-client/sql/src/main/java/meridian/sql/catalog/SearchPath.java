@@ -14,8 +14,6 @@ public record SearchPath(
   /// How the name of a relation matches one that differs only in letter case.
   public enum LetterCase {
     IGNORED,
-    /// It matches unless some schema of the path has the exact name.
-    PREFERRED,
     REQUIRED
   }
 
@@ -31,11 +29,6 @@ public record SearchPath(
     return new SearchPath(other, schemas, letterCase, database);
   }
 
-  /// Whether the session has `meridian.conventions = postgres`, which alone requires exact names.
-  public boolean hasPostgresConventions() {
-    return letterCase == LetterCase.REQUIRED;
-  }
-
   public List<String> existing() {
     return schemas.stream().flatMap(name -> catalog.schema(name).stream()).distinct().toList();
   }
@@ -49,9 +42,9 @@ public record SearchPath(
     }
     return candidates.size() == 1
         ? candidates.getFirst()
-        : exact(candidates)
-            .filter(any -> letterCase == LetterCase.PREFERRED)
-            .or(() -> candidates.stream().filter(catalog::hasRelation).findFirst())
+        : candidates.stream()
+            .filter(catalog::hasRelation)
+            .findFirst()
             .orElse(candidates.getFirst());
   }
 

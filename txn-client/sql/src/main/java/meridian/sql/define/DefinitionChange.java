@@ -2,7 +2,6 @@ package meridian.sql.define;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
@@ -78,10 +77,12 @@ public record DefinitionChange(
   }
 
   /// Returns the statements that H2 must run first.
-  public List<String> prerequisites(Consumer<String> warnings) {
-    statement().actions(SchemaAction.Expect.class).forEach(new KindCheck(names.path())::check);
+  public List<String> prerequisites() {
+    statement()
+        .actions(SchemaAction.Expect.class)
+        .forEach(new KindCheck(names.path(), profile)::check);
     if (profile == Profile.GATEWAY) {
-      new TargetCheck(this, warnings).run();
+      new TargetCheck(this).run();
     }
     if (statement().actions(SchemaAction.Rename.class).stream()
         .anyMatch(rename -> rename.kind() == SchemaAction.ObjectKind.INDEX)) {

@@ -7,6 +7,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.SchemaAction.ObjectKind;
 import meridian.sql.syntax.SqlError;
@@ -14,9 +15,9 @@ import meridian.sql.syntax.Token;
 
 /// Refuses a statement that names an object of another kind than it says. To H2, a materialized
 /// view is a table, and so is a view in several statements.
-record KindCheck(SearchPath path) {
+record KindCheck(SearchPath path, Profile profile) {
   void check(SchemaAction.Expect expected) {
-    if (!expected.isStrict() && !path.hasPostgresConventions()) {
+    if (!expected.isStrict() && profile == Profile.JDBC) {
       return;
     }
     List<ObjectKind> found =

@@ -11,6 +11,7 @@ import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.NetworkLibrary;
 import meridian.sql.h2.internals.H2Internals;
+import meridian.sql.syntax.Profile;
 import meridian.sql.types.Kind;
 import org.h2.command.query.Query;
 import org.h2.message.DbException;
@@ -76,7 +77,8 @@ public final class DeclaredTypes {
       TypeInfo type = table.getColumn(i).getType();
       if (row.getValue(i) != null) {
         normalize(columns.get(i), row, i);
-        if (type.getValueType() == Value.TIME && engine.environment().hasPostgresConventions()) {
+        if (type.getValueType() == Value.TIME
+            && engine.environment().profile() == Profile.GATEWAY) {
           DateFunctions.beforeEndOfDay(row.getValue(i), type.getScale(), engine.session());
         }
       }

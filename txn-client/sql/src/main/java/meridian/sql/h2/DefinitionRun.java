@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import meridian.sql.bind.Binder;
 import meridian.sql.bind.BoundDefinition;
@@ -56,9 +55,9 @@ final class DefinitionRun {
   }
 
   /// Does the work that precedes H2's statement.
-  void prepare(KeyConstraintDropHandler keys, Consumer<String> warnings) throws SQLException {
+  void prepare(KeyConstraintDropHandler keys) throws SQLException {
     engine.placement().beginChange(change.bound().statement().actions());
-    for (String sql : change.prerequisites(warnings)) {
+    for (String sql : change.prerequisites()) {
       keys.prepare(sql);
       engine.execute(sql);
     }

@@ -198,6 +198,7 @@ public final class Engine implements AutoCloseable {
   /// @param textCast a class with a static method `text` that replaces [TextFunctions#text]
   public void usePostgresDefaults(Class<?> textCast) throws SQLException {
     postgresTextCast = Optional.of(textCast);
+    letterCase = SearchPath.LetterCase.REQUIRED;
     applyPostgresDefaults(textCast);
     if (!catalog.all(ViewDefinition.class).isEmpty()) {
       install(catalog); // views were planned with the earlier defaults
@@ -230,13 +231,6 @@ public final class Engine implements AutoCloseable {
 
   public void setOwnDatabase(Predicate<String> isOwn) {
     isOwnDatabase = isOwn;
-  }
-
-  public void setLetterCase(SearchPath.LetterCase next) {
-    if (next != letterCase) {
-      letterCase = next;
-      invalidatePlans();
-    }
   }
 
   /// Sets the schemas for unqualified names. Without any, the default schema applies.
@@ -555,9 +549,9 @@ public final class Engine implements AutoCloseable {
         var keys = new KeyConstraintDropHandler(this, schema.orElseThrow());
         if (definition.isEmpty()) {
           BoundDefinition bound = plan.translation().definition().orElseThrow();
-          warnings.addAll(bound.warnings());
+          warnings.addAll(bound.statement().warnings());
           definition = Optional.of(new DefinitionRun(this, bound));
-          definition.get().prepare(keys, warnings::add);
+          definition.get().prepare(keys);
         }
         keys.prepare(plan.h2Sql());
         SerialDefaultChange.prepare(this, sequences, plan);

@@ -124,7 +124,8 @@ public class H2Environment implements Environment {
                 ? view.declared().stream().skip(column.getColumnId()).findFirst()
                 : Optional.empty();
     if (held.equals(Type.TEXT)
-        && hasPostgresConventions()
+        && profile() == Profile.GATEWAY
+        && !isSystemCatalog()
         && declared.filter(one -> one.type().contains("var")).isPresent()) {
       return Optional.of(Type.VARCHAR);
     }
@@ -140,11 +141,6 @@ public class H2Environment implements Environment {
                                 .filter(name -> path.get().catalog().enumType(name).isPresent())
                                 .map(Type::ofEnum)))
         .map(type -> held.isArray() ? type.array() : type);
-  }
-
-  @Override
-  public boolean hasPostgresConventions() {
-    return path.get().hasPostgresConventions() && !isSystemCatalog();
   }
 
   @Override

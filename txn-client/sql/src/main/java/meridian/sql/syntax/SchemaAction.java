@@ -63,7 +63,7 @@ public sealed interface SchemaAction {
 
   /// Requires that a name, if it exists, is that of a certain kind of object.
   ///
-  /// @param isStrict whether a mismatch is an error under every convention
+  /// @param isStrict whether a mismatch is an error through JDBC too
   record Expect(ObjectKind kind, List<String> name, boolean isStrict) implements SchemaAction {}
 
   /// ALTER TYPE ... ADD VALUE.

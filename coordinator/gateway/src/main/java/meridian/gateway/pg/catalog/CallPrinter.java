@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.sql.bind.Convention;
+import meridian.sql.bind.H2Conventions;
 import meridian.sql.syntax.Expr;
 
 /// Prints the calls of stored expressions in PostgreSQL's dialect, mostly by `calls.txt`.
@@ -77,7 +77,7 @@ record CallPrinter(ExpressionPrinter expressions, QueryPrinter queries) {
           listed(
               expressions.isInTable()
                       && !(last instanceof Expr.Literal format
-                          && Convention.isCommonFormat(format.token().value()))
+                          && H2Conventions.isCommonFormat(format.token().value()))
                   ? "meridian_stored_" + call.name()
                   : call.name(),
               arguments);

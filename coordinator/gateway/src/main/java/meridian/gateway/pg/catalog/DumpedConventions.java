@@ -3,13 +3,13 @@ package meridian.gateway.pg.catalog;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.sql.bind.Convention;
+import meridian.sql.bind.H2Conventions;
 import meridian.sql.syntax.Expr;
 import meridian.sql.types.Kind;
 import meridian.sql.types.Type;
 
-/// Keeps a restored dump from computing other values where a [Convention] affects only some inputs.
-/// An operation gets operands for which both rules agree, or else [Convention#MARKER].
+/// Keeps a restored dump from computing other values where H2's rule differs for only some inputs.
+/// An operation gets operands for which both rules agree, or else [H2Conventions#MARKER].
 record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
   private static final String SUPPLEMENTARY = "[^\\u0001-\\uFFFF]";
 
@@ -74,7 +74,7 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
 
   /// Marks the text of an expression if PostgreSQL has no equivalent for it.
   String marked(Expr expression, String text) {
-    return differs(expression) ? Convention.MARKER + "(" + text + ")" : text;
+    return differs(expression) ? H2Conventions.MARKER + "(" + text + ")" : text;
   }
 
   private boolean differs(Expr expression) {
@@ -106,7 +106,7 @@ record DumpedConventions(ExpressionPrinter printer, KeptResults types) {
       case "left", "right", "quote_ident" -> true;
       case "regexp_like", "regexp_replace", "regexp_substr" ->
           types.isInTable()
-              && Convention.affectsRegex(
+              && H2Conventions.affectsRegex(
                   name, arguments.stream().map(DumpedConventions::constant).toList());
       case "coalesce", "greatest", "least" -> mixesPadding(arguments);
       case "nullif" ->

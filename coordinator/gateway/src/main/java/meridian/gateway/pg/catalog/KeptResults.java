@@ -23,7 +23,7 @@ final class KeptResults {
   private static final String EXPONENT =
       "(strpos($2 || '.', '.') - length(regexp_replace($2, '[1-9].*', '')) - CASE WHEN abs($1) < 1 THEN 1 ELSE 2 END)::text";
 
-  /// The first condition holds where Meridian restores the dump with its own conventions. It then
+  /// The first condition holds where the SQL shell restores the dump, with JDBC's rules. It then
   /// stores only the cast again.
   private static final String NUMBER_TEXT =
       "CASE WHEN ascii(true::text) = ascii('T') THEN ($1)::text WHEN ($1)::text ~ '[IN]' THEN ($1)::text ";

@@ -2,10 +2,12 @@ package meridian.gateway.pg.dialect;
 
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.dialect.ConstraintNames;
@@ -16,6 +18,7 @@ import meridian.sql.syntax.Conditions;
 public final class SqlStates {
   private static final int QUOTED_CHARS_MAX = 60;
   private static final Pattern FIRST_NAME = Pattern.compile("^[^\"]*+\"([^\":]++)");
+  private static final Pattern NO_TABLE = Pattern.compile("Table \"([^\"]++)\" not found");
   private static final Pattern DUPLICATE =
       Pattern.compile(
           "(?s)^[^\"]*+\"(?>(.+?) on )([^(]++)(?>(\\(.*?\\)): (?=\\())(\\(.*\\)) already exists");
@@ -61,6 +64,10 @@ public final class SqlStates {
     if (state.equals("22007") && DATETIME_OVERFLOW.matcher(message).matches()) {
       return new PgError("22008", "date/time field value out of range", Map.of('D', message));
     }
+    Matcher missing = NO_TABLE.matcher(message);
+    if (state.equals("42P01") && missing.lookingAt()) {
+      return new PgError(state, otherCase(missing.group(1), catalog).orElse(message), Map.of());
+    }
     Matcher duplicate = DUPLICATE.matcher(message);
     if (state.equals("23505") && duplicate.find()) {
       return duplicate(duplicate, catalog);
@@ -102,6 +109,20 @@ public final class SqlStates {
       }
     }
     return new PgError(state, message, Map.of());
+  }
+
+  /// Explains that a relation has the name in another letter case, if one does. The engine appends
+  /// blanks to such a name, so that H2 does not find it.
+  private static Optional<String> otherCase(String missing, Catalog catalog) {
+    String name = missing.stripTrailing();
+    return catalog
+        .named(name)
+        .map(Definition.Named::name)
+        .filter(existing -> !existing.equals(name))
+        .map(
+            existing ->
+                "Table \"%s\" not found; did you mean \"%s\"? Unquoted names are folded to lower case, so quote the name or rename the table"
+                    .formatted(name, existing));
   }
 
   private static PgError duplicate(Matcher parts, Catalog catalog) {

@@ -1,5 +1,6 @@
 package meridian.gateway.pg.clients;
 
+import meridian.gateway.access.CallerConnectionPool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -98,43 +99,46 @@ class ClientsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"meridian", "postgres"})
-  void aDumpKeepsComputedValues(String conventions, @TempDir Path directory) throws Exception {
-    copyScripts(directory);
-    Function<String, Client> loading =
-        file ->
-            endpoint -> {
-              endpoint.run(
-                  directory,
-                  List.of(
-                      program("psql"),
-                      "-Xq",
-                      "-v",
-                      "ON_ERROR_STOP=1",
-                      "-c",
-                      "set meridian.conventions = " + conventions,
-                      "-f",
-                      file));
-              endpoint.run(directory, List.of(program("pg_dump"), "-f", file + ".dump"));
-              return endpoint.run(
-                  directory, List.of(program("psql"), "-XAc", "table shown order by id"));
-            };
-    List<String> original = onGateway("computed", directory, loading.apply("computed.sql"));
-    Client restoring = loading.apply("computed.sql.dump");
-    assertEquals(List.of(), differences(original, restoring.run(newDatabase("as_" + conventions))));
+  @ValueSource(booleans = {true, false})
+  void aDumpKeepsComputedValues(boolean isDefinedThroughJdbc, @TempDir Path directory) throws Exception {
+    Client dumping =
+        endpoint -> {
+          endpoint.run(directory, List.of(program("pg_dump"), "-f", "computed.dump"));
+          return shown(endpoint, directory);
+        };
+    List<String> original = afterDefining(resource("computed.sql"), isDefinedThroughJdbc, dumping);
+    Client restoring =
+        endpoint -> {
+          load(endpoint, directory, "computed.dump");
+          return shown(endpoint, directory);
+        };
+    assertEquals(
+        List.of(), differences(original, restoring.run(newDatabase("as_" + isDefinedThroughJdbc))));
     assertEquals(List.of(), differences(original, onGateway("computed", directory, restoring)));
   }
 
-  /// Each definition in the script depends on a convention for which PostgreSQL has no equivalent.
-  @ParameterizedTest
-  @ValueSource(strings = {"meridian", "postgres"})
-  void aDumpMarksWhatPostgresWouldComputeDifferently(String conventions, @TempDir Path directory)
+  private static List<String> shown(Endpoint endpoint, Path directory) throws Exception {
+    return endpoint.run(directory, List.of(program("psql"), "-XAc", "table shown order by id"));
+  }
+
+  /// Runs a client on a gateway whose store has the definitions of a script.
+  private static List<String> afterDefining(String script, boolean throughJdbc, Client client)
       throws Exception {
-    String setting = "set meridian.conventions = " + conventions + ";\n";
-    Files.writeString(
-        directory.resolve("marked.sql"),
-        setting
-            + """
+    try (var store = new Local(1_000);
+        var gateway = new TestGateway(new CallerConnectionPool((_, _) -> store.database()))) {
+      execute(throughJdbc ? store.connect() : gateway.connect(), script);
+      return client.run(new Endpoint(gateway.port(), "postgres", ""));
+    }
+  }
+
+  /// Through JDBC, each definition in the script has a result for which PostgreSQL has no
+  /// equivalent. A gateway restores it with that result.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDumpMarksWhatPostgresWouldComputeDifferently(boolean isDefinedThroughJdbc, @TempDir Path directory)
+      throws Exception {
+    String script =
+        """
         create table t(s text, c char(3), d char(5), j jsonb,
           tail text generated always as (right(s, 1)) stored,
           head text generated always as (s::varchar(2)) stored,
@@ -143,23 +147,26 @@ class ClientsTest {
           check (s::timestamp > '2000-01-01'));
         create view v as select case when s = '' then c else d end::text as padded, 'x' like s as matches,
           s::date as day, s::time as moment, quote_ident(s) as quoted from t;
-        """);
-    for (int pass = 0; pass < 2; pass++) {
-      List<String> dump =
-          onGateway(
-              "marked",
-              directory,
-              endpoint -> {
-                load(endpoint, directory, "marked.sql");
-                return endpoint.run(directory, List.of(program("pg_dump")));
-              });
-      String text = String.join("\n", dump);
-      assertEquals(
-          conventions.equals("postgres") ? 0 : 10,
-          dump.stream().filter(line -> line.contains("meridian_convention(")).count(),
-          text);
-      Files.writeString(directory.resolve("marked.sql"), setting + text);
-    }
+        """;
+    String computing =
+        "insert into t(s, c, d, j) values ('2024-01-02 23:30+02', 'a', 'b', '{\"a\": 1}') returning *";
+    Client dumping =
+        endpoint -> {
+          endpoint.run(directory, List.of(program("pg_dump"), "-f", "marked.sql"));
+          String dump = Files.readString(directory.resolve("marked.sql"));
+          assertEquals(
+              isDefinedThroughJdbc ? 10 : 0,
+              dump.lines().filter(line -> line.contains("meridian_convention(")).count(),
+              dump);
+          return endpoint.run(directory, List.of(program("psql"), "-XAc", computing));
+        };
+    List<String> original = afterDefining(script, isDefinedThroughJdbc, dumping);
+    Client restoring =
+        endpoint -> {
+          load(endpoint, directory, "marked.sql");
+          return dumping.run(endpoint);
+        };
+    assertEquals(original, onGateway("marked", directory, restoring));
   }
 
   @ParameterizedTest
@@ -169,7 +176,7 @@ class ClientsTest {
     "tar, --single-transaction, true"
   })
   void archivesRestore(
-      String format, String option, boolean isLikePostgres, @TempDir Path directory)
+      String format, String option, boolean isReadCommitted, @TempDir Path directory)
       throws Exception {
     copyScripts(directory);
     Endpoint real = newDatabase("archived_" + format);
@@ -184,7 +191,7 @@ class ClientsTest {
           restoreArchive(endpoint, directory, option, "gateway.archive");
           return runPsql(endpoint, directory, "library_checks.sql");
         };
-    assertEquals(expected, onServer("archived", directory, isLikePostgres, roundTrip));
+    assertEquals(expected, onServer("archived", directory, isReadCommitted, roundTrip));
     Endpoint copy = newDatabase("from_" + format);
     restoreArchive(copy, directory, "--if-exists", option, "gateway.archive");
     assertEquals(expected, runPsql(copy, directory, "library_checks.sql"));
@@ -450,9 +457,9 @@ class ClientsTest {
   }
 
   private static List<String> onServer(
-      String name, Path directory, boolean isLikePostgres, Client client) throws Exception {
+      String name, Path directory, boolean isReadCommitted, Client client) throws Exception {
     try (var server = new TestServer(Files.createTempDirectory(directory, "server"));
-        var gateway = new TestGateway(server.callers(), isLikePostgres)) {
+        var gateway = new TestGateway(server.callers(), isReadCommitted)) {
       return client.run(new Endpoint(gateway.port(), name, ""));
     }
   }
@@ -465,10 +472,8 @@ class ClientsTest {
     List<String> listed =
         resource(name + ".diff").lines().filter(line -> !line.startsWith("#")).toList();
     assertEquals(String.join("\n", listed), String.join("\n", differences(expected, actual)));
-    assertEquals(
-        listed.stream().filter(line -> !line.endsWith("meridian.conventions = postgres")).toList(),
-        differences(expected, onServer(name, directory, true, client)),
-        "with PostgreSQL's conventions and READ COMMITTED");
+    assertEquals(listed, differences(expected, onServer(name, directory, true, client)),
+        "with READ COMMITTED");
   }
 
   private static Client withSchema(Client client) {

@@ -53,19 +53,18 @@ class GeneratedStatementsTest {
     listed = Grammar.lines(Grammar.class, "listed.txt").stream().map(Pattern::compile).toList();
   }
 
-  /// Compares statements under one of the conventions.
-  private record Target(String conventions, Connection gateway, Connection postgres) {}
+  private record Target(Connection gateway, Connection postgres) {}
 
   private interface Trial {
-    void run(List<Target> targets) throws SQLException;
+    void run(Target target) throws SQLException;
   }
 
   @Test
   void everyDifferenceIsListed() throws IOException, SQLException {
     run(
-        targets -> {
+        target -> {
           for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
-            compare(seed, targets.get(seed % 2));
+            compare(seed, target);
           }
         });
     assertTrue(
@@ -78,12 +77,11 @@ class GeneratedStatementsTest {
   void everyDifferenceOfAScriptIsListed() throws IOException, SQLException {
     int scripts = SEEDS / 5;
     run(
-        targets -> {
+        target -> {
           for (int seed = FIRST; seed < FIRST + scripts; seed++) {
-            Target target = targets.get(seed % 2);
             var comparison = new Comparison(target.gateway(), target.postgres(), Mode.SCRIPT);
             Term.Form script = grammar.form("script", 1, new SplittableRandom(seed));
-            judge(seed, target, Mode.SCRIPT, comparison.of(script));
+            judge(seed, Mode.SCRIPT, comparison.of(script));
           }
         });
     assertTrue(
@@ -230,21 +228,20 @@ class GeneratedStatementsTest {
   @Test
   void everyOverloadOfPostgresIsRightOrRefused() throws IOException, SQLException {
     run(
-        targets -> {
-          Connection postgres = targets.getFirst().postgres();
+        target -> {
+          Connection postgres = target.postgres();
           List<String> shared = new ArrayList<>(Overloads.names(postgres));
           shared.retainAll(H2Functions.OWN);
           assertEquals(List.of(), shared, "functions of PostgreSQL with H2's meaning");
           for (String query : Overloads.queries(postgres, grammar)) {
-            compareOverload(query, targets);
+            compareOverload(query, target);
           }
         });
     assertTrue(counts.getOrDefault(Verdict.SAME_ROWS, 0) >= 1_000, "few calls: " + counts);
   }
 
-  private void compareOverload(String query, List<Target> targets) throws SQLException {
+  private void compareOverload(String query, Target target) throws SQLException {
     for (int seed = 0; seed < CALLS_PER_OVERLOAD; seed++) {
-      Target target = targets.get(seed % 2);
       Outcome outcome =
           new Comparison(target.gateway(), target.postgres(), Mode.QUERY)
               .of(grammar.filled(query, 0, new SplittableRandom(seed)));
@@ -252,7 +249,7 @@ class GeneratedStatementsTest {
           && outcome.detail().contains("gateway Failure[state=42")) {
         return; // no such function
       }
-      judge(seed, target, Mode.QUERY, outcome);
+      judge(seed, Mode.QUERY, outcome);
     }
   }
 
@@ -260,18 +257,13 @@ class GeneratedStatementsTest {
     assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
     try (var server = new Postgres(Postgres.programs().orElseThrow());
         Connection postgres = withUnicodeCase(server);
-        var first = new TestGateway();
-        var second = new TestGateway();
-        Connection standard = first.connect(OPTIONS);
-        Connection exact = second.connect(OPTIONS)) {
-      Local.each(exact, "set meridian.conventions = postgres");
-      for (Connection connection : List.of(postgres, standard, exact)) {
+        var gateway = new TestGateway();
+        Connection ours = gateway.connect(OPTIONS)) {
+      for (Connection connection : List.of(postgres, ours)) {
         Local.each(connection, "set time zone 'America/New_York'");
         Local.each(connection, grammar.schema().toArray(String[]::new));
       }
-      trial.run(
-          List.of(
-              new Target("meridian", standard, postgres), new Target("postgres", exact, postgres)));
+      trial.run(new Target(ours, postgres));
     }
     System.out.println(counts + ", unlisted " + unlisted);
     assertEquals(0, unlisted, "differences, printed above with their seeds");
@@ -300,24 +292,15 @@ class GeneratedStatementsTest {
             ? grammar.form("projection", 1 + random.nextInt(2), random)
             : grammar.form(
                 shape == 12 && mode != Mode.VIEW ? "change" : "query", random.nextInt(2), random);
-    judge(
-        seed,
-        target,
-        mode,
-        new Comparison(target.gateway(), target.postgres(), mode).of(statement));
+    judge(seed, mode, new Comparison(target.gateway(), target.postgres(), mode).of(statement));
   }
 
-  private void judge(int seed, Target target, Mode mode, Outcome outcome) {
+  private void judge(int seed, Mode mode, Outcome outcome) {
     counts.merge(outcome.verdict(), 1, Integer::sum);
     if (outcome.verdict().differs()) {
       String report =
-          "%s %s %s %s\n  %s"
-              .formatted(
-                  outcome.verdict(),
-                  target.conventions(),
-                  mode,
-                  outcome.template(),
-                  outcome.detail());
+          "%s %s %s\n  %s".formatted(outcome.verdict(), mode, outcome.template(), outcome.detail());
+
       if (outcome.verdict() == Verdict.INTERNAL_ERROR
           || listed.stream().noneMatch(one -> one.matcher(report).lookingAt())) {
         unlisted++;

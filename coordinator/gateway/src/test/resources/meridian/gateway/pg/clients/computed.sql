@@ -1,4 +1,4 @@
--- Definitions whose values depend on meridian.conventions.
+-- Definitions whose values depend on whether JDBC or a gateway creates them.
 create table computed(id serial, f float8, r real, n numeric, b boolean default true, c char(3) default 'a',
   texts text generated always as (b::text || ' ' || f::text || ' ' || r::text || ' ' || n::text) stored,
   assigned text generated always as (f) stored,

@@ -6,8 +6,8 @@ import java.util.function.Function;
 import org.h2.value.Value;
 import org.jspecify.annotations.Nullable;
 
-/// The functions of queries, for the tables that are defined with PostgreSQL's conventions. Under
-/// their own names, a table would get their frozen variants.
+/// The functions of queries, for the tables that are defined through a gateway. Under their own
+/// names, a table would get their frozen variants.
 final class TableLibrary {
   private TableLibrary() {}
 
