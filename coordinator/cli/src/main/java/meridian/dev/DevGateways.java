@@ -61,11 +61,10 @@ final class DevGateways implements AutoCloseable {
   private void add(List<Endpoint> endpoints, RegionId region, DevGatewayOptions options)
       throws IOException, BadConfig {
     int offset = gateways.size();
-    isReadCommitted = options.isReadCommitted ;
+    isReadCommitted = options.isReadCommitted;
     vertx = vertx.or(() -> Optional.of(NodeServer.vertx(1)));
     var config =
-        GatewayConfig.embedded(tls, options.origins)
-            .withReadCommitted(options.isReadCommitted);
+        GatewayConfig.embedded(tls, options.origins).withReadCommitted(options.isReadCommitted);
     var gateway =
         new Gateway(
             config,
@@ -107,9 +106,9 @@ final class DevGateways implements AutoCloseable {
         tls.ca()
             .map(
                 ca ->
-                    "'host=%s port=%d user=root sslmode=verify-full sslrootcert=%s'"
+                    "'host=%s port=%d dbname=postgres user=root sslmode=verify-full sslrootcert=%s'"
                         .formatted(HOST, port, ca))
-            .orElse("-h " + HOST + " -p " + port);
+            .orElse("-h " + HOST + " -p " + port + " postgres");
     String curl = tls.ca().map(ca -> "--cacert " + ca + " -u root https://").orElse("");
     String advice =
         isReadCommitted

@@ -204,7 +204,7 @@ class ConsoleBrowserTest {
   /// Sends PostgreSQL's startup message and queries, and ignores the answers.
   private static void sendAsAda(Socket socket, String... queries) throws IOException {
     var out = new DataOutputStream(socket.getOutputStream());
-    String startup = "\0\3\0\0user\0ada\0\0";
+    String startup = "\0\3\0\0user\0ada\0database\0postgres\0\0";
     out.writeInt(Integer.BYTES + startup.length());
     out.writeBytes(startup);
     for (String query : queries) {

@@ -40,7 +40,8 @@ class GatewayShutdownIT {
       processes.signal("gateway", "TERM");
       Look.await("the gateway is not ready", () -> readiness(http, health) == 503);
       try (var connection =
-              DriverManager.getConnection("jdbc:postgresql://" + postgres + "/any", "ada", "");
+              DriverManager.getConnection(
+                  "jdbc:postgresql://" + postgres + "/postgres", "ada", "");
           var statement = connection.createStatement()) {
         statement.execute("create table late(id int primary key)");
         assertEquals(1, statement.executeUpdate("insert into late values (1)"));

@@ -50,7 +50,7 @@ class SqlDiagnosisTest {
             DriverManager.getConnection(
                 "jdbc:postgresql://"
                     + gateway.listenForPostgres(new HostPort("127.0.0.1", 0))
-                    + "/shop?user=ada");
+                    + "/postgres?user=ada");
         var sql = connection.createStatement()) {
       at = cluster.endpoints().split(",", -1)[0];
       sql.execute("create table orders(id int primary key); insert into orders values (1)");

@@ -117,7 +117,7 @@ class SupervisedGatewayIT {
   private static void sortMoreThanTheHeap(int port) throws SQLException {
     try (var connection =
             DriverManager.getConnection(
-                "jdbc:postgresql://127.0.0.1:" + port + "/any?sslmode=disable", "any", "");
+                "jdbc:postgresql://127.0.0.1:" + port + "/postgres?sslmode=disable", "any", "");
         var statement = connection.createStatement()) {
       var failure =
           assertThrows(

@@ -96,7 +96,7 @@ class SecureGatewayTest {
       return DriverManager.getConnection(
           "jdbc:postgresql://"
               + postgres
-              + "/any?sslResponseTimeout=60000&sslmode=verify-full&sslrootcert="
+              + "/postgres?sslResponseTimeout=60000&sslmode=verify-full&sslrootcert="
               + folder.resolve("ca.crt"),
           user,
           secret);
@@ -165,7 +165,7 @@ class SecureGatewayTest {
   @Test
   void aClientMayBeginWithTlsIfItNamesTheProtocol() throws Exception {
     String url =
-        "jdbc:postgresql://%s/any?sslNegotiation=direct&sslmode=verify-full&sslrootcert=%s"
+        "jdbc:postgresql://%s/postgres?sslNegotiation=direct&sslmode=verify-full&sslrootcert=%s"
             .formatted(plain.postgres, folder.resolve("ca.crt"));
     try (Connection root = DriverManager.getConnection(url, "root", SECRET)) {
       assertTrue(root.isValid(0));

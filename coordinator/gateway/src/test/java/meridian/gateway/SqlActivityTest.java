@@ -99,7 +99,7 @@ class SqlActivityTest {
   }
 
   private static Connection connect(HostPort gateway, String user) throws SQLException {
-    return DriverManager.getConnection("jdbc:postgresql://" + gateway + "/shop", user, SECRET);
+    return DriverManager.getConnection("jdbc:postgresql://" + gateway + "/postgres", user, SECRET);
   }
 
   /// The cells of the result, or the SQLSTATE of the error.

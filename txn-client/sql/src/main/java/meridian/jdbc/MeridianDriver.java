@@ -87,7 +87,7 @@ public final class MeridianDriver implements Driver {
     SharedDatabase.Lease lease = SharedDatabase.lease(address);
     try {
       Database store = lease.database();
-      return open(store, Databases.open(store, name, false), shown, lease::close);
+      return open(store, Databases.open(store, name), shown, lease::close);
     } catch (MeridianException unreachable) {
       lease.close();
       throw SqlErrorTranslator.translated(unreachable);

@@ -25,13 +25,12 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
     }
     Database kv = session.database();
     try {
-      kv.<Optional<String>, SQLException>transact(
-              tx -> {
-                Optional<String> warning = apply(statement, tx);
-                DatabaseGuard.update(tx, kv.epoch(), !(statement instanceof Control.DropDatabase));
-                return warning;
-              })
-          .ifPresent(warnings);
+      kv.<Boolean, SQLException>transact(
+          tx -> {
+            apply(statement, tx);
+            DatabaseGuard.update(tx, kv.epoch(), !(statement instanceof Control.DropDatabase));
+            return true;
+          });
     } catch (MeridianException failed) {
       throw failed.errorReason() == ErrorReason.PERMISSION_DENIED
           ? new SQLException(
@@ -51,19 +50,12 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
     }
   }
 
-  /// @return a warning
-  private Optional<String> apply(Control.OnDatabase statement, Transaction tx) throws SQLException {
+  private void apply(Control.OnDatabase statement, Transaction tx) throws SQLException {
     Optional<DatabaseId> found = Databases.find(tx, statement.name());
     switch (statement) {
       case Control.CreateDatabase create -> {
         requireFree(tx, create.name());
-        boolean isFirst = Databases.isAlone(tx);
         Databases.create(tx, create.name(), session.database().epoch().number());
-        if (isFirst && DatabaseId.DEFAULT.version(tx) > 0) {
-          return Optional.of(
-              "unknown names no longer open the default database: if applications use one, run ALTER DATABASE %s RENAME TO that name"
-                  .formatted(Databases.DEFAULT_NAME));
-        }
       }
       case Control.AlterDatabase(String name, Optional<String> to) -> {
         DatabaseId database = found.orElseThrow(() -> Databases.unknown(name, ""));
@@ -74,7 +66,7 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
       }
       case Control.DropDatabase(String name, boolean ifExists) -> {
         if (found.isEmpty() && ifExists) {
-          return Optional.empty();
+          return;
         }
         DatabaseId database = found.orElseThrow(() -> Databases.unknown(name, ""));
         if (database.isDefault() || database.equals(session.databaseId())) {
@@ -94,7 +86,6 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
         Databases.drop(tx, database, name);
       }
     }
-    return Optional.empty();
   }
 
   private static void requireFree(Transaction tx, String name) throws SQLException {

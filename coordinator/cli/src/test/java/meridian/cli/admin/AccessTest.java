@@ -442,7 +442,7 @@ class AccessTest {
       sql(root, "grant all privileges on database trial to tester");
       try (Connection tester =
               DriverManager.getConnection(url.replace("%s", "trial"), "tester", "correct staple");
-          Connection inTrial = MeridianDriver.connect(db, Databases.open(db, "trial", false))) {
+          Connection inTrial = MeridianDriver.connect(db, Databases.open(db, "trial"))) {
         sql(
             tester,
             "create table item(id serial primary key); create table other(a int); insert into item default values");

@@ -126,7 +126,7 @@ final class PgConnection implements Runnable, SessionActivity.Control {
   private static DatabaseId open(CallerConnectionPool.Lease lease, SessionSettings settings)
       throws SQLException {
     try {
-      return Databases.open(lease.database(), settings.database(), true);
+      return Databases.open(lease.database(), settings.database());
     } catch (MeridianException failed) {
       throw SqlErrorTranslator.translated(failed);
     }

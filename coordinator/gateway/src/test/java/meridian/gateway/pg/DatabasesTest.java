@@ -153,16 +153,19 @@ class DatabasesTest {
   @Test
   void aSessionEndsWhenAnotherDatabaseTakesTheNameThatItOpened() throws Exception {
     run(admin, "create table t(a int)", "insert into t values (1)");
-    try (Connection shop = open("shop");
-        Connection blog = open("blog");
-        Connection writing = open("shop")) {
-      run(admin, "create database other");
-      assertEquals("1", ask(shop, "table t"));
-      run(writing, "begin", "insert into t values (2)");
-      run(admin, "create database shop");
-      assertEquals("57P01", ask(shop, "delete from t"));
-      assertFalse(shop.isValid(5));
-      assertNotEquals("", ask(writing, "commit"));
+    run(admin, "alter database postgres rename to blog");
+    try (Connection blog = open("blog")) {
+      run(admin, "alter database postgres rename to shop");
+      try (Connection shop = open("shop");
+          Connection writing = open("shop")) {
+        run(admin, "alter database postgres rename to archive", "create database other");
+        assertEquals("1", ask(shop, "table t"));
+        run(writing, "begin", "insert into t values (2)");
+        run(admin, "create database shop");
+        assertEquals("57P01", ask(shop, "delete from t"));
+        assertFalse(shop.isValid(5));
+        assertNotEquals("", ask(writing, "commit"));
+      }
       assertEquals("1", ask(blog, "table t"));
       run(admin, "alter database other rename to blog");
       assertEquals("57P01", ask(blog, "drop table t"));
@@ -171,10 +174,10 @@ class DatabasesTest {
   }
 
   @Test
-  void jdbcAcceptsAnyQualifierOnlyUntilADatabaseIsCreated() throws Exception {
+  void jdbcRefusesTheQualifierOfAnotherOrNoDatabase() throws Exception {
     run(admin, "create table t(a int)", "insert into t values (1)");
     try (Connection jdbc = DriverManager.getConnection("jdbc:" + server.uri())) {
-      assertEquals("1", ask(jdbc, "select * from test.public.t"));
+      assertEquals("0A000", ask(jdbc, "drop table test.public.t"));
       run(admin, "create database test");
       assertEquals("0A000", ask(jdbc, "delete from test.public.t"));
       assertEquals("0A000", ask(jdbc, "select * from test.public.t"));
@@ -247,13 +250,29 @@ class DatabasesTest {
   }
 
   @Test
-  void anUnknownNameOpensTheDefaultDatabaseOnlyUntilAnotherIsCreated() throws Exception {
-    try (Connection early = open("shop")) {
-      run(early, "create table t(a int)", "insert into t values (1)");
+  void anUnknownNameIsRefusedWithAnUpgradeStepThatWorks() throws Exception {
+    assertFalse(refusalOf("ada").contains("RENAME"), "an empty database needs no upgrade");
+    run(admin, "create table orders(a int)", "insert into orders values (1)");
+    assertEquals("0A000", ask(admin, "drop table if exists shop_test.public.orders"));
+    String refusal = refusalOf("My-Shop");
+    run(admin, refusal.substring(refusal.indexOf("ALTER DATABASE")));
+    try (Connection shop = open("My-Shop")) {
+      assertEquals("1", ask(shop, "table \"My-Shop\".public.orders"));
     }
+    assertFalse(refusalOf("shop_test").contains("RENAME"), "it would take the tables of My-Shop");
+  }
+
+  private String refusalOf(String database) {
+    var refusal = assertThrows(SQLException.class, () -> open(database));
+    assertEquals("3D000", refusal.getSQLState());
+    return refusal.getMessage();
+  }
+
+  @Test
+  void databasesAreCreatedRenamedAndDropped() throws Exception {
+    run(admin, "create table t(a int)", "insert into t values (1)");
     run(admin, "create database test encoding 'UTF8' template template0", "drop database test");
-    assertEquals("3D000", assertThrows(SQLException.class, () -> open("shop")).getSQLState());
-    assertEquals("3D000", assertThrows(SQLException.class, () -> open("test")).getSQLState());
+    assertFalse(refusalOf("test").contains("RENAME"));
     run(admin, "alter database postgres rename to shop", "create database a");
     try (Connection shop = open("shop");
         Connection other = open("a")) {
@@ -293,7 +312,7 @@ class DatabasesTest {
   @Test
   void aDroppedDatabaseLosesItsKeysAndFailsItsSessions() throws Exception {
     run(admin, "create database a");
-    DatabaseId id = Databases.open(kv, "a", false);
+    DatabaseId id = Databases.open(kv, "a");
     try (Connection idle = open("a");
         Connection writing = open("a")) {
       run(
@@ -316,7 +335,7 @@ class DatabasesTest {
   @Test
   void aCreatedDatabaseHasRowExpiryLargeCatalogsAndRecoveryFences() throws Exception {
     run(admin, "create database a");
-    DatabaseId id = Databases.open(kv, "a", false);
+    DatabaseId id = Databases.open(kv, "a");
     try (Connection other = open("a")) {
       for (int i = 0; i < 70; i++) {
         run(other, "create table t" + i + "(id serial, at timestamptz)");

@@ -136,7 +136,7 @@ class LimitsTest {
     try (var gateway = new TestGateway()) {
       assertEquals(
           "v " + (3 << 16),
-          answersTo(WireClient.open(gateway), WireClient.frame((3 << 16) + 2, "user", "a", ""))
+          answersTo(WireClient.open(gateway), WireClient.frame((3 << 16) + 2, "user", "postgres", ""))
               .getFirst());
       for (var bad :
           Map.of("-c nonsense=1", "E 42704", "--client-encoding=latin1", "E 22023", "-x", "E 42601")

@@ -50,7 +50,7 @@ final class WireClient implements AutoCloseable {
   }
 
   List<String> startup() throws IOException {
-    write(frame(3 << 16, "user", "test", ""));
+    write(frame(3 << 16, "user", "test", "database", "postgres", ""));
     return answers();
   }
 

@@ -255,7 +255,7 @@ public final class SqlCommand implements Callable<Integer> {
     Thread.ofPlatform().daemon().name("meridian-sql-warm-up").start(SqlCommand::loadEngine);
     try (Database database = Meridian.connect(endpoints, options);
         Connection connection =
-            MeridianDriver.connect(database, Databases.open(database, databaseName, false));
+            MeridianDriver.connect(database, Databases.open(database, databaseName));
         var shell =
             new SqlShell(
                 connection,
@@ -281,7 +281,7 @@ public final class SqlCommand implements Callable<Integer> {
   private int expireRows(String endpoints, Options options) throws SQLException {
     var err = new PrintWriter(spec.commandLine().getErr(), true);
     try (Database database = Meridian.connect(endpoints, options)) {
-      DatabaseId id = Databases.open(database, databaseName, false);
+      DatabaseId id = Databases.open(database, databaseName);
       err.println("deleting expired rows until stopped");
       RowExpiry.run(database, id, failure -> err.println("warning: " + failure));
     }

@@ -12,12 +12,12 @@ import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
-import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.Token;
 import meridian.txn.Entry;
 
 /// The stored list of a cluster's SQL databases.
@@ -39,42 +39,40 @@ public final class Databases {
   private Databases() {}
 
   /// Returns the database that has a name.
-  ///
-  /// @param acceptsAny whether an unknown name opens the default database as long as no other has
-  ///   ever been created
-  public static DatabaseId open(Database kv, String name, boolean acceptsAny) throws SQLException {
+  public static DatabaseId open(Database kv, String name) throws SQLException {
     if (BUILT_IN.contains(name)) {
       return DatabaseId.DEFAULT;
     }
     return kv.<DatabaseId, SQLException>read(
         ReadOptions.STRICT,
-        tx -> {
-          tx.readAhead(List.of(Wanted.key(key(name)), Wanted.key(LAST)));
-          return find(tx, name)
-              .or(() -> Optional.of(DatabaseId.DEFAULT).filter(any -> acceptsAny && isAlone(tx)))
-              .orElseThrow(
-                  () ->
-                      unknown(
-                          name,
-                          ": create it, or connect to the default database, " + DEFAULT_NAME));
-        });
+        tx -> find(tx, name).orElseThrow(() -> unknown(name, remedy(tx, name))));
+  }
+
+  /// A gateway of release 0.5.0 opened the default database under any name, until another was
+  /// created. Renaming is advised only if that can have happened: otherwise it would hand the
+  /// tables of one application to another.
+  private static String remedy(ReadTransaction tx, String name) {
+    String remedy =
+        ": connect to the default database, " + DEFAULT_NAME + ", or create this one there";
+    boolean mayBeDefault =
+        tx.get(LAST).isEmpty()
+            && all(tx).containsKey(DEFAULT_NAME)
+            && DatabaseId.DEFAULT.version(tx) > 0;
+    return mayBeDefault
+        ? remedy
+            + ". If you reached your tables under this name before release 0.6.0, run ALTER DATABASE %s RENAME TO %s"
+                .formatted(DEFAULT_NAME, Token.quoted(name))
+        : remedy;
   }
 
   public static SQLException unknown(String name, String remedy) {
     return new SQLException("database \"" + name + "\" does not exist" + remedy, "3D000");
   }
 
-  /// Whether a name may qualify a database's schemas. As in earlier releases, every name may until
-  /// a database is created. JDBC's metadata calls every database `unnamed`.
+  /// Whether a name may qualify a database's schemas. JDBC's metadata calls every database
+  /// `unnamed`.
   public static boolean isNamed(ReadTransaction tx, DatabaseId database, String name) {
-    return find(tx, name)
-        .map(database::equals)
-        .orElseGet(() -> name.equalsIgnoreCase("unnamed") || isAlone(tx));
-  }
-
-  /// Whether no database has ever been created.
-  public static boolean isAlone(ReadTransaction tx) {
-    return tx.get(LAST).isEmpty();
+    return find(tx, name).map(database::equals).orElseGet(() -> name.equalsIgnoreCase("unnamed"));
   }
 
   public static Optional<DatabaseId> find(ReadTransaction tx, String name) {

@@ -1,6 +1,5 @@
 package meridian.gateway.pg.clients;
 
-import meridian.gateway.access.CallerConnectionPool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.pg.TestGateway;
 import meridian.sql.Local;
@@ -100,7 +100,8 @@ class ClientsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aDumpKeepsComputedValues(boolean isDefinedThroughJdbc, @TempDir Path directory) throws Exception {
+  void aDumpKeepsComputedValues(boolean isDefinedThroughJdbc, @TempDir Path directory)
+      throws Exception {
     Client dumping =
         endpoint -> {
           endpoint.run(directory, List.of(program("pg_dump"), "-f", "computed.dump"));
@@ -135,8 +136,8 @@ class ClientsTest {
   /// equivalent. A gateway restores it with that result.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aDumpMarksWhatPostgresWouldComputeDifferently(boolean isDefinedThroughJdbc, @TempDir Path directory)
-      throws Exception {
+  void aDumpMarksWhatPostgresWouldComputeDifferently(
+      boolean isDefinedThroughJdbc, @TempDir Path directory) throws Exception {
     String script =
         """
         create table t(s text, c char(3), d char(5), j jsonb,
@@ -450,7 +451,7 @@ class ClientsTest {
       throws Exception {
     if (!NEED_SERVER.contains(name)) {
       try (var gateway = new TestGateway()) {
-        return client.run(new Endpoint(gateway.port(), name, ""));
+        return client.run(named(gateway, name));
       }
     }
     return onServer(name, directory, false, client);
@@ -460,8 +461,13 @@ class ClientsTest {
       String name, Path directory, boolean isReadCommitted, Client client) throws Exception {
     try (var server = new TestServer(Files.createTempDirectory(directory, "server"));
         var gateway = new TestGateway(server.callers(), isReadCommitted)) {
-      return client.run(new Endpoint(gateway.port(), name, ""));
+      return client.run(named(gateway, name));
     }
+  }
+
+  private static Endpoint named(TestGateway gateway, String name) throws SQLException {
+    execute(gateway.connect(), "alter database postgres rename to \"" + name + '"');
+    return new Endpoint(gateway.port(), name, "");
   }
 
   private static void compare(String name, Path directory, Client client) throws Exception {
@@ -472,7 +478,9 @@ class ClientsTest {
     List<String> listed =
         resource(name + ".diff").lines().filter(line -> !line.startsWith("#")).toList();
     assertEquals(String.join("\n", listed), String.join("\n", differences(expected, actual)));
-    assertEquals(listed, differences(expected, onServer(name, directory, true, client)),
+    assertEquals(
+        listed,
+        differences(expected, onServer(name, directory, true, client)),
         "with READ COMMITTED");
   }
 

@@ -38,7 +38,8 @@ class PageExamplesTest {
         Connection connection = gateway.connect();
         Statement statement = connection.createStatement()) {
       statement.execute(block("sql"));
-      assertEquals(List.of("1"), new Endpoint(gateway.port(), "app", "").run(directory, words));
+      assertEquals(
+          List.of("1"), new Endpoint(gateway.port(), "postgres", "").run(directory, words));
       assertEquals(1, statement.executeUpdate("delete from pages where visits = 1"));
     }
   }
