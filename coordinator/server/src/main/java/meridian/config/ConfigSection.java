@@ -126,8 +126,8 @@ public final class ConfigSection {
 
   private static boolean parseFlag(String text) {
     return switch (text) {
-      case "true" -> true;
-      case "false" -> false;
+      case "true", "True", "TRUE" -> true;
+      case "false", "False", "FALSE" -> false;
       default -> throw new IllegalArgumentException("expected true or false");
     };
   }
@@ -292,7 +292,8 @@ public final class ConfigSection {
                         + path
                         + key
                         + "'; "
- + RemovedKeys.upgradeStep(path + key).orElseGet(() -> "valid keys: " + String.join(", ", known)));
+                        + RemovedKeys.upgradeStep(path + key)
+                            .orElseGet(() -> "valid keys: " + String.join(", ", known)));
               }
             });
   }

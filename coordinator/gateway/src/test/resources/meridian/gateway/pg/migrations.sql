@@ -94,7 +94,13 @@ select count(*) from (select distinct case when g = 1 then c else 'a' end from w
 select distinct coalesce(c, 'a') from w order by 1
 select to_jsonb(x) from (select row(c) as x from w) s
 update w set t = coalesce(c, '') returning t
-select N'a ' -- differs: refused with 0A000
+select N'a ' as a, N'a ' = 'a' as b, length(N'a  ') as c, N'a ' || '|' as d, concat(N'a ', '|') as e, N' ' as f
+create table town(id int, name varchar(20), code char(4), note text default N'none ')
+insert into town(id, name, code) values (1, N'Leith ', N'a ')
+insert into town values (2, N'Ghent', N'b', 'x '), (3, n'Leith  ', 'c', N'y '), (4, 'Ayr ', N'd ', null)
+update town set note = N'z ' where name = N'Ghent '
+select id, '[' || name || ']' as name, code, '[' || note || ']' as note from town
+select id from town where name in (N'Leith ', N'Ghent')
 select '1'::jsonb -> 0 as a, '"x"'::jsonb ->> -1 as b, '{}'::jsonb -> 0 as c, '[5]'::jsonb -> 0 as d
 select '1e-60'::real
 update w set r = '1e-60'

@@ -209,10 +209,15 @@ public final class Lexer {
         String body = string(true);
         yield token(Category.STRING, isVerbatim ? body : Literals.escaped(body));
       }
-      case "N" ->
-          isExact
-              ? new Token(Category.WORD, "nchar", "NCHAR", start, at)
-              : token(Category.STRING, string(false).replace("''", "'"));
+      case "N" -> {
+        if (isExact) {
+          yield new Token(Category.WORD, "nchar", "NCHAR", start, at);
+        }
+        String body = string(false).replace("''", "'");
+        yield isJdbc
+            ? token(Category.STRING, body)
+            : new Token(Category.STRING, body, Token.NATIONAL, start, at);
+      }
       case "X" -> token(Category.BYTES, string(false));
       default -> new Token(Category.WORD, isJdbc ? word : folded(word), key, start, at);
     };

@@ -71,10 +71,18 @@ record OperandParser(
         at, keyword, in.enclosed(queries::query), keyword + in.textSince(start));
   }
 
+  /// A CHAR behaves like any other string unless it ends in blanks, which a text column drops.
+  private static Expr literal(int at, Token token) {
+    var literal = new Expr.Literal(at, token);
+    return token.is(Token.NATIONAL) && token.value().endsWith(" ")
+        ? new Expr.Cast(at, literal, TypeName.of("char(" + token.value().length() + ")"), true)
+        : literal;
+  }
+
   private Expr primary() {
     int at = in.offset();
     return switch (in.peek().category()) {
-      case STRING, BYTES, NUMBER -> new Expr.Literal(at, in.next());
+      case STRING, BYTES, NUMBER -> literal(at, in.next());
       case PARAMETER -> new Expr.Parameter(at, Integer.parseInt(in.next().value()));
       case WORD, QUOTED -> word(at);
       case SIGN, END -> sign(at);

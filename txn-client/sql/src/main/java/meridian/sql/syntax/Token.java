@@ -6,10 +6,13 @@ import java.util.Set;
 ///
 /// @param value a name or a string without its quotes and escapes, the number of a parameter, or
 ///   else the text as written
-/// @param key a keyword in upper case, or a sign; empty for all other tokens
+/// @param key a keyword in upper case, a sign or [#NATIONAL]; empty for all other tokens
 /// @param start the offset of its first character
 /// @param end the offset after its last character
 public record Token(Category category, String value, String key, int start, int end) {
+  /// The key of PostgreSQL's `N'...'`, which is a CHAR.
+  static final String NATIONAL = "N'";
+
   /// The kinds of tokens.
   public enum Category {
     WORD,

@@ -46,11 +46,6 @@ final class PgTokens {
     if (kind == Category.QUOTED && value.isEmpty()) {
       throw SqlStates.syntax("zero-length delimited identifier");
     }
-    if (kind == Category.STRING
-        && value.endsWith(" ")
-        && sql.regionMatches(true, token.start(), "N", 0, 1)) {
-      throw SqlStates.unsupported("N'...' with trailing blanks", "omit the N or the blanks");
-    }
     if (kind == Category.NUMBER
         && (precedesWord || value.chars().anyMatch(c -> NUMBER_LETTERS.indexOf(c) >= 0))) {
       throw SqlStates.syntax("trailing junk after a number");
