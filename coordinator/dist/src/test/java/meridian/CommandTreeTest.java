@@ -1,12 +1,11 @@
 package meridian;
 
-import meridian.exit.ExitCode;
-import java.io.StringWriter;
-import java.io.PrintWriter;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.bench.DataOptions;
 import meridian.config.ConfigSection;
+import meridian.exit.ExitCode;
 import meridian.model.RegionId;
 import meridian.runtime.RegionMatrix;
 import org.junit.jupiter.api.Test;
@@ -61,7 +61,9 @@ class CommandTreeTest {
     for (String command : List.of("gateway", "server", "coordinator", "dev")) {
       var err = new StringWriter();
       String[] words = {command, "--postgres-conventions"};
-      assertEquals(ExitCode.USAGE, Main.commandLine(words).setErr(new PrintWriter(err, true)).execute(words));
+      assertEquals(
+          ExitCode.USAGE,
+          Main.commandLine(words).setErr(new PrintWriter(err, true)).execute(words));
       assertTrue(err.toString().contains("so remove this option"), err::toString);
     }
   }

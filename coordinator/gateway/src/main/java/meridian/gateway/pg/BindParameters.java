@@ -1,20 +1,20 @@
 package meridian.gateway.pg;
 
 import java.sql.SQLException;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.gateway.pg.wire.Format;
+import meridian.gateway.pg.wire.TextStyle;
 import org.h2.value.Value;
 
 /// The parameters of a Bind message, as the client has sent them.
-record BindParameters(List<Format> formats, List<Optional<byte[]>> fields, ZoneId zone) {
+record BindParameters(List<Format> formats, List<Optional<byte[]>> fields, TextStyle style) {
   List<Value> decode(List<Integer> types, StatementCanceller canceller) throws SQLException {
     var values = new ArrayList<Value>(fields.size());
     for (int i = 0; i < fields.size(); i++) {
       canceller.check();
-      values.add(formats.get(i).decode(fields.get(i), types.get(i), zone));
+      values.add(formats.get(i).decode(fields.get(i), types.get(i), style));
     }
     return values;
   }

@@ -14,13 +14,10 @@ import java.util.stream.Collectors;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.gateway.pg.command.Command;
-import meridian.gateway.pg.command.CopyOptions;
 import meridian.gateway.pg.command.EngineStatement;
 import meridian.gateway.pg.dialect.WrittenStatement;
 import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Column;
-import meridian.gateway.pg.wire.CopyFormat;
-import meridian.gateway.pg.wire.CopyReader;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.TextStyle;
@@ -30,6 +27,10 @@ import meridian.sql.SqlSession;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.copy.ClientEncoding;
+import meridian.sql.copy.CopyFormat;
+import meridian.sql.copy.CopyOptions;
+import meridian.sql.copy.CopyReader;
 import meridian.sql.routine.Report;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.SqlTree;
@@ -121,10 +122,12 @@ record CopyProtocol(
 
   private Result in(Command.CopyTable copy, List<Column> columns, CopyLoader loader, ZoneId zone)
       throws SQLException {
-    Format format = copy.options().format().valueFormat();
+    Format format = valueFormat(copy.options().format());
+    TextStyle style = valueStyle(copy.options(), zone);
+    ClientEncoding encoding = lineEncoding(copy.options());
     channel.send(new BackendMessage.CopyStart(true, format, columns.size()));
     channel.flush();
-    var reader = new CopyReader(copy.options().format(), columns.size(), this::receive);
+    var reader = new CopyReader(copy.options().format(), columns.size(), () -> receive(encoding));
     try {
       if (copy.options().hasHeader()) {
         reader.skipHeader();
@@ -132,7 +135,7 @@ record CopyProtocol(
       for (var fields = reader.next(); fields.isPresent(); fields = reader.next()) {
         var row = new ArrayList<Value>(columns.size());
         for (Column column : columns) {
-          row.add(format.decode(fields.get().get(row.size()), column.type(), zone));
+          row.add(format.decode(fields.get().get(row.size()), column.type(), style));
         }
         loader.add(row);
       }
@@ -144,10 +147,27 @@ record CopyProtocol(
     }
   }
 
-  private Optional<ByteBuffer> receive() throws SQLException {
+  private static Format valueFormat(CopyFormat format) {
+    return format.isBinary() ? Format.BINARY : Format.TEXT;
+  }
+
+  /// Text and CSV are converted as a whole, since their escapes denote bytes of UTF-8. In binary
+  /// format, each value is converted instead, and always has the client's encoding.
+  private TextStyle valueStyle(CopyOptions options, ZoneId zone) {
+    TextStyle style = settings.textStyle(zone);
+    return options.format().isBinary() ? style : style.in(ClientEncoding.UTF8);
+  }
+
+  private ClientEncoding lineEncoding(CopyOptions options) {
+    return options.format().isBinary()
+        ? ClientEncoding.UTF8
+        : options.encoding().orElse(settings.encoding());
+  }
+
+  private Optional<ByteBuffer> receive(ClientEncoding encoding) throws SQLException {
     canceller.check();
     return switch (channel.receive()) {
-      case FrontendMessage.CopyData(ByteBuffer data) -> Optional.of(data);
+      case FrontendMessage.CopyData(ByteBuffer data) -> Optional.of(encoding.toUtf8(data));
       case FrontendMessage.CopyDone() -> Optional.empty();
       case FrontendMessage.CopyFail(String reason) ->
           throw new SQLException("COPY from stdin failed: " + reason, StatementCanceller.CANCELLED);
@@ -167,15 +187,16 @@ record CopyProtocol(
         throw new SQLException("COPY query must have a RETURNING clause", "0A000");
       }
       CopyFormat format = options.format();
-      channel.send(new BackendMessage.CopyStart(false, format.valueFormat(), columns.size()));
+      channel.send(new BackendMessage.CopyStart(false, valueFormat(format), columns.size()));
       if (options.hasHeader()) {
         send(
             format.row(
                 columns.stream()
                     .map(column -> Optional.of(column.name().getBytes(UTF_8)))
-                    .toList()));
+                    .toList()),
+            options);
       }
-      long count = sendRows(result, format, settings.textStyle(zone));
+      long count = sendRows(result, options, valueStyle(options, zone));
       sql.confirmSnapshot(); // pg_dump sends no COMMIT, so any COPY may be its last read
       channel.send(BackendMessage.Signal.COPY_DONE);
       return Result.of("COPY " + count);
@@ -184,25 +205,26 @@ record CopyProtocol(
 
   /// Sends the rows of a COPY TO, and returns their count. Clients expect one row per message, with
   /// the binary header in the first.
-  private long sendRows(Result result, CopyFormat format, TextStyle style) throws SQLException {
-    List<Format> formats = Collections.nCopies(result.columns().size(), format.valueFormat());
+  private long sendRows(Result result, CopyOptions options, TextStyle style) throws SQLException {
+    CopyFormat format = options.format();
+    List<Format> formats = Collections.nCopies(result.columns().size(), valueFormat(format));
     var message = new ByteArrayOutputStream();
     message.writeBytes(format.header());
     long count = 0;
     for (var row = result.next(); row.isPresent(); row = result.next(), count++) {
       canceller.check();
       message.writeBytes(format.row(Format.encode(row.get(), result.columns(), formats, style)));
-      send(message.toByteArray());
+      send(message.toByteArray(), options);
       message.reset();
     }
     message.writeBytes(format.trailer());
-    send(message.toByteArray());
+    send(message.toByteArray(), options);
     return count;
   }
 
-  private void send(byte[] data) {
+  private void send(byte[] data, CopyOptions options) throws SQLException {
     if (data.length > 0) {
-      channel.send(new BackendMessage.CopyData(data));
+      channel.send(new BackendMessage.CopyData(lineEncoding(options).fromUtf8(data)));
     }
   }
 }

@@ -1,5 +1,7 @@
 package meridian.gateway.pg;
 
+import meridian.gateway.pg.wire.Format;
+import meridian.sql.copy.ClientEncoding;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -42,6 +44,7 @@ final class MessageChannel implements AutoCloseable {
   private DataInputStream in;
   private OutputStream out;
   private long traffic;
+  private volatile ClientEncoding encoding = ClientEncoding.UTF8;
 
   private interface Transfer<T> {
     T run() throws IOException;
@@ -59,6 +62,11 @@ final class MessageChannel implements AutoCloseable {
 
   String address() {
     return socket.getInetAddress().getHostAddress();
+  }
+
+  /// Sets the encoding of the strings in messages. Values are converted by their [Format].
+  void setEncoding(ClientEncoding next) {
+    encoding = next;
   }
 
   /// The bytes of all messages so far.
@@ -140,7 +148,7 @@ final class MessageChannel implements AutoCloseable {
     if (!FrontendMessage.isType(type)) {
       throw new FatalError("invalid frontend message type " + type, "08P01");
     }
-    return FrontendMessage.decode(type, timed(() -> body(bytesMax)));
+    return FrontendMessage.decode(type, timed(() -> body(bytesMax)), encoding);
   }
 
   private byte[] body(int bytesMax) throws IOException {
@@ -169,7 +177,7 @@ final class MessageChannel implements AutoCloseable {
   }
 
   void send(BackendMessage message) {
-    write(message.encode());
+    write(message.encode(encoding));
   }
 
   void warn(String message, String state) {

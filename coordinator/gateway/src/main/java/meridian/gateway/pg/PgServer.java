@@ -22,6 +22,7 @@ import meridian.gateway.access.TcpKeepAlive;
 import meridian.gateway.activity.CancelForwarder;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
+import meridian.sql.copy.ClientEncoding;
 
 /// Listens for PostgreSQL clients. Each connection gets a platform thread: on a virtual thread, a
 /// long CPU-bound statement would monopolize a carrier thread that other connections need.
@@ -136,7 +137,9 @@ public final class PgServer implements AutoCloseable {
     int limit = shared.options().connections();
     if (connections() - SPARE_SOCKETS >= limit) {
       try (socket) {
-        socket.getOutputStream().write(FatalError.tooManyConnections(limit).report().encode());
+        socket
+            .getOutputStream()
+            .write(FatalError.tooManyConnections(limit).report().encode(ClientEncoding.UTF8));
       }
       return;
     }

@@ -24,7 +24,6 @@ import meridian.gateway.pg.wire.BackendMessage;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.TextStyle;
 import meridian.sql.SqlSession;
-import meridian.sql.catalog.SearchPath;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.h2.internals.QueryCaches;
 import meridian.sql.syntax.Node;
@@ -274,6 +273,7 @@ final class PgSession implements AutoCloseable {
   /// Passes changed settings on to the engine.
   void applySettings() throws SQLException {
     transaction.applyLockSettings();
+    channel.setEncoding(settings.encoding());
     if (!searchPath.equals(settings.get(Setting.SEARCH_PATH))) {
       transaction.forbidReplay(); // a replay would resolve names differently
       searchPath = settings.get(Setting.SEARCH_PATH);

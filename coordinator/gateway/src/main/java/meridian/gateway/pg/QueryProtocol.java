@@ -231,7 +231,10 @@ final class QueryProtocol {
           "08P01");
     }
     var arguments =
-        new BindParameters(Format.expand(bind.formats(), count), bind.values(), session.zone());
+        new BindParameters(
+            Format.expand(bind.formats(), count),
+            bind.values(),
+            settings.textStyle(session.zone()));
     ParameterBinding binding = describer.bind(statement, arguments, canceller);
     names.add(bind.portal(), new Portal(statement, binding, bind.resultFormats()), false);
     channel.send(Signal.BIND_COMPLETE);

@@ -16,6 +16,7 @@ import meridian.gateway.pg.command.Assignment;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.wire.TextStyle;
 import meridian.sql.bind.SessionFacts;
+import meridian.sql.copy.ClientEncoding;
 
 /// The run-time parameters of a session. Changes are transactional.
 final class SessionSettings {
@@ -105,7 +106,8 @@ final class SessionSettings {
         name.equalsIgnoreCase("meridian.conventions")
             ? ": since release 0.6.0 a gateway always has PostgreSQL's conventions, so remove this setting"
             : "";
-    return new SQLException("unrecognized configuration parameter \"" + name + '"' + remedy, "42704");
+    return new SQLException(
+        "unrecognized configuration parameter \"" + name + '"' + remedy, "42704");
   }
 
   String user() {
@@ -155,7 +157,12 @@ final class SessionSettings {
     return new TextStyle(
         zone,
         get(Setting.INTERVALSTYLE).equals("iso_8601"),
-        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)));
+        Integer.parseInt(get(Setting.EXTRA_FLOAT_DIGITS)),
+        encoding());
+  }
+
+  ClientEncoding encoding() {
+    return ClientEncoding.valueOf(get(Setting.CLIENT_ENCODING));
   }
 
   Duration duration(Setting setting) {

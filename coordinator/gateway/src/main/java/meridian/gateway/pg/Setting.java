@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import meridian.sql.copy.ClientEncoding;
 
 /// The run-time parameters, with their defaults and their valid values.
 enum Setting {
@@ -173,11 +174,10 @@ enum Setting {
         .apply(text);
   }
 
-  /// Validates `client_encoding`. Also accepts SQL_ASCII (no conversion), which psql requests in
-  /// the C locale.
   private static String encoding(String text) {
-    require(text, "'?(utf[-_]?8|unicode)'?|sql_ascii", "use UTF8");
-    return text.equalsIgnoreCase("SQL_ASCII") ? "SQL_ASCII" : "UTF8";
+    return ClientEncoding.named(text)
+        .orElseThrow(() -> new IllegalArgumentException(ClientEncoding.CHOICES))
+        .name();
   }
 
   /// Validates `DateStyle`. Its field order has no effect, because dates must be in ISO form.

@@ -9,6 +9,7 @@ import java.util.Set;
 import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.PgType;
 import meridian.gateway.pg.wire.TextStyle;
+import meridian.sql.copy.ClientEncoding;
 import meridian.sql.h2.function.TextFunctions;
 import org.h2.jdbc.JdbcConnection;
 import org.h2.value.DataType;
@@ -38,7 +39,10 @@ public final class TextCast {
       return TextFunctions.text(value, length);
     }
     var zone = ZoneId.of(((JdbcConnection) engine).getSession().currentTimeZone().getId());
-    byte[] text = Format.TEXT.encode(value, PgType.TEXT.oid(), style(zone)).orElseThrow();
+    byte[] text =
+        Format.TEXT
+            .encode(value, PgType.TEXT.oid(), style(zone).in(ClientEncoding.UTF8))
+            .orElseThrow();
     return TextFunctions.text(ValueVarchar.get(new String(text, StandardCharsets.UTF_8)), length);
   }
 

@@ -193,7 +193,7 @@ final class WireClient implements AutoCloseable {
   private static String string(ByteBuffer body) {
     var text = new StringBuilder();
     for (byte b = body.get(); b != 0; b = body.get()) {
-      text.append((char) b);
+      text.append((char) Byte.toUnsignedInt(b));
     }
     return text.toString();
   }

@@ -3,6 +3,7 @@ package meridian.gateway.pg.command;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.copy.CopyOptions;
 import meridian.sql.syntax.Node;
 
 /// A parsed statement.

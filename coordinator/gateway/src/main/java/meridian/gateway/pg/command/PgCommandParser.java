@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import meridian.gateway.pg.dialect.SqlStates;
 import meridian.gateway.pg.dialect.WrittenStatement;
+import meridian.sql.copy.CopyOptions;
 import meridian.sql.syntax.Node;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;

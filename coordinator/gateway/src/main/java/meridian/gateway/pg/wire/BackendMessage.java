@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.sql.copy.ClientEncoding;
 
 /// A message to a client.
 public sealed interface BackendMessage {
@@ -73,8 +74,8 @@ public sealed interface BackendMessage {
   record Report(Severity severity, String state, String message, Map<Character, String> fields)
       implements BackendMessage {}
 
-  default byte[] encode() {
-    var out = new WireOutput();
+  default byte[] encode(ClientEncoding encoding) {
+    var out = new WireOutput(encoding.charset());
     return switch (this) {
       case Signal signal -> out.toMessage(signal.type);
       case PasswordRequest() -> out.int32(3).toMessage('R');

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -28,14 +27,14 @@ import org.h2.value.ValueVarchar;
 final class BinaryInput {
   private BinaryInput() {}
 
-  static Value decode(byte[] bytes, int oid, ZoneId zone) throws SQLException {
-    var in = new WireInput(bytes, "22P03");
+  static Value decode(byte[] bytes, int oid, TextStyle style) throws SQLException {
+    var in = new WireInput(bytes, "22P03", style.encoding());
     Optional<PgType> element = PgType.elementOf(oid);
     try {
       Value value =
           element.isPresent()
-              ? array(in, element.get(), 1, zone)
-              : scalar(in, PgType.of(oid).orElseThrow(() -> PgType.unsupported(oid)), zone);
+              ? array(in, element.get(), 1, style)
+              : scalar(in, PgType.of(oid).orElseThrow(() -> PgType.unsupported(oid)), style);
       in.end();
       return value;
     } catch (ArithmeticException | DateTimeException | DbException invalid) {
@@ -43,9 +42,10 @@ final class BinaryInput {
     }
   }
 
-  private static Value scalar(WireInput in, PgType type, ZoneId zone) throws SQLException {
+  private static Value scalar(WireInput in, PgType type, TextStyle style) throws SQLException {
     return switch (type) {
-      case TEXT, VARCHAR, BPCHAR, NAME, CHAR -> ValueVarchar.get(WireInput.utf8(in.rest()));
+      case TEXT, VARCHAR, BPCHAR, NAME, CHAR ->
+          ValueVarchar.get(WireInput.text(in.rest(), style.encoding()));
       case INET, CIDR -> Addresses.read(in, type);
       case BOOL -> ValueBoolean.get(in.int8() != 0);
       case INT2 -> ValueSmallint.get(in.int16());
@@ -60,7 +60,7 @@ final class BinaryInput {
         if (type == PgType.JSONB && in.int8() != 1) {
           throw in.malformed("the version of jsonb must be 1");
         }
-        yield ValueJson.fromJson(WireInput.utf8(in.rest()));
+        yield ValueJson.fromJson(WireInput.text(in.rest(), style.encoding()));
       }
       case UUID -> ValueUuid.get(in.int64(), in.int64());
       case DATE ->
@@ -70,14 +70,15 @@ final class BinaryInput {
       case TIMETZ ->
           JSR310Utils.offsetTimeToValue(time(in).atOffset(ZoneOffset.ofTotalSeconds(-in.int32())));
       case TIMESTAMP -> JSR310Utils.localDateTimeToValue(timestamp(in));
-      case TIMESTAMPTZ -> DateTimeFormats.instant(timestamp(in).toInstant(ZoneOffset.UTC), zone);
+      case TIMESTAMPTZ ->
+          DateTimeFormats.instant(timestamp(in).toInstant(ZoneOffset.UTC), style.zone());
       case INTERVAL -> {
         long micros = in.int64();
         int days = in.int32();
         yield new Interval(in.int32(), days, micros).toValue();
       }
-      case OIDVECTOR -> array(in, PgType.OID, 0, zone);
-      case INT2VECTOR -> array(in, PgType.INT2, 0, zone);
+      case OIDVECTOR -> array(in, PgType.OID, 0, style);
+      case INT2VECTOR -> array(in, PgType.INT2, 0, style);
     };
   }
 
@@ -96,7 +97,7 @@ final class BinaryInput {
     return value;
   }
 
-  private static Value array(WireInput in, PgType type, int firstIndex, ZoneId zone)
+  private static Value array(WireInput in, PgType type, int firstIndex, TextStyle style)
       throws SQLException {
     int dimensions = in.int32();
     in.int32(); // skip the has-NULLs flag
@@ -111,7 +112,7 @@ final class BinaryInput {
     Literals.checkArrayLength(count);
     var values = new ArrayList<Value>();
     while (values.size() < count) {
-      values.add(Format.BINARY.decode(in.value(), element, zone));
+      values.add(Format.BINARY.decode(in.value(), element, style));
     }
     return TextInput.arrayOf(values);
   }

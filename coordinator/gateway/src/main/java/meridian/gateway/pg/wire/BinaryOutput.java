@@ -1,12 +1,10 @@
 package meridian.gateway.pg.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.sql.SQLException;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
-import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -30,25 +28,28 @@ import org.h2.value.ValueVarchar;
 final class BinaryOutput {
   private BinaryOutput() {}
 
-  static byte[] encode(Value value, int oid, ZoneId zone) throws SQLException {
+  static byte[] encode(Value value, int oid, TextStyle style) throws SQLException {
     Optional<PgType> element = PgType.elementOf(oid);
     try {
       WireOutput out =
           element.isPresent()
-              ? array(value, element.get(), 1, zone)
-              : scalar(value, PgType.of(oid).orElseThrow(() -> PgType.unsupported(oid)), zone);
+              ? array(value, element.get(), 1, style)
+              : scalar(value, PgType.of(oid).orElseThrow(() -> PgType.unsupported(oid)), style);
       return out.toBytes();
     } catch (ArithmeticException | DateTimeException | DbException unfit) {
       throw mismatch(value);
     }
   }
 
-  private static WireOutput scalar(Value value, PgType type, ZoneId zone) throws SQLException {
+  private static WireOutput scalar(Value value, PgType type, TextStyle style) throws SQLException {
     var out = new WireOutput();
     return switch (type) {
       case TEXT, VARCHAR, BPCHAR, NAME, CHAR, JSON ->
-          out.bytes(TextOutput.format(value, type.oid(), TextStyle.standard(zone)).getBytes(UTF_8));
-      case JSONB -> out.int8(1).bytes(encode(value, PgType.JSON.oid(), zone));
+          out.bytes(
+              style
+                  .encoding()
+                  .encode(TextOutput.format(value, type.oid(), TextStyle.standard(style.zone()))));
+      case JSONB -> out.int8(1).bytes(encode(value, PgType.JSON.oid(), style));
       case INET, CIDR -> Addresses.write(value, type, out);
       case BOOL -> out.int8(value.getBoolean() ? 1 : 0);
       case INT2 -> out.int16(value.getBigDecimal().shortValueExact());
@@ -85,8 +86,8 @@ final class BinaryOutput {
             Interval.of(value instanceof ValueVarchar ? value : as(ValueInterval.class, value));
         yield out.int64(interval.micros()).int32(interval.days()).int32(interval.months());
       }
-      case OIDVECTOR -> array(value, PgType.OID, 0, zone);
-      case INT2VECTOR -> array(value, PgType.INT2, 0, zone);
+      case OIDVECTOR -> array(value, PgType.OID, 0, style);
+      case INT2VECTOR -> array(value, PgType.INT2, 0, style);
     };
   }
 
@@ -94,7 +95,7 @@ final class BinaryOutput {
     return ChronoUnit.MICROS.between(DateTimeFormats.EPOCH, time.truncatedTo(ChronoUnit.MICROS));
   }
 
-  private static WireOutput array(Value value, PgType type, int firstIndex, ZoneId zone)
+  private static WireOutput array(Value value, PgType type, int firstIndex, TextStyle style)
       throws SQLException {
     List<Value> elements = List.of(as(ValueArray.class, value).getList());
     var out = new WireOutput().int32(elements.isEmpty() ? 0 : 1);
@@ -106,7 +107,7 @@ final class BinaryOutput {
       if (element instanceof ValueArray) {
         throw Literals.multidimensional();
       }
-      out.value(Format.BINARY.encode(element, type.oid(), zone));
+      out.value(Format.BINARY.encode(element, type.oid(), style));
     }
     return out;
   }

@@ -1,6 +1,5 @@
 package meridian.gateway.pg.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.sql.SQLException;
 import java.time.ZoneId;
@@ -16,17 +15,21 @@ public enum Format {
   TEXT,
   BINARY;
 
+  /// Decodes a value whose texts are UTF-8.
+  public Value decode(Optional<byte[]> bytes, int type, ZoneId zone) throws SQLException {
+    return decode(bytes, type, TextStyle.standard(zone));
+  }
+
   /// Decodes a value of the type with the given OID.
   ///
   /// @param bytes the encoded value; empty for NULL
-  /// @param zone the session's time zone
-  public Value decode(Optional<byte[]> bytes, int type, ZoneId zone) throws SQLException {
+  public Value decode(Optional<byte[]> bytes, int type, TextStyle style) throws SQLException {
     if (bytes.isEmpty()) {
       return ValueNull.INSTANCE;
     }
     return this == TEXT
-        ? TextInput.parse(WireInput.utf8(bytes.get()), type, zone)
-        : BinaryInput.decode(bytes.get(), type, zone);
+        ? TextInput.parse(WireInput.text(bytes.get(), style.encoding()), type, style.zone())
+        : BinaryInput.decode(bytes.get(), type, style);
   }
 
   /// Encodes a value in the default text style. Returns empty for NULL.
@@ -41,8 +44,8 @@ public enum Format {
     }
     return Optional.of(
         this == TEXT
-            ? TextOutput.format(value, type, style).getBytes(UTF_8)
-            : BinaryOutput.encode(value, type, style.zone()));
+            ? style.encoding().encode(TextOutput.format(value, type, style))
+            : BinaryOutput.encode(value, type, style));
   }
 
   /// Encodes a row, each value in the format and with the type of its column.

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.copy.ClientEncoding;
 
 /// A message from a client, after its [StartupPacket].
 public sealed interface FrontendMessage {
@@ -60,8 +61,9 @@ public sealed interface FrontendMessage {
   }
 
   /// @param body the message's bytes after its length field
-  static FrontendMessage decode(int type, byte[] body) throws SQLException {
-    var in = new WireInput(body, "08P01");
+  static FrontendMessage decode(int type, byte[] body, ClientEncoding encoding)
+      throws SQLException {
+    var in = new WireInput(body, "08P01", encoding);
     FrontendMessage message =
         switch (type) {
           case 'p' -> new Password(in.string());

@@ -3,6 +3,7 @@ package meridian.gateway.pg.wire;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import meridian.sql.copy.ClientEncoding;
 
 /// The first message of a connection, which has no type byte.
 public sealed interface StartupPacket {
@@ -17,7 +18,7 @@ public sealed interface StartupPacket {
 
   /// @param body the message's bytes after its length field
   static StartupPacket decode(byte[] body) throws SQLException {
-    var in = new WireInput(body, "08P01");
+    var in = new WireInput(body, "08P01", ClientEncoding.UTF8);
     int code = in.int32();
     StartupPacket message =
         switch (code) {

@@ -1,26 +1,26 @@
 package meridian.gateway.pg.wire;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.nio.ByteBuffer;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.copy.ClientEncoding;
 
 /// Reads the fields of a message or a binary value. It checks each length that the client sends
 /// before allocating memory for it.
 final class WireInput {
   private final ByteBuffer bytes;
   private final String state;
+  private final ClientEncoding encoding;
 
   interface Element<T> {
     T read() throws SQLException;
   }
 
   /// @param state the SQLSTATE for malformed content
-  WireInput(byte[] bytes, String state) {
+  WireInput(byte[] bytes, String state, ClientEncoding encoding) {
+    this.encoding = encoding;
     this.bytes = ByteBuffer.wrap(bytes);
     this.state = state;
   }
@@ -66,7 +66,7 @@ final class WireInput {
     }
     byte[] text = bytes(end - bytes.position());
     int8();
-    return utf8(text);
+    return text(text, encoding);
   }
 
   /// Reads a list that is prefixed by its unsigned 16-bit count.
@@ -95,12 +95,10 @@ final class WireInput {
     return bytes;
   }
 
-  static String utf8(byte[] bytes) throws SQLException {
-    var text = new String(bytes, UTF_8);
-    boolean isReplaced = text.indexOf(0xfffd) >= 0 && !Arrays.equals(text.getBytes(UTF_8), bytes);
-    if (isReplaced || text.indexOf(0) >= 0) {
-      throw new SQLException(
-          "invalid byte sequence for encoding \"UTF8\"" + (isReplaced ? "" : ": 0x00"), "22021");
+  static String text(byte[] bytes, ClientEncoding encoding) throws SQLException {
+    String text = encoding.decode(bytes);
+    if (text.indexOf(0) >= 0) {
+      throw new SQLException("invalid byte sequence for encoding \"UTF8\": 0x00", "22021");
     }
     return text;
   }

@@ -3,6 +3,7 @@ package meridian.gateway.pg.wire;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,17 @@ final class WireOutput {
   private static final int HEADER_BYTES = 5;
 
   private ByteBuffer bytes = ByteBuffer.allocate(28).position(HEADER_BYTES);
+
+  private final Charset charset;
+
+  /// Creates the output of a value, which has no strings.
+  WireOutput() {
+    this(UTF_8);
+  }
+
+  WireOutput(Charset charset) {
+    this.charset = charset;
+  }
 
   WireOutput int8(int value) {
     ensureCapacity(1).put((byte) value);
@@ -46,9 +58,9 @@ final class WireOutput {
   }
 
   /// Writes a zero-terminated string. Embedded zeros become `?`, since they would start another
-  /// field.
+  /// field. So do characters that the encoding lacks, since an error message must get through.
   WireOutput string(String value) {
-    return bytes(value.replace('\0', '?').getBytes(UTF_8)).int8(0);
+    return bytes(value.replace('\0', '?').getBytes(charset)).int8(0);
   }
 
   <T> WireOutput list(List<T> elements, Consumer<T> write) {

@@ -17,6 +17,9 @@ import java.util.Optional;
 import java.util.Random;
 import meridian.gateway.pg.command.PgCommandParser;
 import meridian.gateway.pg.dialect.WrittenStatement;
+import meridian.sql.copy.ClientEncoding;
+import meridian.sql.copy.CopyFormat;
+import meridian.sql.copy.CopyReader;
 import meridian.sql.syntax.Node;
 import org.junit.jupiter.api.Test;
 
@@ -71,7 +74,7 @@ class WireFuzzTest {
       fuzz(
           message.substring(1).getBytes(UTF_8),
           500,
-          body -> FrontendMessage.decode(message.charAt(0), body));
+          body -> FrontendMessage.decode(message.charAt(0), body, ClientEncoding.UTF8));
     }
   }
 
@@ -89,7 +92,8 @@ class WireFuzzTest {
           text.getBytes(UTF_8),
           300,
           input -> {
-            for (List<Node> statement : WrittenStatement.parse(WireInput.utf8(input))) {
+            for (List<Node> statement :
+                WrittenStatement.parse(WireInput.text(input, ClientEncoding.UTF8))) {
               PgCommandParser.parse(statement);
             }
           });

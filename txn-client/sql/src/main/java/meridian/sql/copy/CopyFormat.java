@@ -1,7 +1,10 @@
-package meridian.gateway.pg.wire;
+package meridian.sql.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -22,8 +25,8 @@ public record CopyFormat(Kind kind, char delimiter, String nullText, char quote,
     BINARY
   }
 
-  public Format valueFormat() {
-    return kind == Kind.BINARY ? Format.BINARY : Format.TEXT;
+  public boolean isBinary() {
+    return kind == Kind.BINARY;
   }
 
   static byte[] signature() {
@@ -33,7 +36,8 @@ public record CopyFormat(Kind kind, char delimiter, String nullText, char quote,
   /// The bytes before the first row.
   public byte[] header() {
     return kind == Kind.BINARY
-        ? new WireOutput().bytes(signature()).int64(0).toBytes()
+        ? Arrays.copyOf(
+            signature(), signature().length + 2 * Integer.BYTES) // no flags or extension
         : new byte[0];
   }
 
@@ -44,49 +48,59 @@ public record CopyFormat(Kind kind, char delimiter, String nullText, char quote,
 
   /// Encodes one row. An empty field means NULL.
   public byte[] row(List<Optional<byte[]>> fields) {
-    var out = new WireOutput();
     if (kind == Kind.BINARY) {
-      return out.list(fields, out::value).toBytes();
+      return binaryRow(fields);
     }
+    var out = new ByteArrayOutputStream();
     for (int i = 0; i < fields.size(); i++) {
       Optional<byte[]> field = fields.get(i);
       if (field.isEmpty()) {
-        out.bytes(nullText.getBytes(UTF_8));
+        out.writeBytes(nullText.getBytes(UTF_8));
       } else if (kind == Kind.CSV) {
         writeCsv(field.get(), fields.size() == 1, out);
       } else {
         writeText(field.get(), out);
       }
-      out.int8(i == fields.size() - 1 ? '\n' : delimiter);
+      out.write(i == fields.size() - 1 ? '\n' : delimiter);
     }
-    return out.toBytes();
+    return out.toByteArray();
   }
 
-  private void writeText(byte[] field, WireOutput out) {
+  private static byte[] binaryRow(List<Optional<byte[]>> fields) {
+    int bytes = fields.stream().flatMap(Optional::stream).mapToInt(field -> field.length).sum();
+    var out = ByteBuffer.allocate(Short.BYTES + fields.size() * Integer.BYTES + bytes);
+    out.putShort((short) fields.size());
+    for (Optional<byte[]> field : fields) {
+      field.ifPresentOrElse(value -> out.putInt(value.length).put(value), () -> out.putInt(-1));
+    }
+    return out.array();
+  }
+
+  private void writeText(byte[] field, ByteArrayOutputStream out) {
     for (byte b : field) {
       int control = CONTROLS.indexOf(b);
       if (control >= 0 || b == '\\' || b == delimiter) {
-        out.int8('\\');
+        out.write('\\');
       }
-      out.int8(control >= 0 ? CONTROL_LETTERS.charAt(control) : b);
+      out.write(control >= 0 ? CONTROL_LETTERS.charAt(control) : b);
     }
   }
 
-  private void writeCsv(byte[] field, boolean isOnly, WireOutput out) {
+  private void writeCsv(byte[] field, boolean isOnly, ByteArrayOutputStream out) {
     var text = new String(field, UTF_8);
     boolean isAmbiguous = text.equals(nullText) || (isOnly && text.equals("\\."));
     if (!isAmbiguous
         && text.chars().noneMatch(c -> c == delimiter || c == quote || c == '\n' || c == '\r')) {
-      out.bytes(field);
+      out.writeBytes(field);
       return;
     }
-    out.int8(quote);
+    out.write(quote);
     for (byte b : field) {
       if (b == quote || b == escape) {
-        out.int8(escape);
+        out.write(escape);
       }
-      out.int8(b);
+      out.write(b);
     }
-    out.int8(quote);
+    out.write(quote);
   }
 }

@@ -1,4 +1,4 @@
-package meridian.gateway.pg.wire;
+package meridian.sql.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -109,7 +109,7 @@ public final class CopyReader {
 
   private Optional<byte[]> field() throws SQLException {
     raw.reset();
-    var out = new WireOutput();
+    var out = new ByteArrayOutputStream();
     boolean isCsv = format.kind() == CopyFormat.Kind.CSV;
     for (int c = peek();
         c != END && c != format.delimiter() && c != '\n' && c != '\r';
@@ -118,23 +118,23 @@ public final class CopyReader {
       if (isCsv && c == format.quote()) {
         quoted(out);
       } else {
-        out.int8(!isCsv && c == '\\' ? escaped() : c);
+        out.write(!isCsv && c == '\\' ? escaped() : c);
       }
     }
     return Arrays.equals(raw.toByteArray(), nullText)
         ? Optional.empty()
-        : Optional.of(out.toBytes());
+        : Optional.of(out.toByteArray());
   }
 
-  private void quoted(WireOutput out) throws SQLException {
+  private void quoted(ByteArrayOutputStream out) throws SQLException {
     while (true) {
       int c = take();
       if (c == format.escape() && (peek() == format.quote() || peek() == format.escape())) {
-        out.int8(take());
+        out.write(take());
       } else if (c == format.quote()) {
         return;
       } else {
-        out.int8(c);
+        out.write(c);
       }
     }
   }

@@ -1,57 +1,74 @@
-package meridian.gateway.pg.command;
+package meridian.sql.copy;
 
 import java.sql.SQLException;
-import java.time.ZoneOffset;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import meridian.gateway.pg.dialect.SqlStates;
-import meridian.gateway.pg.wire.CopyFormat;
-import meridian.gateway.pg.wire.PgType;
-import meridian.gateway.pg.wire.TextInput;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.Tokens;
-import org.h2.value.Value;
 
 /// The options of COPY.
-public record CopyOptions(CopyFormat format, boolean hasHeader) {
+///
+/// @param encoding that of the data, if it is not the client's
+public record CopyOptions(CopyFormat format, boolean hasHeader, Optional<ClientEncoding> encoding) {
   private static final Set<String> KNOWN =
       Token.words("format header freeze encoding delimiter null quote escape");
   private static final Set<String> FLAGS = Token.words("header freeze");
 
   /// Parses what follows FROM or TO, in the current syntax or the one without parentheses.
-  static CopyOptions parse(Tokens in) throws SQLException {
+  public static CopyOptions parse(Tokens in) throws SQLException {
     if (in.takeAny("STDIN", "STDOUT").isEmpty()) {
-      throw SqlStates.unsupported(
-          "COPY with a file or a program", "use STDIN, STDOUT or psql's \\copy");
+      throw unsupported("COPY with a file or a program", "use STDIN, STDOUT or psql's \\copy");
     }
     in.take("WITH");
-    var values = new SettingParser(in);
     var given = new HashMap<String, String>();
     if (in.take("(") && !in.take(")")) {
       do {
-        put(given, name(in), in.is(",") || in.is(")") ? "true" : values.constant());
+        put(given, name(in), in.is(",") || in.is(")") ? "true" : constant(in));
       } while (in.take(","));
       in.expect(")");
     }
     while (!in.isAtEnd()) {
       String name = in.is("CSV") || in.is("BINARY") ? "format" : name(in);
       in.take("AS");
-      put(given, name, FLAGS.contains(name) ? "true" : values.constant());
+      put(given, name, FLAGS.contains(name) ? "true" : constant(in));
     }
-    if (!given.getOrDefault("encoding", "utf8").matches("(?i)utf-?8")) {
-      throw SqlStates.unsupported("an encoding other than UTF8", "convert the data");
-    }
-    Value header =
-        TextInput.parse(given.getOrDefault("header", "off"), PgType.BOOL.oid(), ZoneOffset.UTC);
-    return new CopyOptions(checked(format(given)), header.getBoolean());
+    return new CopyOptions(checked(format(given)), hasHeader(given), encoding(given));
+  }
+
+  private static String constant(Tokens in) {
+    return switch (in.peek().category()) {
+      case WORD, QUOTED, STRING, NUMBER -> in.next().value();
+      case BYTES, PARAMETER, SIGN, END -> throw in.expected("a value");
+    };
+  }
+
+  private static boolean hasHeader(Map<String, String> given) throws SQLException {
+    return switch (given.getOrDefault("header", "off").toLowerCase(Locale.ROOT)) {
+      case "true", "on", "1" -> true;
+      case "false", "off", "0" -> false;
+      case "match" -> throw unsupported("HEADER MATCH", "use HEADER");
+      default -> throw new SQLException("the COPY option header must be true or false", "42601");
+    };
+  }
+
+  private static Optional<ClientEncoding> encoding(Map<String, String> given) throws SQLException {
+    String name = given.get("encoding");
+    return name == null
+        ? Optional.empty()
+        : Optional.of(
+            ClientEncoding.named(name)
+                .orElseThrow(() -> unsupported("the encoding " + name, ClientEncoding.CHOICES)));
   }
 
   private static String name(Tokens in) throws SQLException {
     String name = in.label();
     if (!KNOWN.contains(name)) {
-      throw SqlStates.unsupported(
-          "the COPY option " + name, "use FORMAT, HEADER, DELIMITER, NULL, QUOTE or ESCAPE");
+      throw unsupported(
+          "the COPY option " + name,
+          "use FORMAT, HEADER, DELIMITER, NULL, QUOTE, ESCAPE or ENCODING");
     }
     return name;
   }
@@ -85,7 +102,7 @@ public record CopyOptions(CopyFormat format, boolean hasHeader) {
       throws SQLException {
     for (String option : options) {
       if (given.containsKey(option)) {
-        throw SqlStates.unsupported("the COPY option " + option + " in this format", "use CSV");
+        throw unsupported("the COPY option " + option + " in this format", "use CSV");
       }
     }
     return format;
@@ -112,6 +129,10 @@ public record CopyOptions(CopyFormat format, boolean hasHeader) {
       throw invalid("null text cannot contain the delimiter, the quote or a line end");
     }
     return format;
+  }
+
+  private static SQLException unsupported(String feature, String remedy) {
+    return new SQLException(feature + " is not supported: " + remedy, "0A000");
   }
 
   private static SQLException invalid(String why) {
