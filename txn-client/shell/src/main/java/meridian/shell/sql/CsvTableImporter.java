@@ -20,8 +20,8 @@ import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.snapshot.SchemaPrinter;
 import meridian.terminal.StatusLine;
 
-/// Imports a CSV file into a table, a few thousand rows per transaction. Each transaction records
-/// the progress, so an interrupted import resumes without duplicating rows.
+/// Imports a CSV file into a table, either in one transaction or in pieces of a few thousand rows.
+/// Each piece records the progress, so an interrupted import resumes without duplicating rows.
 public final class CsvTableImporter {
   private static final long REPORT_NANOS = 1_000_000_000L;
 
@@ -29,6 +29,7 @@ public final class CsvTableImporter {
   private final SqlSession session;
   private final PrintWriter err;
   private final ImportOptions options;
+  private final boolean isInPieces;
   private final StatusLine status;
 
   private long imported;
@@ -41,21 +42,28 @@ public final class CsvTableImporter {
   /// The insert statement, column mapping and value formats of an import.
   private record Target(BulkInsert insert, CsvColumnMapping header, CsvValueNormalizer notations) {}
 
+  /// Creates an importer that commits in pieces.
+  ///
   /// @param skipsBadRows whether an invalid row is reported and skipped instead of ending the
   ///   import
   public CsvTableImporter(
       Connection connection, PrintWriter err, boolean skipsBadRows, boolean isForPeople)
       throws SQLException {
-    this(connection, err, ImportOptions.of(skipsBadRows), isForPeople);
+    this(connection, err, ImportOptions.of(skipsBadRows), true, isForPeople);
   }
 
   CsvTableImporter(
-      Connection connection, PrintWriter err, ImportOptions options, boolean isForPeople)
+      Connection connection,
+      PrintWriter err,
+      ImportOptions options,
+      boolean isInPieces,
+      boolean isForPeople)
       throws SQLException {
     this.connection = connection;
     this.session = connection.unwrap(SqlSession.class);
     this.err = err;
     this.options = options;
+    this.isInPieces = isInPieces;
     this.status = new StatusLine(err, isForPeople);
   }
 
@@ -80,7 +88,7 @@ public final class CsvTableImporter {
       throw new ShellError(ExitCode.IO, "cannot read " + file + ": " + SqlShell.reason(e));
     } catch (SQLException e) {
       if (imported == 0) {
-        throw e;
+        throw isInPieces ? e : AtomicLoad.withRemedy(e);
       }
       SqlErrorReport trouble = SqlErrorReport.of(e);
       throw new ShellError(
@@ -120,22 +128,33 @@ public final class CsvTableImporter {
     reportResumption(done);
     try (var insert = new BulkInsert(connection, table.name(), header.columns())) {
       var target = new Target(insert, header, notations);
+      var all = new AtomicLoad<CsvReader.Row>();
       boolean warnsOfEmpty = csv.isHeaderQuoted();
       for (; !batch.isEmpty(); batch = nextBatch(csv)) {
         int skipped = (int) Math.min(done, batch.size());
         done -= skipped;
         List<CsvReader.Row> rows = batch.subList(skipped, batch.size());
         warnsOfEmpty = warnsOfEmpty && !reportEmptyText(rows);
-        insert(target, rows, progress);
-        report();
+        if (isInPieces) {
+          insert(target, rows, progress);
+          report();
+        } else {
+          for (CsvReader.Row row : withValues(header, rows)) {
+            all.add(row, BulkInsert.chars(row.fields()));
+          }
+        }
+      }
+      csv.totalNotice().ifPresent(err::println);
+      if (isInPieces) {
+        // Set this flag first, so that an error from `finish` tells the user not to import the file
+        // again. `finish` may delete the progress record and still fail, in which case another
+        // import would start at the first row.
+        isFullyImported = true;
+        progress.finish();
+      } else {
+        insertAtomically(target, all, progress);
       }
     }
-    csv.totalNotice().ifPresent(err::println);
-    // Set this flag first, so that an error from `finish` tells the user not to import the file
-    // again. `finish` may delete the progress record and still fail, in which case another import
-    // would start at the first row.
-    isFullyImported = true;
-    progress.finish();
     return "%d rows imported%s, %d per second"
         .formatted(imported, bad == 0 ? "" : ", " + bad + " left out", perSecond());
   }
@@ -208,6 +227,32 @@ public final class CsvTableImporter {
     err.flush();
   }
 
+  private void insertAtomically(
+      Target target, AtomicLoad<CsvReader.Row> all, ImportProgress progress) throws SQLException {
+    var refusals = new ArrayList<String>();
+    progress.finish(
+        () -> {
+          refusals.clear();
+          all.insert(
+              rows -> execute(target, rows),
+              (row, error) -> refusals.add(refusal(row, error, "this import has stored no rows")));
+        });
+    refusals.forEach(err::println);
+    bad = refusals.size();
+    imported = all.size() - bad;
+  }
+
+  /// Describes a rejected row, or ends the import unless such rows are skipped.
+  private String refusal(CsvReader.Row row, SQLException error, String effect) {
+    String what = "line " + row.line() + ": " + SqlErrorReport.of(error).text();
+    if (!options.skipsBadRows()) {
+      throw new ShellError(
+          ExitCode.FAILED,
+          what + "\nhint: " + effect + "; .import --skip continues without such rows");
+    }
+    return what;
+  }
+
   /// Inserts rows in one transaction. If a row is rejected, bisects the batch until that row is
   /// isolated.
   private void insert(Target target, List<CsvReader.Row> rows, ImportProgress progress)
@@ -252,14 +297,7 @@ public final class CsvTableImporter {
       imported += withValues(target.header(), List.of(row)).size();
       return;
     }
-    String what = "line " + row.line() + ": " + SqlErrorReport.of(refusal.getFirst()).text();
-    if (!options.skipsBadRows()) {
-      throw new ShellError(
-          ExitCode.FAILED,
-          what
-              + "\nhint: the preceding rows are imported; .import --skip continues without such rows");
-    }
-    err.println(what);
+    err.println(refusal(row, refusal.getFirst(), "the preceding rows are imported"));
     err.flush();
     bad++;
   }

@@ -6,10 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import meridian.client.UnknownOutcomeException;
 import meridian.exit.ExitCode;
-import meridian.model.Outcome;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.TableDefinition;
@@ -18,8 +15,6 @@ import meridian.sql.catalog.TableDefinition;
 /// import transaction reads and updates it. No row is therefore inserted twice after a crash, by a
 /// late commit, or by concurrent imports.
 final class ImportProgress {
-  private static final int ATTEMPTS_MAX = 10;
-  private static final long PAUSE_NANOS = 50_000_000;
 
   private final SqlSession session;
   private final Path file;
@@ -107,34 +102,20 @@ final class ImportProgress {
     commit(Optional::empty);
   }
 
+  /// Runs the work that imports all remaining rows, and deletes the progress in its transaction.
+  void finish(SqlSession.Action work) throws SQLException {
+    commit(
+        () -> {
+          work.run();
+          return Optional.empty();
+        });
+  }
+
   private void commit(SqlSession.Work<Optional<String>> work) throws SQLException {
-    for (int attempt = 1; ; attempt++) {
-      if (Thread.currentThread()
-          .isInterrupted()) { // the client notices an interrupt only when it has to wait
-        throw new SQLException("cancelled", "57014");
-      }
-      session
-          .engine()
-          .setBulkLoad(
-              attempt
-                  == 1); // retries leave bulk mode, so that they conflict with fewer transactions
-      try {
-        storedProgress = attempt(work);
-        return;
-      } catch (SQLException error) {
-        session.rollback();
-        if (!"40001".equals(error.getSQLState()) || attempt == ATTEMPTS_MAX) {
-          throw error;
-        }
-        LockSupport.parkNanos(attempt * PAUSE_NANOS); // let a lagging replica catch up
-      } finally {
-        session.engine().setBulkLoad(false);
-      }
-    }
+    storedProgress = LoadTransaction.run(session, () -> attempt(work));
   }
 
   private Optional<String> attempt(SqlSession.Work<Optional<String>> work) throws SQLException {
-    session.begin();
     Optional<String> next = work.run();
     if (!session.notes().get(name).equals(storedProgress)) {
       session.rollback();
@@ -145,18 +126,6 @@ final class ImportProgress {
           ExitCode.FAILED, "another import of " + file + " into this table has overtaken this one");
     }
     session.notes().set(name, next);
-    try {
-      session.commit();
-    } catch (SQLException error) {
-      if (!(error.getCause() instanceof UnknownOutcomeException unknown)) {
-        throw error;
-      }
-      switch (session.database().outcome(unknown.outcomeToken())) {
-        case Outcome.Committed committed -> {}
-        case Outcome.Aborted(var reason) -> throw new SQLException(reason.toString(), "40001");
-        case Outcome.Unknown still -> throw error;
-      }
-    }
     return next;
   }
 }

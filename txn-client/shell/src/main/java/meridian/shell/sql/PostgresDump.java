@@ -9,10 +9,16 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.client.ReadOptions;
+import meridian.exit.ExitCode;
+import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.copy.ClientEncoding;
 import meridian.sql.syntax.Token;
 
 /// Translates the plain-text output of `pg_dump`, and other scripts for PostgreSQL.
@@ -27,16 +33,16 @@ final class PostgresDump implements DumpDialect {
               + "|default_with_oids|default_toast_compression|escape_string_warning)"
               + "(?: ?= ?| TO )(\\S+)");
 
-  /// Matches the `set_config` call that clears the search path. Every dump begins with this call or
-  /// with `\restrict`.
-  private static final Pattern EMPTY_SEARCH_PATH =
-      MaskedStatement.pattern("SELECT pg_catalog\\.set_config\\(<string>, <string>, false\\)");
+  /// Every dump begins with a call of `set_config` that clears the search path, or with
+  /// `\restrict`.
+  private static final Pattern SET_CONFIG =
+      MaskedStatement.pattern("SELECT pg_catalog\\.set_config\\((<string>), (<string>), false\\)");
 
   private static final Pattern DEFAULT_SEARCH_PATH =
       MaskedStatement.pattern("SET search_path ?= ?public(?:, ?pg_catalog)?");
 
   private static final Pattern OF_DATABASE =
-      MaskedStatement.pattern("(?:CREATE|ALTER|DROP) DATABASE .*");
+      MaskedStatement.pattern("(CREATE|ALTER|DROP) DATABASE (?:IF (?:NOT )?EXISTS )?(<name>).*");
 
   /// `pg_dump` uses the form with `dbname` for a name that needs quotes.
   private static final Pattern CONNECT =
@@ -79,13 +85,15 @@ final class PostgresDump implements DumpDialect {
   private static final Pattern LITERAL =
       MaskedStatement.pattern("N?(<string>)|[+-]?[\\d.]+(?:e[+-]?\\d+)?|true|false");
 
+  private static final Pattern NATIONAL = MaskedStatement.pattern("\\bN(<string>)");
+
   /// Rewrites from the syntax that PostgreSQL prints in definitions to Meridian's.
   private static final List<Map.Entry<Pattern, String>> SPELLINGS =
       List.of(
           spelling("^(ALTER TABLE (?:IF EXISTS )?)ONLY ", "$1"),
           spelling("^CREATE UNLOGGED ", "CREATE "),
           spelling(
-              "^((?:CREATE|ALTER) TABLE .*\\)) WITH \\((?!replicated|tablespace_)\\w+=[^()]*\\)$",
+              "^((?:CREATE|ALTER) TABLE .*\\)) WITH \\((?![^()]*(?:replicated|tablespace_))\\w+=[^()]*\\)$",
               "$1"),
           spelling(" NOT VALID$", ""),
           // PostgreSQL adds this cast to the list of an IN. Other casts to arrays affect the value.
@@ -105,7 +113,7 @@ final class PostgresDump implements DumpDialect {
   private boolean isOfPgDump;
 
   private boolean hasSearchPath;
-  private boolean placesTables;
+  private ClientEncoding encoding = ClientEncoding.UTF8;
 
   PostgresDump(SqlSession session) {
     this.session = session;
@@ -117,8 +125,31 @@ final class PostgresDump implements DumpDialect {
 
   /// Whether a masked statement shows that its script is for PostgreSQL.
   static boolean recognizes(String text) {
-    return Stream.of(SETTING, EMPTY_SEARCH_PATH, DEFAULT_SEARCH_PATH, OF_DATABASE)
+    return Stream.of(SETTING, SET_CONFIG, DEFAULT_SEARCH_PATH, OF_DATABASE)
         .anyMatch(pattern -> pattern.matcher(text).matches());
+  }
+
+  /// The encoding of the script's next lines.
+  ClientEncoding encoding() {
+    return encoding;
+  }
+
+  static boolean isSetting(String text) {
+    return SETTING.matcher(text).matches();
+  }
+
+  static boolean isOpen(SqlSession session, String database) {
+    return session
+        .database()
+        .<Boolean>reading(
+            ReadOptions.STRICT, tx -> Databases.isNamed(tx, session.databaseId(), database));
+  }
+
+  static ShellError otherDatabase(String name) {
+    return new ShellError(
+        ExitCode.FAILED,
+        "a script stays in its database, but this line is for the database %s: select it with --database, or remove this line\nhint: create and drop databases with meridian sql -c"
+            .formatted(name));
   }
 
   static boolean managesDatabase(String text) {
@@ -147,32 +178,44 @@ final class PostgresDump implements DumpDialect {
   public Optional<String> field(
       MaskedStatement statement, String literal, FieldConverter.Kind column) {
     Matcher known = LITERAL.matcher(literal);
-    return known.matches()
-        ? Optional.of(known.group(1) == null ? literal : statement.value(known.group(1)))
-        : Optional.empty();
+    if (!known.matches() || known.group(1) == null) {
+      return Optional.of(literal).filter(_ -> known.matches());
+    }
+    String text = statement.value(known.group(1));
+    // N'...' is a CHAR, whose trailing blanks are not stored.
+    return Optional.of(known.start(1) > 0 ? text.replaceFirst("(?<! ) ++\\z", "") : text);
   }
 
   @Override
   public TranslatedStatement translate(MaskedStatement statement) throws SQLException {
-    String text = unqualified(statement);
+    String text =
+        NATIONAL
+            .matcher(unqualified(statement))
+            .replaceAll(one -> national(statement, one.group(1)));
     String sql = statement.restore(text);
     Matcher setting = SETTING.matcher(text);
-    if (setting.matches() && setting.group(1).equalsIgnoreCase("default_tablespace")) {
-      // Without tablespaces of its own, a database is taken to need none of PostgreSQL's.
-      placesTables |=
-          statement.value(setting.group(2)).equals(Definition.Tablespace.DEFAULT_NAME)
-              || !session.catalog().all(Definition.Tablespace.class).isEmpty();
-      if (placesTables) {
-        return TranslatedStatement.run(sql);
+    if (setting.matches()) {
+      return set(setting.group(1).toLowerCase(Locale.ROOT), statement.value(setting.group(2)), sql);
+    }
+    Matcher config = SET_CONFIG.matcher(text);
+    if (config.matches()) {
+      if (!statement.value(config.group(1)).equals("search_path")
+          || !statement.value(config.group(2)).isEmpty()) {
+        throw TranslatedStatement.unsupported("set_config in a script", sql);
       }
-    }
-    if (managesDatabase(text)) {
-      return TranslatedStatement.skip(sql, "a script stays in its database; run this with -e");
-    }
-    if (recognizes(text) || isMeaningless(text)) {
-      checkSetting(statement, setting);
-      isOfPgDump |= EMPTY_SEARCH_PATH.matcher(text).matches();
+      isOfPgDump = true;
       return TranslatedStatement.skip(sql, NO_MEANING);
+    }
+    if (DEFAULT_SEARCH_PATH.matcher(text).matches() || isMeaningless(text)) {
+      return TranslatedStatement.skip(sql, NO_MEANING);
+    }
+    Matcher database = OF_DATABASE.matcher(text);
+    if (database.matches()) {
+      String name = database.group(2);
+      return manage(
+          database.group(1),
+          name.startsWith("\"") ? statement.value(name) : name.toLowerCase(Locale.ROOT),
+          sql);
     }
     if (isOfPgDump && RIGHTS.matcher(text).matches()) {
       return TranslatedStatement.skip(sql, "grant rights to this cluster's users");
@@ -235,16 +278,27 @@ final class PostgresDump implements DumpDialect {
                     action -> MEANINGLESS.matcher("ALTER TABLE t " + action.strip()).matches()));
   }
 
-  /// Refuses the settings that would change what the literals of the script mean.
-  private static void checkSetting(MaskedStatement statement, Matcher setting) throws SQLException {
-    if (!setting.matches()) {
-      return;
+  private static String national(MaskedStatement statement, String literal) {
+    String text = statement.value(literal);
+    return text.endsWith(" ") ? "CAST(%s AS CHAR(%d))".formatted(literal, text.length()) : "$0";
+  }
+
+  /// Applies or refuses each setting that affects what is stored, or where.
+  private TranslatedStatement set(String name, String value, String sql) throws SQLException {
+    if (name.equals("client_encoding")) {
+      encoding =
+          ClientEncoding.named(value)
+              .orElseThrow(
+                  () ->
+                      new SQLException(
+                          "the encoding %s is not supported: write the script with pg_dump --encoding=UTF8, or convert it with iconv and remove this line"
+                              .formatted(value),
+                          "0A000"));
+      return new TranslatedStatement(List.of(), Optional.empty());
     }
-    String value = statement.value(setting.group(2));
-    String name = setting.group(1).toLowerCase(Locale.ROOT);
-    if (name.equals("client_encoding") && !value.matches("(?i)UTF-?8|UNICODE|SQL_ASCII")) {
-      throw new SQLException(
-          "the script is in " + value + ": write it with pg_dump --encoding=UTF8", "22021");
+    if (name.equals("default_tablespace")) {
+      requireTablespace(value);
+      return TranslatedStatement.run(sql);
     }
     if (name.equals("standard_conforming_strings") && !value.matches("(?i)on|true")) {
       throw new SQLException(
@@ -252,6 +306,37 @@ final class PostgresDump implements DumpDialect {
               + " standard_conforming_strings = on",
           "0A000");
     }
+    return name.equals("lock_timeout") && !value.equals("0")
+        ? TranslatedStatement.run(sql)
+        : TranslatedStatement.skip(sql, NO_MEANING);
+  }
+
+  private void requireTablespace(String name) throws SQLException {
+    if (!name.isEmpty()
+        && !name.matches("(?i)default|" + Definition.Tablespace.DEFAULT_NAME)
+        && new Tablespaces(session.catalog()).find(name).isEmpty()) {
+      throw new SQLException(
+          "tablespace \"%s\" does not exist: create it first, or write the script with pg_dump --no-tablespaces"
+              .formatted(name),
+          "42704");
+    }
+  }
+
+  /// Skips a statement that would only provide the empty database which the session has open.
+  private TranslatedStatement manage(String verb, String database, String sql) throws SQLException {
+    if (!isOpen(session, database)) {
+      throw otherDatabase(database);
+    }
+    if (verb.equalsIgnoreCase("ALTER")) {
+      throw TranslatedStatement.unsupported("ALTER DATABASE in a script", sql);
+    }
+    if (verb.equalsIgnoreCase("DROP") && !session.catalog().all(Definition.Named.class).isEmpty()) {
+      throw new ShellError(
+          ExitCode.FAILED,
+          "a script cannot drop its own database, and %s is not empty: drop and create it with meridian sql -c"
+              .formatted(database));
+    }
+    return TranslatedStatement.skip(sql, "the script is loaded into this database");
   }
 
   private static String respelled(MaskedStatement statement, String text) {

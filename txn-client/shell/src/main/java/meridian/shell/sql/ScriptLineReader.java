@@ -1,41 +1,72 @@
 package meridian.shell.sql;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Optional;
 
-/// Reads the lines of a script with their terminators, which `BufferedReader.readLine` discards.
+/// Reads the lines of a script with their terminators. They stay bytes, since a script can change
+/// its encoding.
 final class ScriptLineReader {
-  private final Reader in;
-  private final char[] buffer = new char[8_192];
+  private static final byte[] BYTE_ORDER_MARK = "\uFEFF".getBytes(StandardCharsets.UTF_8);
+
+  private final InputStream in;
+  private final byte[] buffer = new byte[8_192];
   private int at;
   private int filled;
   private long number;
 
   /// @param end a line feed, a carriage return, both, or nothing at the end of the script
-  record Line(long number, String text, String end) {}
+  @SuppressWarnings("ArrayRecordComponent") // decoded at once, and never compared
+  record Line(long number, byte[] bytes, String end) {
+    boolean startsWith(byte... prefix) {
+      return bytes.length >= prefix.length
+          && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);
+    }
+  }
 
-  ScriptLineReader(Reader in) {
+  ScriptLineReader(InputStream in) {
     this.in = in;
   }
 
+  /// The number of lines that have been read.
+  long count() {
+    return number;
+  }
+
   Optional<Line> next() throws IOException {
-    var text = new StringBuilder();
+    var text = new ByteArrayOutputStream();
     String end = "";
     while (end.isEmpty() && hasMore()) {
-      char c = buffer[at++];
-      if (c == '\r' && hasMore() && buffer[at] == '\n') {
+      int start = at;
+      while (at < filled && buffer[at] != '\r' && buffer[at] != '\n') {
         at++;
-        end = "\r\n";
-      } else if (c == '\r' || c == '\n') {
-        end = String.valueOf(c);
-      } else if (c != '\uFEFF' || number > 0 || !text.isEmpty()) { // skip a leading byte order mark
-        text.append(c);
+      }
+      text.write(buffer, start, at - start);
+      if (at < filled) {
+        end = buffer[at++] == '\n' ? "\n" : takeLineFeed() ? "\r\n" : "\r";
       }
     }
-    return text.isEmpty() && end.isEmpty()
+    return text.size() == 0 && end.isEmpty()
         ? Optional.empty()
-        : Optional.of(new Line(++number, text.toString(), end));
+        : Optional.of(withoutByteOrderMark(new Line(++number, text.toByteArray(), end)));
+  }
+
+  private boolean takeLineFeed() throws IOException {
+    boolean isNext = hasMore() && buffer[at] == '\n';
+    at += isNext ? 1 : 0;
+    return isNext;
+  }
+
+  private static Line withoutByteOrderMark(Line line) {
+    return line.number() == 1 && line.startsWith(BYTE_ORDER_MARK)
+        ? new Line(
+            1,
+            Arrays.copyOfRange(line.bytes(), BYTE_ORDER_MARK.length, line.bytes().length),
+            line.end())
+        : line;
   }
 
   private boolean hasMore() throws IOException {

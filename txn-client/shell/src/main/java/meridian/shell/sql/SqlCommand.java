@@ -1,8 +1,6 @@
 package meridian.shell.sql;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -120,7 +118,8 @@ public final class SqlCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--file"},
       paramLabel = "FILE",
-      description = "Runs the statements of a file and exits; -c and -f run in the order given.")
+      description =
+          "Runs the statements of a file, or of standard input for -, and exits; -c and -f run in the order given.")
   private List<Path> files = List.of();
 
   @Option(
@@ -270,7 +269,7 @@ public final class SqlCommand implements Callable<Integer> {
         return runConsole(shell, note, line.getOut());
       }
       return statements.isEmpty() && files.isEmpty()
-          ? shell.runScript(standardInput(), "")
+          ? shell.runScript(System.in, "")
           : runGiven(shell);
     } finally {
       line.getOut().flush();
@@ -288,7 +287,7 @@ public final class SqlCommand implements Callable<Integer> {
     return ExitCode.OK;
   }
 
-  private int runGiven(SqlShell shell) {
+  private int runGiven(SqlShell shell) throws IOException {
     int code = ExitCode.OK;
     Iterator<String> texts = statements.iterator();
     Iterator<Path> paths = files.iterator();
@@ -301,7 +300,12 @@ public final class SqlCommand implements Callable<Integer> {
         code = Math.max(code, shell.run(texts.next()));
       } else if (given.equals(spec.findOption("-f"))) {
         String file = paths.next().toString().replace("'", "''");
-        code = Math.max(code, shell.run(".read '" + file + "'"));
+        code =
+            Math.max(
+                code,
+                file.equals("-")
+                    ? shell.runScript(System.in, "")
+                    : shell.run(".read '" + file + "'"));
       }
     }
     return code;
@@ -316,10 +320,6 @@ public final class SqlCommand implements Callable<Integer> {
       out.flush();
       return new SqlConsole(shell, terminal, History.at(history, terminal.writer())).run();
     }
-  }
-
-  private static BufferedReader standardInput() {
-    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
   }
 
   private int fail(int exitCode, Exception why) {

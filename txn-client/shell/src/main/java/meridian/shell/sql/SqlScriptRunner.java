@@ -1,21 +1,27 @@
 package meridian.shell.sql;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.InputStream;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import meridian.client.ReadOptions;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import meridian.exit.ExitCode;
 import meridian.shell.ShellError;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.copy.ClientEncoding;
 import meridian.sql.dialect.Dialect;
 
 /// One run of a script: statements and commands, or the dump of another database.
 final class SqlScriptRunner {
+  private static final Pattern COPY_SETTING =
+      MaskedStatement.pattern(
+          "SET (?:SESSION )?meridian\\.copy(?: ?= ?| TO )(\\S+)|RESET meridian\\.copy");
+
   private final SqlShell shell;
   private final ScriptLineReader lines;
 
@@ -37,7 +43,7 @@ final class SqlScriptRunner {
   /// The catalog after the previous statement.
   private Catalog catalog = Catalog.EMPTY;
 
-  SqlScriptRunner(SqlShell shell, Reader text, Optional<String> name, boolean keepsGoing) {
+  SqlScriptRunner(SqlShell shell, InputStream text, Optional<String> name, boolean keepsGoing) {
     this.shell = shell;
     this.lines = new ScriptLineReader(text);
     this.name = name;
@@ -53,17 +59,44 @@ final class SqlScriptRunner {
         end(where);
         break;
       }
-      where = sql.isAtStart() ? where(line.get()) : where;
-      if (sql.isAtStart() && MetaCommands.isCommand(line.get().text())) {
-        command(line.get().text().strip(), where);
-      } else {
-        for (String statement : sql.add(line.get().text(), line.get().end())) {
-          statement(statement, where);
-          checkForRecovery(where);
-        }
+      where = sql.isAtStart() ? where(line.get().number()) : where;
+      // As in psql, a comment may be in any encoding.
+      if (!sql.isAtStart() || !line.get().startsWith((byte) '-', (byte) '-')) {
+        run(line.get(), where);
       }
     }
     return exitCode;
+  }
+
+  private void run(ScriptLineReader.Line line, String where) throws IOException {
+    String text;
+    try {
+      text = encoding().decode(line.bytes());
+    } catch (SQLException invalid) {
+      failAfterRows(
+          new ShellError(
+              ExitCode.IO,
+              "the text is not %s: declare the script's encoding in its first line, as in SET client_encoding = 'LATIN1';"
+                  .formatted(encoding().charset())),
+          where(line.number()));
+      keepsGoing = false; // the line may have ended a statement or a quote
+      return;
+    }
+    if (sql.isAtStart() && MetaCommands.isCommand(text)) {
+      command(text.strip(), where);
+    } else {
+      for (String statement : sql.add(text, line.end())) {
+        statement(statement, where);
+        checkForRecovery(where);
+      }
+    }
+  }
+
+  /// Only a file has an encoding of its own. Other text has been decoded before it came here.
+  private ClientEncoding encoding() {
+    return name.isPresent() && source.orElse(null) instanceof PostgresDump dump
+        ? dump.encoding()
+        : ClientEncoding.UTF8;
   }
 
   private void end(String where) throws IOException {
@@ -103,8 +136,8 @@ final class SqlScriptRunner {
     return !shell.isOver() && (exitCode == ExitCode.OK || keepsGoing);
   }
 
-  private String where(ScriptLineReader.Line line) {
-    return name.map(file -> file + "line " + line.number() + ": ").orElse("");
+  private String where(long line) {
+    return name.map(file -> file + "line " + line + ": ").orElse("");
   }
 
   private void note(int code) {
@@ -131,26 +164,14 @@ final class SqlScriptRunner {
 
   /// A session cannot change its database, so a script must not continue in the wrong one.
   private void skipConnectionCommand(String line, String where) {
-    Optional<String> other = PostgresDump.database(line).filter(one -> !isOpen(one));
+    Optional<String> other =
+        PostgresDump.database(line).filter(one -> !PostgresDump.isOpen(shell.session(), one));
     if (other.isPresent()) {
+      fail(PostgresDump.otherDatabase(other.get()), where);
       keepsGoing = false;
-      fail(
-          new ShellError(
-              ExitCode.FAILED,
-              "this session cannot connect to the database %s: select it with --database, or remove this line"
-                  .formatted(other.get())),
-          where);
     } else {
       shell.notice(where + "skipped " + line.split("\\s", 2)[0] + ": the session stays as it is");
     }
-  }
-
-  private boolean isOpen(String database) {
-    SqlSession session = shell.session();
-    return session
-        .database()
-        .<Boolean>reading(
-            ReadOptions.STRICT, tx -> Databases.isNamed(tx, session.databaseId(), database));
   }
 
   private void statement(String text, String where) throws IOException {
@@ -158,8 +179,13 @@ final class SqlScriptRunner {
       return;
     }
     var masked = new MaskedStatement(text, source.orElse(null) instanceof SqliteDump);
-    if (CopyTextParser.hasData(masked)) {
+    if (ScriptCopy.hasData(masked)) {
       copy(masked, where);
+      return;
+    }
+    Matcher setting = COPY_SETTING.matcher(masked.text());
+    if (setting.matches()) {
+      setCopy(setting.group(1) == null ? "default" : masked.value(setting.group(1)), where);
       return;
     }
     source = source.or(() -> recognize(masked.text()));
@@ -171,8 +197,20 @@ final class SqlScriptRunner {
       translate(source.get(), masked, where);
     } catch (ShellError | SQLException error) {
       failAfterRows(error, where);
+      // Without its setting, the rest would be misread, or stored in the wrong place.
+      keepsGoing &= !PostgresDump.isSetting(masked.text());
     }
     source = source.filter(one -> !(one instanceof SqliteDump dump && dump.isOver()));
+  }
+
+  private void setCopy(String value, String where) {
+    switch (value.toLowerCase(Locale.ROOT)) {
+      case "pieces" -> shell.setCopiesInPieces(true);
+      case "atomic", "default" -> shell.setCopiesInPieces(false);
+      default ->
+          failAfterRows(
+              new SQLException("invalid meridian.copy: use atomic or pieces", "22023"), where);
+    }
   }
 
   private String ofOldDump(String definition, String where) {
@@ -269,40 +307,77 @@ final class SqlScriptRunner {
     }
   }
 
-  /// Reads the data of a COPY to its end even if that fails, so that no row is run as SQL.
   private void copy(MaskedStatement statement, String where) throws IOException {
     finishRows(where);
+    var data = new ScriptCopy(lines);
     try {
-      loader = Optional.of(CopyTextParser.loader(statement, shell.connection()));
-    } catch (ShellError | SQLException error) {
-      fail(error, where);
-    }
-    while (shouldContinue()) {
-      Optional<ScriptLineReader.Line> line = lines.next();
-      boolean isEnd = line.isPresent() && line.get().text().equals(CopyTextParser.END);
-      // A last line without a line break may be truncated, so it is not loaded.
-      if (isEnd || line.isEmpty() || line.get().end().isEmpty()) {
-        finishRows(where);
-        if (!isEnd && shouldContinue()) {
-          fail(
-              new ShellError(
-                  ExitCode.FAILED, "the data of COPY ends without \\.: it is incomplete"),
-              where);
+      if (shouldContinue()) {
+        ScriptCopy.Target target = ScriptCopy.target(statement, shell.session());
+        if (shell.copiesInPieces()) {
+          copyInPieces(target, data, where);
+        } else {
+          copyAtomically(target, data, where);
         }
-        return;
       }
-      loader.ifPresent(rows -> copyRow(rows, line.get()));
+    } catch (ShellError | SQLException error) {
+      failAfterRows(error, where(data.rowLine()));
+    }
+    finishRows(where);
+    if (shouldContinue()) {
+      data.skipRest();
     }
   }
 
-  private void copyRow(RowLoader rows, ScriptLineReader.Line line) {
-    String where = where(line);
+  private void copyInPieces(ScriptCopy.Target target, ScriptCopy data, String where)
+      throws IOException, SQLException {
+    var rows = new RowLoader(shell.connection(), target.table(), target.columns());
+    loader = Optional.of(rows);
+    data.read(
+        target,
+        encoding(),
+        fields -> {
+          if (rows.add(where(data.rowLine()), List.of(fields))) {
+            flush(where);
+          }
+          return shouldContinue();
+        });
+  }
+
+  private void copyAtomically(ScriptCopy.Target target, ScriptCopy data, String where)
+      throws IOException, SQLException {
+    record Row(long line, List<Optional<String>> fields) {}
+    var all = new AtomicLoad<Row>();
     try {
-      if (rows.add(where, List.of(CopyTextParser.fields(line.text(), rows.columns().size())))) {
-        flush(where);
-      }
-    } catch (SQLException malformed) {
-      failAfterRows(malformed, where);
+      data.read(
+          target,
+          encoding(),
+          fields -> {
+            all.add(new Row(data.rowLine(), fields), BulkInsert.chars(fields));
+            return true;
+          });
+    } catch (SQLException unfit) {
+      throw AtomicLoad.withRemedy(unfit);
+    }
+    SqlSession.Work<Boolean> work =
+        () -> {
+          try (var insert =
+              new BulkInsert(shell.connection(), target.table().name(), target.columns())) {
+            all.insert(
+                rows -> insert.execute(rows.stream().map(Row::fields).toList()),
+                (row, error) -> {
+                  SqlErrorReport report = SqlErrorReport.of(error);
+                  throw new ShellError(report.exitCode(), where(row.line()) + report.text());
+                });
+            return true;
+          }
+        };
+    try {
+      shell.interruptibly(() -> LoadTransaction.run(shell.session(), work));
+      shell.session().engine().steps().advance("loading " + target.table().name(), all.size());
+    } catch (ShellError badRow) {
+      fail(badRow, "");
+    } catch (SQLException error) {
+      fail(AtomicLoad.withRemedy(error), where);
     }
   }
 

@@ -1,9 +1,9 @@
 package meridian.shell.sql;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,6 +44,7 @@ final class SqlShell implements AutoCloseable {
   private RowOutputMode mode;
   private boolean isTiming;
   private boolean isOver;
+  private boolean copiesInPieces;
   private int filesWithin;
 
   /// The running statement, for `cancel`.
@@ -89,14 +90,19 @@ final class SqlShell implements AutoCloseable {
   /// @return the exit code of the first statement that failed, or OK
   int run(String text) {
     try {
-      return new SqlScriptRunner(this, new StringReader(text), Optional.empty(), keepsGoing).run();
+      return new SqlScriptRunner(
+              this,
+              new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
+              Optional.empty(),
+              keepsGoing)
+          .run();
     } catch (IOException impossible) {
       throw new UncheckedIOException(impossible);
     }
   }
 
   /// Carries out a script, line by line as it comes.
-  int runScript(BufferedReader script, String name) throws IOException {
+  int runScript(InputStream script, String name) throws IOException {
     return new SqlScriptRunner(this, script, Optional.of(name), keepsGoing).run();
   }
 
@@ -110,7 +116,7 @@ final class SqlShell implements AutoCloseable {
           file + " is read within " + FILES_WITHIN_MAX + " others: does it read itself?");
     }
     filesWithin++;
-    try (BufferedReader script = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
+    try (InputStream script = Files.newInputStream(file)) {
       int code = runScript(script, file + ", ");
       if (code != ExitCode.OK) {
         throw new ShellError(code, file + " has failed");
@@ -265,7 +271,7 @@ final class SqlShell implements AutoCloseable {
   }
 
   void importFile(Path file, String table, ImportOptions options) throws SQLException {
-    var work = new CsvTableImporter(connection, err, options, isForPeople);
+    var work = new CsvTableImporter(connection, err, options, copiesInPieces, isForPeople);
     String result = interruptibly(() -> work.run(file, table));
     (isForPeople ? terminal : err).println((isForPeople ? "\r" : "") + result);
     err.flush();
@@ -321,6 +327,15 @@ final class SqlShell implements AutoCloseable {
 
   void quit() {
     isOver = true;
+  }
+
+  /// Whether `meridian.copy` is `pieces`, which lets a load commit in several transactions.
+  boolean copiesInPieces() {
+    return copiesInPieces;
+  }
+
+  void setCopiesInPieces(boolean on) {
+    copiesInPieces = on;
   }
 
   void setMode(RowOutputMode other) {

@@ -12,11 +12,14 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.client.fake.FakeServer;
 import meridian.client.fake.FakeStore;
 import meridian.exit.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -83,6 +86,38 @@ class CsvFilesTest {
               assertTrue(said.contains(cause), said);
             });
     assertEquals("n\n0\n", sql.run("select count(*) n from t"));
+  }
+
+  @Test
+  void anImportIsAtomicUnlessPiecesAreRequested() throws IOException {
+    sql.run("create table n(id int primary key)");
+    String rows =
+        IntStream.rangeClosed(1, 7_000)
+            .mapToObj(id -> id == 6_500 ? "bad" : Integer.toString(id))
+            .collect(Collectors.joining("\n", "id\n", "\n"));
+    String command = "\\copy n from " + Files.writeString(folder.resolve("n.csv"), rows);
+    assertTrue(sql.failure(command).contains("line 6501: 'bad'"), sql::errors);
+    assertEquals("n\n0\n", sql.run("select count(*) n from n"));
+    sql.failure("set meridian.copy = pieces;\n" + command);
+    assertEquals("n\n6499\n", sql.run("select count(*) n from n"));
+    sql.run("reset meridian.copy;\n" + command + " --skip");
+    assertTrue(sql.errors().contains("500 rows imported, 1 left out"), sql::errors);
+    assertEquals("n\n6999\n", sql.run("select count(*) n from n"));
+  }
+
+  @Test
+  @Tag("slow")
+  void anImportBeyondOneTransactionStoresNothingAndNamesTheSetting() throws IOException {
+    sql.run("create table wide(a text); create index on wide(a)");
+    // The second file fits only without its index, which the shell cannot tell in advance.
+    for (int count : List.of(12_000, 6_000)) {
+      Path file = folder.resolve(count + ".csv");
+      Files.writeString(file, "a\n" + ("x".repeat(1_000) + "\n").repeat(count));
+      assertTrue(
+          sql.failure(".import --skip " + file + " wide").contains("SET meridian.copy = pieces"),
+          sql::errors);
+      assertEquals("n\n0\n", sql.run("select count(*) n from wide"));
+    }
   }
 
   @Test

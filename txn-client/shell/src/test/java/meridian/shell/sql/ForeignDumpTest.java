@@ -2,7 +2,6 @@ package meridian.shell.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import meridian.exit.ExitCode;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -81,6 +79,84 @@ class ForeignDumpTest {
       assertTrue(schema.contains(clause), schema);
     }
     assertRefused(PG_DUMP + "SET default_tablespace = asia;", "asia");
+  }
+
+  @Test
+  void aMissingTablespaceEndsTheLoad() throws Exception {
+    try (var patient = new TestShell(true)) {
+      String said =
+          patient.failure(PG_DUMP + "SET default_tablespace = eu;\nCREATE TABLE public.t (n int);");
+      assertTrue(said.contains("--no-tablespaces"), said);
+      assertTrue(patient.run(".tables").contains("no tables yet"));
+    }
+  }
+
+  @Test
+  void aStatementWithAnEffectIsNeverSkipped() throws IOException {
+    assertRefused(
+        PG_DUMP + "SELECT pg_catalog.set_config('TimeZone', 'Asia/Tokyo', false);", "set_config");
+    assertRefused("ALTER DATABASE postgres SET timezone = 'Asia/Tokyo';", "ALTER DATABASE");
+    sql.run(PG_DUMP + "CREATE TABLE public.t (n int) WITH (fillfactor='70', replicated='true');");
+    assertTrue(sql.run(".schema").contains("(replicated = true)"));
+  }
+
+  @Test
+  void copyHasTheOptionsOfAGateway() throws IOException {
+    sql.run(
+        POSTGRES
+            + """
+            CREATE TABLE town(id int, name varchar(20));
+            INSERT INTO town VALUES (1, N'Leith ');
+            COPY town (id, name) FROM stdin DELIMITER '|';
+            2|Ghent
+            \\.
+            COPY town FROM stdin WITH (FORMAT csv, HEADER, NULL 'none');
+            id,name
+            3,"Saint
+            John, NB"
+            4,none
+            \\.
+            INSERT INTO town SELECT 5, N'Ayr ';
+            """);
+    assertEquals(
+        "[Leith]\n[Ghent]\n\"[Saint\nJohn, NB]\"\n\n[Ayr]\n",
+        rows("select '[' || name || ']' from town order by id"));
+    assertRefused("COPY town FROM stdin (FORMAT binary);\n\\.\n", "binary");
+    assertRefused("COPY town FROM stdin (DELIMITER);\n\\.\n", "delimiter");
+  }
+
+  @Test
+  void aScriptMayDeclareItsEncoding() throws IOException {
+    String script =
+        """
+        -- Córdoba
+        SET client_encoding = 'LATIN1';
+        CREATE TABLE city(id int, name text);
+        INSERT INTO city VALUES (1, 'Umeå');
+        COPY city FROM stdin;
+        2\tSão Tomé
+        \\.
+        """;
+    assertEquals(
+        ExitCode.OK, sql.exitCode(script.getBytes(StandardCharsets.ISO_8859_1)), sql::errors);
+    assertEquals("Umeå\nSão Tomé\n", rows("select name from city order by id"));
+    byte[] undeclared =
+        "INSERT INTO city VALUES (3, 'Umeå');".getBytes(StandardCharsets.ISO_8859_1);
+    assertEquals(ExitCode.IO, sql.exitCode(undeclared));
+    assertTrue(sql.errors().contains("line 1: the text is not UTF-8: declare"), sql::errors);
+  }
+
+  @Test
+  void copyIsAtomicUnlessPiecesAreRequested() throws Exception {
+    String copy = "COPY t FROM stdin;\n1\n2\n1\n3\n\\.\n";
+    try (var patient = new TestShell(true)) {
+      patient.run("create table t(n int primary key)");
+      assertTrue(patient.failure(copy).contains("error: line 4: "), patient::errors);
+      patient.failure("BEGIN; INSERT INTO t VALUES (9);\n" + copy + "COMMIT;");
+      assertEquals("n\n9\n", patient.run("select n from t"));
+      patient.failure("SET meridian.copy TO 'pieces';\n" + copy);
+      assertEquals("n\n1\n2\n3\n9\n", patient.run("select n from t order by n"));
+    }
   }
 
   @Test
@@ -166,10 +242,14 @@ class ForeignDumpTest {
   }
 
   @Test
-  void aDumpWithItsDatabaseLoadsIntoTheOnlyOne() throws IOException {
-    sql.run("CREATE DATABASE chinook;\n\\c chinook;\ncreate table t(n int);");
-    assertTrue(sql.errors().contains("run this with -e"), sql.errors());
+  void aDumpWithItsDatabaseLoadsOnlyIntoThatOneWhileItIsEmpty() throws IOException {
+    String dump =
+        "DROP DATABASE IF EXISTS chinook;\nCREATE DATABASE chinook;\n\\c chinook;\ncreate table t(n int);";
+    assertRefused(dump, "database chinook: select it with --database");
+    assertEquals(ExitCode.OK, sql.shell().run("alter database postgres rename to chinook"));
+    sql.run(dump);
     assertEquals("0\n", rows("select count(*) from t"));
+    assertRefused(dump, "chinook is not empty");
   }
 
   @Test
@@ -218,7 +298,7 @@ class ForeignDumpTest {
         "on an expression");
     assertRefused(
         POSTGRES + "CREATE TABLE u (a int) PARTITION BY HASH (a);", "PARTITION BY is not");
-    assertRefused("SET client_encoding = 'LATIN1';", "--encoding=UTF8");
+    assertRefused("SET client_encoding = 'SJIS';", "--encoding=UTF8");
     assertRefused("SET standard_conforming_strings = off;", "backslashes");
     assertRefused("COPY other.t FROM stdin;\n\\.\n", "other.t");
     assertRefused(SQLITE + "CREATE TABLE v(a, b text);", "a column without a type (a)");
@@ -258,13 +338,15 @@ class ForeignDumpTest {
   void aDumpThatIsCutOffFails() throws IOException {
     sql.run("create table t(n int)");
     assertRefused("COPY t FROM stdin;\n1\n23", "ends without \\.");
+    assertEquals("", rows("select n from t"));
+    assertRefused("SET meridian.copy = pieces; COPY t FROM stdin;\n1\n23", "ends without \\.");
     assertEquals("1\n", rows("select n from t"));
     assertRefused(SQLITE + "INSERT INTO t VALUES(4);\n", "ends before its COMMIT");
   }
 
   @Test
   void aBadRowIsNamedByItsLineAndEndsTheLoadThere() throws IOException {
-    sql.run("create table t(n int primary key)");
+    sql.run("set meridian.copy = pieces; create table t(n int primary key)");
     assertRefused(
         "COPY t (n) FROM stdin;\n1\n2\nx\n3\n\\.\ndrop table t;", "line 4: 'x' in column n");
     assertRefused(
@@ -290,12 +372,13 @@ class ForeignDumpTest {
   }
 
   @Test
-  void copyDecodesItsEscapes() throws SQLException {
+  void copyDecodesItsEscapes() throws IOException {
+    sql.run("create table t(a text, b text, c text)");
+    sql.run("COPY t FROM stdin;\n\\303\\xa9\\b\\v\\q\\\\N\t\\N\t\n\\.\n");
     assertEquals(
-        List.of(Optional.of("é\b\013q\\N"), Optional.empty(), Optional.of("")),
-        CopyTextParser.fields("\\303\\xa9\\b\\v\\q\\\\N\t\\N\t", 3));
-    assertThrows(SQLException.class, () -> CopyTextParser.fields("\\377", 1));
-    assertThrows(SQLException.class, () -> CopyTextParser.fields("a\\\tb", 2));
+        "1\n", rows("select count(*) from t where a = 'é\b\013q\\N' and b is null and c = ''"));
+    assertRefused("COPY t(a) FROM stdin;\n\\377\n\\.\n", "22021");
+    assertRefused("COPY t(a, b) FROM stdin;\na\\\tb\n\\.\n", "22P04");
   }
 
   @Test

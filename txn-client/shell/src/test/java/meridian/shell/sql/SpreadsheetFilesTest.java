@@ -119,6 +119,7 @@ class SpreadsheetFilesTest {
 
   @Test
   void aResumedImportKeepsTheNotationOfItsFirstRows() throws IOException {
+    sql.run("set meridian.copy = pieces");
     String command = command("d~31/1/2024~never~2/1/2024", "");
     sql.failure(command);
     stores("2024-01-31~2024-01-02", command + " --skip");
@@ -126,6 +127,7 @@ class SpreadsheetFilesTest {
 
   @Test
   void aResumedImportRefusesOptionsThatChangeItsEarlierRows() throws IOException {
+    sql.run("set meridian.copy = pieces");
     String command = command("n;s~" + "1.234;~".repeat(BulkInsert.ROWS_MAX) + "1.234,5;", "");
     sql.failure(command);
     sql.failure(command + " --decimal comma");
@@ -145,6 +147,7 @@ class SpreadsheetFilesTest {
 
   @Test
   void anImportIntoAnEmptiedTableStartsAtTheFirstRow() throws IOException {
+    sql.run("set meridian.copy = pieces");
     String command = command("i~1~x~3", "");
     sql.failure(command);
     stores("1~3", "truncate t;\n" + command + " --skip");

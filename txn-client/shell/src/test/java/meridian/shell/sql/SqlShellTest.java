@@ -1,14 +1,14 @@
 package meridian.shell.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -159,7 +160,7 @@ class SqlShellTest {
   void saysWhatIsWrongAndWhereAndEndsThere() throws IOException {
     var script = "select 1;\nselect\n  nonsense from\n  city;\nselect 2;";
     assertEquals(
-        ExitCode.FAILED, shell.runScript(new BufferedReader(new StringReader(script)), ""));
+        ExitCode.FAILED, shell.runScript(new ByteArrayInputStream(script.getBytes(UTF_8)), ""));
     assertTrue(
         err.toString().startsWith("error: line 2: Column \"nonsense\" not found"), err::toString);
     assertTrue(!out.toString().contains("2\n"), out::toString);
@@ -170,7 +171,8 @@ class SqlShellTest {
     assertEquals(ExitCode.USAGE, shell.run(".nonsense"));
     assertEquals(ExitCode.IO, shell.run(".read /no/such/file"));
     assertEquals(
-        ExitCode.USAGE, shell.runScript(new BufferedReader(new StringReader("select 'a\n")), ""));
+        ExitCode.USAGE,
+        shell.runScript(new ByteArrayInputStream("select 'a\n".getBytes(UTF_8)), ""));
     assertEquals(ExitCode.FAILED, shell.run("insert into city values (1, 'b', 1)"));
     assertEquals("n\n-\n3\n", run("select count(*) n from city"));
   }
@@ -194,6 +196,7 @@ class SqlShellTest {
     Path file = Files.writeString(folder.resolve("it's.csv"), text);
     String quoted = "'" + file.toString().replace("'", "''") + "'";
 
+    run("set meridian.copy = pieces");
     assertEquals(ExitCode.FAILED, shell.run(".import " + quoted + " city"));
     assertTrue(err.toString().contains("line 1693: Value too long"), err::toString);
     assertTrue(run("select count(*) n from city").endsWith("1693\n"));
@@ -214,7 +217,7 @@ class SqlShellTest {
   @Test
   void importsEveryRowThatIsNotThere(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\r\n1\r\n\r\nx\r\n2\r\n");
-    run("create table numbers(n int)");
+    run("set meridian.copy = pieces; create table numbers(n int)");
     assertEquals(ExitCode.FAILED, shell.run(".import " + file + " numbers"));
     run("drop table numbers; create table numbers(n int)");
     assertEquals(ExitCode.OK, shell.run(".import --skip " + file + " numbers"));
@@ -349,15 +352,39 @@ class SqlShellTest {
       throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n1\n2\n");
     run("create table numbers(n int primary key)");
+    run("set meridian.copy = pieces");
     cancelAtCommitOf(1);
     assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
     assertTrue(err.toString().contains("all rows are imported; do not import"), err::toString);
   }
 
   @Test
+  void anImportThatIsCancelledWhileItCommitsReportsNoWrongOutcome(@TempDir Path folder)
+      throws IOException {
+    Path file = Files.writeString(folder.resolve("n.csv"), "n\n1\n2\n");
+    run("create table numbers(n int primary key)");
+    var isCancelled = new AtomicBoolean();
+    transport.lose(
+        0,
+        _ -> false,
+        reply -> {
+          boolean cancels = reply instanceof ClientMessage.Ended && !isCancelled.getAndSet(true);
+          if (cancels) {
+            shell.cancel();
+          }
+          return cancels;
+        });
+    int code = shell.run(".import " + file + " numbers");
+    assertTrue(isCancelled.get());
+    assertTrue(code == ExitCode.OK || code == ExitCode.OUTCOME_UNKNOWN, err::toString);
+    assertTrue(run("select count(*) n from numbers").endsWith("2\n"));
+  }
+
+  @Test
   void anImportGoesOnAfterCtrlC(@TempDir Path folder) throws IOException {
     Path file = Files.writeString(folder.resolve("n.csv"), "n\n" + "1\n".repeat(5_010));
     run("create table numbers(n int)");
+    run("set meridian.copy = pieces");
     cancelAtCommitOf(11);
     assertNotEquals(ExitCode.OK, shell.run(".import " + file + " numbers"));
     assertTrue(err.toString().contains("at least 5000 rows are imported"), err::toString);
@@ -382,9 +409,8 @@ class SqlShellTest {
         reply -> false);
     run(".import " + file + " numbers");
     // The import reads the table definitions and its saved progress; then reads the keys and the
-    // progress, and commits the rows; then records its completion.
-    assertEquals(
-        "Read Read " + "Read Read Commit " + "Read Commit", String.join(" ", sent.values()));
+    // progress, and commits the rows.
+    assertEquals("Read Read " + "Read Read Commit", String.join(" ", sent.values()));
   }
 
   @Test

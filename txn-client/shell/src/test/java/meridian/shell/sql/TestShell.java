@@ -1,12 +1,12 @@
 package meridian.shell.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringReader;
 import java.io.StringWriter;
 import java.sql.SQLException;
 import meridian.client.Database;
@@ -44,9 +44,13 @@ final class TestShell implements AutoCloseable {
 
   /// Runs a script, and returns its exit code.
   int exitCode(String script) throws IOException {
+    return exitCode(script.getBytes(UTF_8));
+  }
+
+  int exitCode(byte[] script) throws IOException {
     out.getBuffer().setLength(0);
     err.getBuffer().setLength(0);
-    return shell.runScript(new BufferedReader(new StringReader(script)), "");
+    return shell.runScript(new ByteArrayInputStream(script), "");
   }
 
   /// Runs a script that has to succeed, and returns its output.
