@@ -226,6 +226,7 @@ final class ClientSessions {
 
   private final class Session {
     private final FrameStream stream;
+    private final SendProgress progress;
     private final Authenticator.Login login;
     private final WireWriter frame = new WireWriter();
     private int messages;
@@ -233,8 +234,10 @@ final class ClientSessions {
     private String release = "";
     private Optional<NodeId> client = Optional.empty();
 
-    /// The frames sent as of the last check, and the number of consecutive checks without progress.
+    /// What had been sent at the last check, and the number of consecutive checks without progress.
     private long framesTaken;
+
+    private long stepsTaken;
 
     private int stalledChecks;
 
@@ -245,6 +248,7 @@ final class ClientSessions {
     Session(GrpcServerRequest<Buffer, Buffer> request, Authenticator.Login login) {
       this.login = login;
       stream = FrameStream.serverEnd(request, backlog, meters, this::read, this::over);
+      progress = SendProgress.of(PortGuard.channel(request.connection()));
     }
 
     private void read(byte[] bytes) throws BadMessage {
@@ -381,7 +385,11 @@ final class ClientSessions {
     }
 
     private void checkProgress() {
-      boolean hasTaken = stream.unsentBytes() == 0 || stream.framesSent() != framesTaken;
+      boolean hasTaken =
+          stream.unsentBytes() == 0
+              || stream.framesSent() != framesTaken
+              || progress.steps() != stepsTaken;
+      stepsTaken = progress.steps();
       framesTaken = stream.framesSent();
       answers.values().removeIf(frames -> frames <= framesTaken);
       stalledChecks = hasTaken ? 0 : stalledChecks + 1;

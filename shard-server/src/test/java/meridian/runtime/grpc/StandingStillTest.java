@@ -36,6 +36,7 @@ import meridian.txn.Reading.Page;
 import meridian.txn.Reading.Row;
 import meridian.wire.ClientFrame;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -76,6 +77,24 @@ class StandingStillTest {
       Nodes.await(() -> queuedFrames() == 0);
       relay.goOn();
       still.reasonOfEnd();
+    }
+  }
+
+  /// One reply takes longer than the limit for a stalled client.
+  @Test
+  @Tag("slow")
+  void aClientOnASlowLinkKeepsItsStream() throws Exception {
+    var server =
+        nodes.start(A, probeA, new ClientSessions.SlowClientLimits(1L << 40, 100, 1_000, 15));
+    try (var relay = new Relay(server.port())) {
+      var slow = session(relay.port(), GOOD);
+      relay.throttle(400);
+      for (int i = 0; i < 8; i++) {
+        probeA.say(GOOD, answer(i));
+      }
+      slow.nextFrame();
+      slow.nextFrame();
+      assertEquals(0, server.counters().get(Meter.CLIENTS_GIVEN_UP));
     }
   }
 

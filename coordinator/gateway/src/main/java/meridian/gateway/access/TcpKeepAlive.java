@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import jdk.net.ExtendedSocketOptions;
+import meridian.runtime.grpc.SendProgress;
 
 /// Makes the kernel close the connection of a caller whose host has vanished, within a minute
 /// instead of the usual two hours. A live host answers the probes, however idle its program is.
@@ -35,14 +36,16 @@ public final class TcpKeepAlive {
   private static final int SO_ACCEPTCONN = 30;
   private static final int IPPROTO_TCP = 6;
   private static final int TCP_USER_TIMEOUT = 18;
+  private static final int TCP_NOTSENT_LOWAT = 25;
 
   private TcpKeepAlive() {}
 
-  /// Limits how long sent data may wait for a caller, on all connections that a listener accepts
-  /// from now on. Does nothing without Linux's native transport.
+  /// Limits how long sent data may wait for a caller, and [how much may wait][SendProgress], on all
+  /// connections that a listener accepts from now on. Does nothing without Linux's native
+  /// transport.
   ///
-  /// The JDK offers neither this option nor a socket's descriptor. Connections inherit the option,
-  /// so it suffices to find the listener among the descriptors of this process.
+  /// The JDK offers neither these options nor a socket's descriptor. Connections inherit them, so
+  /// it suffices to find the listener among the descriptors of this process.
   public static void limitUnacknowledged(ServerSocket listener, Duration limit) {
     if (!Epoll.isAvailable()) {
       return;
@@ -56,6 +59,7 @@ public final class TcpKeepAlive {
             && socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) == 1
             && address.getPort() == listener.getLocalPort()) {
           socket.setIntOpt(IPPROTO_TCP, TCP_USER_TIMEOUT, Math.toIntExact(limit.toMillis()));
+          socket.setIntOpt(IPPROTO_TCP, TCP_NOTSENT_LOWAT, SendProgress.UNSENT_BYTES_MAX);
         }
       } catch (IOException | ChannelException notTcp) {
         // Most descriptors are files, and some have been closed meanwhile.

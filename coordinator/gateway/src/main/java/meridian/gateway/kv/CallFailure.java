@@ -97,7 +97,7 @@ final class CallFailure extends RuntimeException {
   static CallFailure requestTooSlow(Duration timeout) {
     return new CallFailure(
         FailureReason.UNAVAILABLE,
-        "the request did not arrive within " + timeout.toMillis() + " ms: try again");
+        "the request made no progress for " + timeout.toMillis() + " ms: try again");
   }
 
   static CallFailure unknownOutcome(String token) {

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /// Encodes a message in chunks to bound memory: its JSON form can be six times as large as the rows
 /// for which the call was charged.
 final class ChunkedEncoder extends OutputStream {
-  private static final int CHUNK_BYTES = 64 << 10;
+  static final int CHUNK_BYTES = 64 << 10;
 
   private final Consumer<Buffer> sink;
   private Buffer chunk = Buffer.buffer();

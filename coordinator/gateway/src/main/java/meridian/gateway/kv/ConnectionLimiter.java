@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import meridian.gateway.access.TcpKeepAlive;
 import meridian.runtime.grpc.FlushBatching;
+import meridian.runtime.grpc.SendProgress;
 
 /// Limits the connections of a port. Thread-safe.
 final class ConnectionLimiter {
@@ -28,6 +29,7 @@ final class ConnectionLimiter {
       channel.closeFuture().addListener(_ -> open.remove(channel));
     }
     FlushBatching.batch(connection);
+    SendProgress.limitUnsent(channel);
     TcpKeepAlive.enable(channel, UNACKNOWLEDGED_MILLIS);
     if (open.size() > limit) {
       abort(connection);

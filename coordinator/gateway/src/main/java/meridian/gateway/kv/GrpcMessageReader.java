@@ -78,6 +78,7 @@ final class GrpcMessageReader implements AutoCloseable {
     if (isClosed) {
       return;
     }
+    deadline.ifPresent(pending -> pending.noteProgress(chunk.length()));
     try {
       allowance.charge(chunk.length());
       received.appendBuffer(chunk);

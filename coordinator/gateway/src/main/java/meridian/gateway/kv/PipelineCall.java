@@ -228,7 +228,7 @@ final class PipelineCall {
     } while (!unsent.isEmpty()
         && bytes + unsent.element().result.getSerializedSize() <= RESPONSE_BYTES_MAX);
     isWriting = true;
-    write(() -> encode(response.build()).compose(request.response()::write))
+    writeFrom(0, PortLoop.catching(() -> encode(response.build())))
         .onComplete(
             _ -> {
               isWriting = false;
@@ -238,6 +238,23 @@ final class PipelineCall {
               }
               queueAdvance();
             });
+  }
+
+  /// Writes the rest of a message in chunks, so that the transfer timeout applies to each.
+  private Future<Boolean> writeFrom(int start, Future<Buffer> message) {
+    int end = start + ChunkedEncoder.CHUNK_BYTES;
+    return write(
+            () ->
+                message.compose(
+                    bytes ->
+                        request
+                            .response()
+                            .write(bytes.slice(start, Math.min(end, bytes.length())))))
+        .compose(
+            hasLeft ->
+                hasLeft && end < message.result().length()
+                    ? writeFrom(end, message)
+                    : Future.succeededFuture(hasLeft));
   }
 
   private Future<Buffer> encode(PipelineResponse response) {

@@ -8,7 +8,7 @@ import java.time.Duration;
 ///   and the incomplete requests of each event loop
 /// @param waiting the calls that [wait][Rpc#waits]. Their separate limit leaves room for
 ///   keep-alives and unlocks
-/// @param transfer the timeout for receiving a request or sending a response
+/// @param transfer the time for which a request or a response may make no progress
 record PortLimits(int connections, int calls, int waiting, Duration transfer) {
   /// Leaves room for other work: an idle watch with its connection takes about half of this.
   private static final int HEAP_BYTES_PER_WATCH = 40 << 10;

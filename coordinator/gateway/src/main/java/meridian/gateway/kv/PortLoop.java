@@ -136,10 +136,14 @@ final class PortLoop {
     }
   }
 
-  /// The time by which a message must have arrived or left.
+  /// The time by which a transfer must have ended or made progress.
   final class TransferDeadline {
-    private final long dueNanos = System.nanoTime() + transferTimeout.toNanos();
+    /// The least that counts as progress, so that a trickle cannot hold its memory for ever.
+    private static final int STEP_BYTES = 8 << 10;
+
     private final Runnable action;
+    private long dueNanos = System.nanoTime() + transferTimeout.toNanos();
+    private long bytesSinceRestart;
 
     private TransferDeadline(Runnable action) {
       this.action = action;
@@ -147,6 +151,15 @@ final class PortLoop {
 
     private long remainingNanos() {
       return dueNanos - System.nanoTime();
+    }
+
+    void noteProgress(int bytes) {
+      bytesSinceRestart += bytes;
+      if (bytesSinceRestart >= STEP_BYTES && deadlines.remove(this)) {
+        bytesSinceRestart = 0;
+        dueNanos = System.nanoTime() + transferTimeout.toNanos();
+        deadlines.add(this);
+      }
     }
 
     void cancel() {

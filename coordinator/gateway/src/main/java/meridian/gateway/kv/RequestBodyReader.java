@@ -38,7 +38,11 @@ final class RequestBodyReader {
     var deadline =
         loop.afterTransferTimeout(() -> upload.fail(CallFailure.requestTooSlow(limits.transfer())));
     request
-        .handler(upload::append)
+        .handler(
+            chunk -> {
+              deadline.noteProgress(chunk.length());
+              upload.append(chunk);
+            })
         .endHandler(_ -> upload.end())
         .exceptionHandler(_ -> upload.fail(CallFailure.invalid("the request is incomplete")));
     return upload.result.future().andThen(_ -> deadline.cancel());

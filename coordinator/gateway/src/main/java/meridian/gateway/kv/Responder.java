@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Writes the response of a call. A large message is written in chunks by a thread that waits for
-/// each to leave, so a slow reader holds only one message.
+/// each to leave, so a slow reader holds only one message. The transfer timeout applies to each
+/// chunk.
 final class Responder {
   private final PortLoop loop;
   private final HttpServerRequest request;
@@ -76,7 +77,7 @@ final class Responder {
 
   /// Writes a message of a stream, and blocks until it has left.
   void send(Message message) {
-    Consumer<Buffer> sender = sender(deadlineNanos(), true);
+    Consumer<Buffer> sender = sender(true);
     sender.accept(ChunkedEncoder.encode(encoding, message, sender));
   }
 
@@ -99,21 +100,16 @@ final class Responder {
   }
 
   private boolean finishInChunks(Message message) {
-    long deadlineNanos = deadlineNanos();
-    Buffer rest = ChunkedEncoder.encode(encoding, message, sender(deadlineNanos, false));
-    write(deadlineNanos, () -> encoding.finish(request.response(), rest));
+    Buffer rest = ChunkedEncoder.encode(encoding, message, sender(false));
+    write(() -> encoding.finish(request.response(), rest));
     return !isClosed;
   }
 
-  private long deadlineNanos() {
-    return System.nanoTime() + loop.transferTimeout().toNanos();
+  private Consumer<Buffer> sender(boolean isStream) {
+    return chunk -> write(() -> encoding.send(request.response(), chunk, isStream));
   }
 
-  private Consumer<Buffer> sender(long deadlineNanos, boolean isStream) {
-    return chunk -> write(deadlineNanos, () -> encoding.send(request.response(), chunk, isStream));
-  }
-
-  private void write(long deadlineNanos, Supplier<Future<Void>> output) {
+  private void write(Supplier<Future<Void>> output) {
     if (isClosed) {
       return;
     }
@@ -124,7 +120,7 @@ final class Responder {
                 PortLoop.catching(output)
                     .onComplete(result -> written.complete(result.succeeded())));
     try {
-      if (!written.get(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      if (!written.get(loop.transferTimeout().toNanos(), TimeUnit.NANOSECONDS)) {
         isClosed = true;
       }
     } catch (InterruptedException | ExecutionException | TimeoutException stalled) {

@@ -1,7 +1,5 @@
 package meridian.gateway.pg;
 
-import meridian.gateway.pg.wire.Format;
-import meridian.sql.copy.ClientEncoding;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -21,8 +19,10 @@ import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TcpKeepAlive;
 import meridian.gateway.pg.wire.BackendMessage;
+import meridian.gateway.pg.wire.Format;
 import meridian.gateway.pg.wire.FrontendMessage;
 import meridian.gateway.pg.wire.StartupPacket;
+import meridian.sql.copy.ClientEncoding;
 
 /// Reads and writes the PostgreSQL messages of one socket. I/O errors are unchecked, because they
 /// always end the connection.
@@ -30,6 +30,7 @@ final class MessageChannel implements AutoCloseable {
   /// The size limit of a message before login.
   private static final int LOGIN_BYTES_MAX = 10_000;
 
+  /// The limit for a stalled client applies to each chunk, so a slow one can transfer any message.
   private static final int CHUNK_BYTES = 8 << 10;
 
   /// The first byte of a TLS handshake. No valid length of a startup packet begins with it.
@@ -75,7 +76,7 @@ final class MessageChannel implements AutoCloseable {
   }
 
   StartupPacket opening() throws SQLException {
-    return StartupPacket.decode(timed(() -> body(LOGIN_BYTES_MAX)));
+    return StartupPacket.decode(body(LOGIN_BYTES_MAX));
   }
 
   void declineEncryption() {
@@ -148,12 +149,12 @@ final class MessageChannel implements AutoCloseable {
     if (!FrontendMessage.isType(type)) {
       throw new FatalError("invalid frontend message type " + type, "08P01");
     }
-    return FrontendMessage.decode(type, timed(() -> body(bytesMax)), encoding);
+    return FrontendMessage.decode(type, body(bytesMax), encoding);
   }
 
-  private byte[] body(int bytesMax) throws IOException {
+  private byte[] body(int bytesMax) {
     memory.close();
-    int length = in.readInt();
+    int length = timed(in::readInt);
     if (length < 4 || length > bytesMax) {
       throw new FatalError(
           "invalid message length %d: the limit is %d bytes".formatted(length, bytesMax), "08P01");
@@ -165,7 +166,7 @@ final class MessageChannel implements AutoCloseable {
       if (done + count > body.length) {
         body = Arrays.copyOf(body, (int) Math.min(length - 4, 2L * body.length));
       }
-      in.readFully(body, done, count);
+      readFully(body, done, count);
       if (!memory.grow(count)) {
         throw new FatalError(
             "the gateway has no memory for more large messages: try again, or increase its heap",
@@ -174,6 +175,14 @@ final class MessageChannel implements AutoCloseable {
     }
     traffic += length;
     return body;
+  }
+
+  private void readFully(byte[] bytes, int offset, int count) {
+    timed(
+        () -> {
+          in.readFully(bytes, offset, count);
+          return true;
+        });
   }
 
   void send(BackendMessage message) {
@@ -186,9 +195,15 @@ final class MessageChannel implements AutoCloseable {
 
   private void write(byte[] bytes) {
     traffic += bytes.length;
+    for (int done = 0; done < bytes.length; done += CHUNK_BYTES) {
+      write(bytes, done, Math.min(bytes.length - done, CHUNK_BYTES));
+    }
+  }
+
+  private void write(byte[] bytes, int offset, int count) {
     timed(
         () -> {
-          out.write(bytes);
+          out.write(bytes, offset, count);
           return true;
         });
   }

@@ -6,7 +6,7 @@ import meridian.gateway.access.MessageBudget;
 /// The limits that users cannot configure.
 ///
 /// @param login the time for startup, TLS and authentication
-/// @param stall the time that a client may take to finish a message, or to accept one
+/// @param stall the time for which a client may neither continue its message nor read ours
 /// @param retained the memory for prepared statements, portals and cursors of all connections
 public record PgLimits(Duration login, Duration stall, MessageBudget retained) {
   public static PgLimits standard() {

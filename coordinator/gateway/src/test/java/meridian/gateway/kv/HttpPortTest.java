@@ -39,6 +39,7 @@ import meridian.client.fake.InMemoryTransport;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.access.SlowPeer;
 import meridian.model.Key;
 import meridian.model.Timestamp;
 import meridian.model.Value;
@@ -260,6 +261,29 @@ class HttpPortTest {
         Socket slow = upload(port, "localhost", "{")) {
       assertEquals(503, status(slow));
       assertThrows(IllegalStateException.class, () -> port.client.post("scan", "{}"));
+    }
+  }
+
+  /// Each transfer takes several times the limit. The result exceeds the kernel's largest buffer.
+  @Test
+  void aSlowCallerIsNotTakenForAStalledOne() throws Exception {
+    var limits = new PortLimits(9, 9, 9, Duration.ofSeconds(2));
+    try (var port = new TestPort(callers, MessageBudget.ofHeap(), limits);
+        Database db = Meridian.connect(transport, Options.defaults());
+        Socket socket = SlowPeer.connect(port.server.port())) {
+      for (char key = 'a'; key <= 'h'; key++) {
+        db.put(Key.utf8("" + key), Value.utf8("x".repeat(900_000)));
+      }
+      String body =
+          "{\"keys\": [\"a\", \"b\", \"c\", \"d\", \"e\", \"f\", \"g\", \"h\"]}"
+              + " ".repeat(1 << 20);
+      String request =
+          "POST /v1/get HTTP/1.1\r\nHost: localhost\r\nContent-Length: %d\r\n\r\n%s"
+              .formatted(body.length(), body);
+      SlowPeer.write(socket, request.getBytes(StandardCharsets.UTF_8));
+      assertEquals(200, status(socket));
+      SlowPeer.read(socket, 3 << 19);
+      socket.getInputStream().skipNBytes(8 * 900_000 - (3 << 19));
     }
   }
 

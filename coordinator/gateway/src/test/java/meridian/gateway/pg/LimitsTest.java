@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryType;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLContext;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
+import meridian.gateway.access.SlowPeer;
 import meridian.sql.Local;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -136,7 +138,8 @@ class LimitsTest {
     try (var gateway = new TestGateway()) {
       assertEquals(
           "v " + (3 << 16),
-          answersTo(WireClient.open(gateway), WireClient.frame((3 << 16) + 2, "user", "postgres", ""))
+          answersTo(
+                  WireClient.open(gateway), WireClient.frame((3 << 16) + 2, "user", "postgres", ""))
               .getFirst());
       for (var bad :
           Map.of("-c nonsense=1", "E 42704", "--client-encoding=sjis", "E 22023", "-x", "E 42601")
@@ -229,6 +232,32 @@ class LimitsTest {
       mute.write((byte) 'Q', 100);
       awaitConnections(gateway, 0);
       assertEquals(List.of("closed"), mute.answers());
+    }
+  }
+
+  /// Each transfer takes several times the limit. The result exceeds the kernel's largest buffer.
+  @Test
+  @Tag("slow")
+  void aSlowClientIsNotTakenForAStalledOne() throws Exception {
+    Duration stall = Duration.ofSeconds(2);
+    try (var gateway =
+            new TestGateway(
+                TestGateway.inMemory(),
+                Optional.empty(),
+                2,
+                MessageBudget.ofHeap(),
+                new PgLimits(LONG, stall, MessageBudget.ofHeap()));
+        var socket = SlowPeer.connect(gateway.port());
+        var client = new WireClient(socket)) {
+      client.startup();
+      byte[] query =
+          ("select repeat('x', 900000) from generate_series(1, 8)" + " ".repeat(1 << 20) + '\0')
+              .getBytes(StandardCharsets.UTF_8);
+      client.write((byte) 'Q', query.length + 4);
+      SlowPeer.write(socket, query);
+      SlowPeer.read(socket, 3 << 19);
+      socket.getInputStream().skipNBytes(8 * 900_000 - (3 << 19));
+      assertEquals(1, gateway.server().connections());
     }
   }
 

@@ -2,8 +2,8 @@ package meridian.shell.sql;
 
 import java.sql.SQLException;
 import java.util.concurrent.locks.LockSupport;
-import meridian.client.Outcome;
 import meridian.client.UnknownOutcomeException;
+import meridian.model.Outcome;
 import meridian.sql.SqlSession;
 
 /// Runs the statements of a load so that all of them take effect, or none.
