@@ -30,6 +30,10 @@
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
     <!-- The adapters in meridian.frameworks are loaded only by an application that has these. -->
     <dependency>
       <groupId>org.hibernate.orm</groupId>

@@ -126,6 +126,7 @@
               <exclude>io.vertx:vertx-core*</exclude>
               <exclude>io.vertx:vertx-grpc-client</exclude>
               <exclude>io.vertx:vertx-grpc-common</exclude>
+              <exclude>tools.jackson.core:jackson-core</exclude>
               <!-- Ordinary dependencies. -->
               <exclude>com.github.jnr:*</exclude>
               <exclude>com.github.luben:*</exclude>
