@@ -10,7 +10,22 @@ import java.util.stream.Collectors;
 /// All functions, operators, casts, aggregates and window functions that Meridian implements.
 public final class FunctionTable {
   private static final List<Consumer<Rows>> FAMILIES =
-      List.of(BooleanFunctions::declare, IntegerFunctions::declare, TextFunctions::declare);
+      List.of(
+          BooleanFunctions::declare,
+          IntegerFunctions::declare,
+          TextFunctions::declare,
+          RegexFunctions::declare,
+          PictureFunctions::declare,
+          ByteaFunctions::declare,
+          UuidFunctions::declare,
+          NetworkFunctions::declare,
+          DateTimeOperators::declare,
+          DateTimeFunctions::declare,
+          IntervalFunctions::declare,
+          TimeFrames::declare,
+          JsonFunctions::declare,
+          JsonbFunctions::declare,
+          JsonBuilders::declare);
 
   public static final List<Overload> ROWS = declare();
 

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import meridian.sql.engine.functions.Overload.Kind;
-import meridian.sql.engine.types.PostgresCatalog;
 import meridian.sql.engine.types.Type;
 
 /// Makes rows with a [Body.Missing] for what PostgreSQL has and the function table lacks.

@@ -12,6 +12,10 @@ public final class Ascii {
     return c >= '0' && c <= '9';
   }
 
+  public static boolean isLetter(int c) {
+    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+  }
+
   /// Removes white space from both ends.
   public static String strip(String text) {
     int start = 0;

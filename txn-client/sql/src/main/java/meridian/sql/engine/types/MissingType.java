@@ -5,7 +5,7 @@ import meridian.sql.syntax.SqlError;
 
 /// A type that PostgreSQL has and Meridian lacks. It occurs in signatures, but has no values.
 public final class MissingType extends Type<Object> {
-  MissingType(Identity identity) {
+  public MissingType(Identity identity) {
     super(identity);
   }
 

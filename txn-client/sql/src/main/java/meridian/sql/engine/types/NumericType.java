@@ -67,8 +67,21 @@ public final class NumericType extends Type<Number> {
         default -> throw invalidText(text);
       };
     }
+    return finite(finite);
+  }
+
+  /// Reads a finite number whose syntax is known to be valid.
+  public static BigDecimal finite(String number) {
+    Matcher finite = FINITE.matcher(number);
+    if (!finite.matches()) {
+      throw NUMERIC.invalidText(number);
+    }
+    return finite(finite);
+  }
+
+  private static BigDecimal finite(Matcher finite) {
     // Converting digits takes quadratic time, so hopeless lengths are refused first.
-    if (number.length() > 2 * (INTEGER_DIGITS_MAX + SCALE_MAX)) {
+    if (finite.end() > 2 * (INTEGER_DIGITS_MAX + SCALE_MAX)) {
       throw overflow();
     }
     var mantissa = new BigDecimal(finite.group(1));

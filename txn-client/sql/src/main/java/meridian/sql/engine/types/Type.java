@@ -117,6 +117,11 @@ public abstract class Type<T> implements Comparator<T> {
     store(out, value, modifier);
   }
 
+  /// Whether keys sort like their values, so that an index serves more than equality.
+  public boolean hasOrderedKeys() {
+    return true;
+  }
+
   public final int oid() {
     return identity.oid();
   }

@@ -1,10 +1,29 @@
-package meridian.sql.engine.types;
+package meridian.sql.engine.functions;
 
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.engine.json.JsonType;
+import meridian.sql.engine.json.JsonbType;
+import meridian.sql.engine.time.DateType;
+import meridian.sql.engine.time.IntervalType;
+import meridian.sql.engine.time.TimeType;
+import meridian.sql.engine.time.TimeTzType;
+import meridian.sql.engine.time.TimestampType;
+import meridian.sql.engine.types.BooleanType;
+import meridian.sql.engine.types.ByteaType;
+import meridian.sql.engine.types.FloatType;
+import meridian.sql.engine.types.IntegerType;
+import meridian.sql.engine.types.NetworkType;
+import meridian.sql.engine.types.NumericType;
+import meridian.sql.engine.types.OidType;
+import meridian.sql.engine.types.PseudoType;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.TextType;
+import meridian.sql.engine.types.Type;
+import meridian.sql.engine.types.UuidType;
 
 /// The built-in types.
 public final class Types {
@@ -22,7 +41,19 @@ public final class Types {
           TextType.TEXT,
           TextType.VARCHAR,
           TextType.BPCHAR,
-          TextType.NAME);
+          TextType.NAME,
+          ByteaType.BYTEA,
+          UuidType.UUID,
+          NetworkType.INET,
+          NetworkType.CIDR,
+          DateType.DATE,
+          TimeType.TIME,
+          TimeTzType.TIMETZ,
+          TimestampType.TIMESTAMP,
+          TimestampType.TIMESTAMPTZ,
+          IntervalType.INTERVAL,
+          JsonType.JSON,
+          JsonbType.JSONB);
 
   private static final List<Type<?>> PSEUDO =
       List.of(

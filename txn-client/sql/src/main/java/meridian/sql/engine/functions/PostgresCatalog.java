@@ -1,4 +1,4 @@
-package meridian.sql.engine.types;
+package meridian.sql.engine.functions;
 
 import static java.util.Objects.requireNonNull;
 
@@ -11,6 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.MissingType;
+import meridian.sql.engine.types.Type;
 
 /// The names and signatures of everything that is built into PostgreSQL 15.
 ///

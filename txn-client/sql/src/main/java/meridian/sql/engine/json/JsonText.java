@@ -1,0 +1,94 @@
+package meridian.sql.engine.json;
+
+import java.util.List;
+import java.util.OptionalInt;
+import meridian.sql.engine.types.Ascii;
+import org.jspecify.annotations.Nullable;
+
+/// A value of `json`: a valid text, whose blanks, key order and repeated keys are kept.
+public record JsonText(String text) implements Json<JsonText> {
+  public static JsonText parse(String text) {
+    JsonText _ = JsonReader.read(text, JsonReader::verbatim);
+    return new JsonText(text);
+  }
+
+  @Override
+  public Kind kind() {
+    int start = 0;
+    while (text.charAt(start) <= ' ') {
+      start++;
+    }
+    return switch (text.charAt(start)) {
+      case '{' -> Kind.OBJECT;
+      case '[' -> Kind.ARRAY;
+      case '"' -> Kind.STRING;
+      case 't', 'f' -> Kind.BOOLEAN;
+      case 'n' -> Kind.NULL;
+      default -> Kind.NUMBER;
+    };
+  }
+
+  @Override
+  public List<JsonText> elements() {
+    return kind() == Kind.ARRAY
+        ? JsonReader.read(text, in -> in.elements(JsonReader::verbatim))
+        : List.of();
+  }
+
+  @Override
+  public List<Member<JsonText>> members() {
+    return kind() == Kind.OBJECT
+        ? JsonReader.read(text, in -> in.members(JsonReader::verbatim))
+        : List.of();
+  }
+
+  @Override
+  public @Nullable JsonText get(String key) {
+    return kind() == Kind.OBJECT ? find(List.of(key)) : null;
+  }
+
+  /// Of repeated keys, the last one that has the rest of the path counts.
+  @Override
+  public @Nullable JsonText find(List<String> path) {
+    if (path.isEmpty()) {
+      return new JsonText(Ascii.strip(text));
+    }
+    List<String> rest = path.subList(1, path.size());
+    for (Member<JsonText> member : members().reversed()) {
+      JsonText found = member.key().equals(path.getFirst()) ? member.value().find(rest) : null;
+      if (found != null) {
+        return found;
+      }
+    }
+    OptionalInt index = kind() == Kind.ARRAY ? Json.index(path.getFirst()) : OptionalInt.empty();
+    JsonText element = index.isPresent() ? get(index.getAsInt()) : null;
+    return element == null ? null : element.find(rest);
+  }
+
+  @Override
+  public @Nullable String asText() {
+    return switch (kind()) {
+      case NULL -> null;
+      case STRING -> JsonReader.read(text, JsonReader::string);
+      default -> text;
+    };
+  }
+
+  @Override
+  public JsonText decodable() {
+    if (text.contains("\\u")) {
+      JsonText _ = withoutNulls();
+    }
+    return this;
+  }
+
+  public JsonText withoutNulls() {
+    return new JsonText(
+        JsonReader.read(text, in -> in.withoutNulls(new StringBuilder())).toString());
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

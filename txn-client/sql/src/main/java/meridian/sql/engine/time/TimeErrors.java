@@ -1,0 +1,17 @@
+package meridian.sql.engine.time;
+
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+
+/// The errors that dates, times and intervals share.
+final class TimeErrors {
+  private TimeErrors() {}
+
+  static SqlError outOfRange(String what) {
+    return SqlState.DATETIME_FIELD_OVERFLOW.error("%s out of range", what);
+  }
+
+  static SqlError unknownZone(String name) {
+    return SqlState.INVALID_PARAMETER_VALUE.error("time zone \"%s\" not recognized", name);
+  }
+}

@@ -1,0 +1,52 @@
+package meridian.sql.engine.time;
+
+import java.nio.ByteBuffer;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Context;
+
+/// The type `time without time zone`.
+public final class TimeType extends FractionalType<Time> {
+  public static final TimeType TIME = new TimeType();
+
+  private TimeType() {
+    super(new Identity(1083, 1183, "time", "time without time zone", Category.DATETIME, false));
+  }
+
+  @Override
+  public Time parse(String text, Context context) {
+    return DateTimeParser.time(text, context);
+  }
+
+  @Override
+  public String format(Time value, Context context) {
+    return value.toString();
+  }
+
+  @Override
+  protected Time receive(ByteBuffer in, Context context) {
+    return Time.ofMicros(in.getLong());
+  }
+
+  @Override
+  public byte[] toBinary(Time value, Context context) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(value.micros()).array();
+  }
+
+  @Override
+  public Time fit(Time value, int modifier, boolean isExplicit) {
+    return value.round(modifier);
+  }
+
+  /// Stores the nanoseconds since midnight.
+  @Override
+  public void store(TupleWriter out, Time value, int modifier) {
+    out.integer(value.micros() * 1000);
+  }
+
+  @Override
+  public Time load(TupleReader in, int modifier) {
+    return new Time(in.integer() / 1000);
+  }
+}
