@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import meridian.client.PermanentException;
 import meridian.client.StatementScope;
 import meridian.client.Transaction;
 import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
@@ -16,6 +18,7 @@ import meridian.sql.dialect.AlterTableSplitter;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
+import meridian.sql.h2.PieceObstacles;
 import meridian.sql.h2.TablePieces;
 import meridian.sql.syntax.SchemaAction;
 import meridian.sql.syntax.StatementText;
@@ -50,20 +53,33 @@ public final class LargeChanges {
   public <T> List<T> run(
       ClassifiedStatement plan, SqlSession.Work<T> execution, ToLongFunction<T> count)
       throws SQLException {
-    if (!settings.allowsPieces() || transaction.isReplaying() || !isDivisible(plan)) {
-      try {
-        return List.of(execution.run());
-      } catch (SQLException failed) {
-        throw isTooLarge(failed) && plan.kind() != ClassifiedStatement.Kind.QUERY
-            ? withRemedy(plan, failed)
-            : failed;
-      }
+    if (!settings.allowsPieces() || transaction.isReplaying() || !isOfDivisibleKind(plan)) {
+      return List.of(whole(plan, execution));
     }
     Optional<T> small = atomically(execution);
-    return small.isPresent()
-        ? List.of(small.get())
-        : transaction.suspended(
-            () -> changesSchema(plan) ? List.of(execution.run()) : inPieces(execution, count));
+    if (small.isPresent()) {
+      return List.of(small.get());
+    }
+    if (changesSchema(plan)) {
+      return transaction.suspended(() -> List.of(execution.run()));
+    }
+    // The attempt has brought the catalog up to date, so that no new trigger is overlooked.
+    if (obstacle(plan).isPresent()) {
+      return List.of(whole(plan, execution));
+    }
+    Instant start = engine.time().start().orElseGet(Instant::now);
+    return transaction.suspended(
+        () -> engine.time().sharing(start, () -> inPieces(execution, count)));
+  }
+
+  private <T> T whole(ClassifiedStatement plan, SqlSession.Work<T> execution) throws SQLException {
+    try {
+      return execution.run();
+    } catch (SQLException failed) {
+      throw isTooLarge(failed) && plan.kind() != ClassifiedStatement.Kind.QUERY
+          ? withRemedy(plan, failed)
+          : failed;
+    }
   }
 
   /// Runs the actions of one ALTER TABLE. Once one has run in pieces, the failure of a later one
@@ -124,23 +140,42 @@ public final class LargeChanges {
   }
 
   /// Outside a transaction, a schema change runs in steps anyway.
-  private boolean isDivisible(ClassifiedStatement plan) throws SQLException {
+  private boolean isOfDivisibleKind(ClassifiedStatement plan) throws SQLException {
     return changesSchema(plan)
         ? transaction.isOpen() || !transaction.isAutoCommit()
-        : TablePieces.canDivide(engine, plan);
+        : PieceObstacles.isUpdateOrDelete(plan);
+  }
+
+  /// Returns the reason why an UPDATE or DELETE cannot be divided, if there is one.
+  private Optional<String> obstacle(ClassifiedStatement plan) throws SQLException {
+    planner.load(Extent.WHOLE); // a function may use any table
+    return PieceObstacles.find(
+        engine, engine.isCurrent(plan) ? plan : engine.plan(plan.text(), _ -> ValueNull.INSTANCE));
   }
 
   private SQLException withRemedy(ClassifiedStatement plan, SQLException tooLarge)
       throws SQLException {
+    Optional<String> obstacle =
+        PieceObstacles.isUpdateOrDelete(plan) ? obstacle(plan) : Optional.empty();
+    if (obstacle.isPresent()) {
+      return withHint(
+          tooLarge,
+          "it cannot run in pieces, because "
+              + obstacle.get()
+              + ": change the rows with several statements");
+    }
     boolean helps =
-        !settings.allowsPieces() && (isDivisible(plan) || !stepsOfNewColumn(plan.text()).isEmpty());
+        !settings.allowsPieces()
+            && (isOfDivisibleKind(plan) || !stepsOfNewColumn(plan.text()).isEmpty());
     return helps
-        ? new SQLException(
-            tooLarge.getMessage()
-                + "; SET meridian.large_changes = pieces lets a statement commit in several transactions",
-            TOO_LARGE,
-            tooLarge)
+        ? withHint(
+            tooLarge,
+            "SET meridian.large_changes = pieces lets a statement commit in several transactions")
         : tooLarge;
+  }
+
+  private static SQLException withHint(SQLException tooLarge, String hint) {
+    return new SQLException(tooLarge.getMessage() + "; " + hint, TOO_LARGE, tooLarge);
   }
 
   /// Returns empty if the statement is too large, and has had no effect.

@@ -4,17 +4,23 @@ import static meridian.sql.Local.each;
 import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Tests `meridian.large_changes`, with steps of ten rows.
 @Tag("slow")
@@ -79,6 +85,151 @@ class LargeChangesTest {
         "delete from t limit 60",
         "rollback");
     assertEquals("5050 5050", rows(c, "select sum(id), sum(n) from t"));
+  }
+
+  @Test
+  void aFunctionInTheConditionSeesNoEarlierPiece() throws SQLException {
+    each(
+        c,
+        "create function oldest() returns int language sql stable as 'select min(id) from t'",
+        "delete from t where id - (select oldest()) < 15");
+    assertEquals("85 16", rows(c, "select count(*), min(id) from t"));
+  }
+
+  /// A rollback undoes only a statement that has stayed in its transaction.
+  private boolean runsInPieces(String change) throws SQLException {
+    String contents = "select * from t order by id";
+    String before = rows(c, contents);
+    each(c, "begin", change, "rollback");
+    return !rows(c, contents).equals(before);
+  }
+
+  private static String trigger(String name, String when, String body) {
+    return """
+        create function %1$s() returns trigger language plpgsql as $$
+        begin %3$s; return coalesce(new, old); end $$;
+        create trigger %1$s %2$s execute function %1$s()"""
+        .formatted(name, when, body);
+  }
+
+  static Stream<Arguments> unsafeChanges() {
+    String least =
+        "create function least_n() returns int language sql stable as 'select min(n) from %s'";
+    String child =
+        "create table child(n int references t on delete cascade); insert into child select id from t";
+    String raise = "update t set n = n + 1";
+    String note = "insert into log values (1)";
+    return Stream.of(
+        arguments(least.formatted("t"), "update t set n = n - least_n() + 2"),
+        arguments("create view v as select * from t", "update t set n = (select max(n) from v)"),
+        arguments(
+            "create view v as select * from t;" + least.formatted("v"),
+            "update t set n = least_n() + 1"),
+        arguments(
+            least.formatted("t")
+                + "; create function outer_n() returns int language sql stable as 'select least_n()'",
+            "update t set n = outer_n() + 1"),
+        arguments(
+            least.formatted("t") + "; alter table t alter n set default least_n() + 1",
+            "update t set n = default"),
+        arguments(
+            child + ";" + least.formatted("child"), "delete from t where id < least_n() + 15"),
+        arguments(
+            """
+            create function dynamic() returns int language plpgsql stable as $$
+            declare found_n int;
+            begin execute 'select min(n) from t' into found_n; return found_n; end $$""",
+            "update t set n = dynamic() + 1"),
+        arguments(
+            "create sequence batch", "update t set n = (select nextval('batch') from log limit 1)"),
+        arguments(
+            "insert into log values (1)",
+            "update t set note = (select gen_random_uuid() from log)"),
+        arguments(
+            trigger(
+                "total", "after update on t for each row", "insert into log select sum(n) from t"),
+            raise),
+        arguments(
+            trigger("audit", "after update on t for each row", note),
+            "update t set n = (select count(*) from log)"),
+        arguments(
+            trigger("audit", "after update on t for each row", note)
+                + ";"
+                + trigger(
+                    "number",
+                    "before update on t for each row",
+                    "new.n := (select count(*) from log)"),
+            raise),
+        arguments(
+            trigger("audit", "after update on t for each row", note)
+                + ";"
+                + trigger(
+                    "chained",
+                    "before insert on log for each row",
+                    "new.n := (select sum(n) from t)"),
+            raise),
+        arguments(
+            least.formatted("t")
+                + ";"
+                + trigger("audit", "after update on t for each row when (old.n = least_n())", note),
+            raise),
+        arguments(
+            child
+                + ";"
+                + trigger(
+                    "left_over",
+                    "after delete on child for each row",
+                    "insert into log select count(*) from t"),
+            "delete from t"),
+        arguments(
+            "alter table t add parent int references t; update t set parent = 1", "delete from t"),
+        arguments(
+            child
+                + "; alter table child add first_row int default 1 references t deferrable initially deferred",
+            "delete from t"));
+  }
+
+  @ParameterizedTest
+  @MethodSource("unsafeChanges")
+  void aChangeThatPiecesWouldAlterStaysWhole(String setup, String change) throws SQLException {
+    each(c, "create table log(n int)", setup);
+    assertFalse(runsInPieces(change));
+  }
+
+  @Test
+  void independentFunctionsTriggersAndCascadesAllowPieces() throws SQLException {
+    each(
+        c,
+        "create table log(n int)",
+        "create table child(n int references t on delete cascade)",
+        "create function most() returns int language sql stable as 'select max(n) from keyless'",
+        trigger(
+            "audit", "after update or delete on t for each row", "insert into log values (old.n)"));
+    assertTrue(runsInPieces("update t set n = n + most()"));
+    assertTrue(runsInPieces("delete from t where n > (select min(n) from keyless)"));
+    assertEquals("200", rows(c, "select count(*) from log"));
+  }
+
+  @Test
+  void allPiecesHaveTheSameNow() throws SQLException {
+    each(c, "alter table t add at timestamptz", "update t set at = now()");
+    assertEquals("1", rows(c, "select count(distinct at) from t"));
+  }
+
+  @Test
+  void aLargeChangeThatCannotBeDividedIsRefusedWithTheReason() throws SQLException {
+    each(c, "create function most() returns int language sql stable as 'select max(n) from t'");
+    for (String setting : List.of("pieces", "atomic")) {
+      each(c, "set meridian.large_changes = " + setting);
+      SQLException error =
+          assertThrows(
+              SQLException.class,
+              () -> each(c, "update t set note = repeat('x', 120000 + most())"));
+      assertEquals("54000", error.getSQLState());
+      assertTrue(error.toString().contains("a function may use t"), error.toString());
+      assertFalse(error.toString().contains("SET meridian.large_changes"), error.toString());
+      assertEquals("0", rows(c, "select count(note) from t"));
+    }
   }
 
   @Test

@@ -82,6 +82,11 @@ public sealed interface ConstraintDefinition {
       parentPlaces = List.copyOf(parentPlaces);
     }
 
+    /// Whether a deletion or an update of the parent can change its children.
+    public boolean changesChildren() {
+      return onDelete.changesChildren() || onUpdate.changesChildren();
+    }
+
     /// Returns a copy with another index, parent table and referenced constraint.
     ForeignKey linking(int otherIndex, long otherParent, String otherKey) {
       return new ForeignKey(
@@ -110,6 +115,10 @@ public sealed interface ConstraintDefinition {
 
     Action(int code) {
       this.code = code;
+    }
+
+    public boolean changesChildren() {
+      return this != RESTRICT && this != NO_ACTION;
     }
 
     int code() {

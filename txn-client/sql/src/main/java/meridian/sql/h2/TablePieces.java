@@ -1,36 +1,24 @@
 package meridian.sql.h2;
 
-import java.sql.SQLException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.h2.internals.PlanTree;
 import meridian.sql.h2.internals.SupplierCursor;
 import meridian.sql.h2.internals.TransientIndex;
-import meridian.sql.syntax.Statement;
 import org.h2.command.Prepared;
-import org.h2.command.dml.DataChangeStatement;
 import org.h2.command.dml.Delete;
 import org.h2.command.dml.Update;
-import org.h2.constraint.Constraint;
-import org.h2.constraint.ConstraintReferential;
 import org.h2.engine.SessionLocal;
-import org.h2.expression.Rownum;
 import org.h2.index.Cursor;
 import org.h2.message.DbException;
 import org.h2.result.Row;
 import org.h2.result.SearchRow;
-import org.h2.table.Column;
-import org.h2.table.Table;
 import org.h2.table.TableFilter;
 import org.jspecify.annotations.Nullable;
 
 /// While it is open, each execution of an UPDATE or DELETE sees only the next piece of its table,
-/// in the order of the row keys.
+/// in the order of the row keys. The statement must have no [PieceObstacles].
 public final class TablePieces implements AutoCloseable {
   private final Engine engine;
   private Key start = Key.EMPTY;
@@ -45,70 +33,6 @@ public final class TablePieces implements AutoCloseable {
     this.engine = engine;
     this.rows = engine.steps().rows();
     engine.corrections().setPieces(Optional.of(this));
-  }
-
-  /// Whether a statement changes each row once, and in the same way, if it runs in pieces.
-  public static boolean canDivide(Engine engine, ClassifiedStatement plan) throws SQLException {
-    if (!(plan.h2Sql().startsWith("UPDATE") || plan.h2Sql().startsWith("DELETE"))
-        || !plan.translation().operators().isEmpty()
-        || !engine.isCurrent(plan)
-        || !(plan.text().parsed().statement() instanceof Statement.Change written)
-        || !(engine.session().prepare(plan.h2Sql()) instanceof DataChangeStatement change)
-        || !(change.getTable() instanceof KvTable table)) {
-      return false;
-    }
-    boolean isPlain =
-        switch (written.action()) {
-          case Statement.Update update ->
-              update.from().isEmpty()
-                  && update.limit().isEmpty()
-                  && table.primary().stream()
-                      .flatMap(key -> Stream.of(key.getColumns()))
-                      .noneMatch(column -> changes(update, column));
-          case Statement.Delete delete -> delete.limit().isEmpty();
-          default -> false;
-        };
-    return isPlain
-        && !cascadesFrom(table).contains(table)
-        && PlanTree.parts(change).stream()
-            .noneMatch(
-                part ->
-                    part instanceof Rownum
-                        || (part instanceof TableFilter read
-                            && read.getSelect() != null
-                            && mayChange(read.getTable(), table)));
-  }
-
-  private static boolean changes(Statement.Update update, Column column) {
-    return column.isGenerated()
-        || column.getOnUpdateExpression() != null
-        || update.assignments().stream()
-            .flatMap(one -> one.columns().stream())
-            .anyMatch(name -> name.parts().getLast().equalsIgnoreCase(column.getName()));
-  }
-
-  /// Whether an earlier piece may have changed what a subquery reads, also through a view or a
-  /// cascade.
-  private static boolean mayChange(Table read, KvTable target) {
-    return !(read instanceof KvTable) || read.equals(target) || cascadesFrom(target).contains(read);
-  }
-
-  /// Returns the tables that referential actions can change after a change of `target`.
-  private static List<Table> cascadesFrom(Table target) {
-    var reached = new ArrayList<Table>();
-    for (int i = -1; i < reached.size(); i++) {
-      Table parent = i < 0 ? target : reached.get(i);
-      for (Constraint constraint : parent.getConstraints()) {
-        if (constraint instanceof ConstraintReferential key
-            && key.getRefTable().equals(parent)
-            && !reached.contains(key.getTable())
-            && !(key.getDeleteAction().isNoActionOrRestrict()
-                && key.getUpdateAction().isNoActionOrRestrict())) {
-          reached.add(key.getTable());
-        }
-      }
-    }
-    return reached;
   }
 
   /// Moves past the piece that has committed, and returns whether rows may be left.

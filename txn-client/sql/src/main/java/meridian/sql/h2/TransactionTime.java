@@ -1,8 +1,10 @@
 package meridian.sql.h2;
 
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Optional;
 import meridian.sql.h2.internals.H2Field;
+import meridian.sql.syntax.SqlError;
 import org.h2.engine.SessionLocal;
 import org.h2.util.DateTimeUtils;
 
@@ -14,12 +16,25 @@ public final class TransactionTime {
   private final Engine engine;
   private Optional<Instant> start = Optional.empty();
 
+  /// The start of the statement whose pieces are running, which all their transactions share.
+  private Optional<Instant> shared = Optional.empty();
+
   TransactionTime(Engine engine) {
     this.engine = engine;
   }
 
   public void begin() {
-    begin(Instant.now());
+    begin(shared.orElseGet(Instant::now));
+  }
+
+  /// Runs work in which every transaction has the same start.
+  public <T> T sharing(Instant at, SqlError.Checked<T> work) throws SQLException {
+    shared = Optional.of(at);
+    try {
+      return work.get();
+    } finally {
+      shared = Optional.empty();
+    }
   }
 
   public void begin(Instant at) {
