@@ -13,6 +13,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.ClassifiedStatement;
@@ -102,13 +103,24 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
     var bounds = new SearchBounds(kv);
     int reloads = 0;
     int extensions = 0;
+    Optional<Catalog> rehearsed = Optional.empty();
     Sequences.StatementAllocation numbers = engine.sequences().draw();
     try {
       for (int number = 1; ; numbers.rewind()) {
         Catalog before = engine.catalog();
         forgetViolations.run();
         SpeculativeRun run = engine.begin(job.plan(), tx, writer, number, job.cost(), bounds);
-        Outcome<T> outcome = run(tx, job.work(), defines);
+        boolean isRehearsal =
+            defines && changesPlacedRows(job.plan()) && !rehearsed.equals(Optional.of(before));
+        Outcome<T> outcome =
+            isRehearsal
+                ? engine.existingRows().hidden(() -> run(tx, job.work(), true))
+                : run(tx, job.work(), defines);
+        if (isRehearsal && outcome.error().isEmpty()) {
+          undo(undoWrites, before, true);
+          rehearsed = Optional.of(before);
+          continue;
+        }
         if (outcome.error().orElse(null) instanceof EffectFunctions.LockBusy busy) {
           undo(undoWrites, before, defines); // and read nothing that the wait would outdate
           throw busy;
@@ -185,6 +197,17 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
       numbers.end();
       engine.end();
     }
+  }
+
+  /// Whether a schema change must first pass its checks without seeing a row (rule C30). Filling a
+  /// unique index searches for its values, and even a failed statement's searches are logged.
+  private boolean changesPlacedRows(ClassifiedStatement plan) {
+    return !engine.existingRows().isHidden()
+        && plan.translation()
+            .definition()
+            .flatMap(bound -> engine.catalog().table(bound.subject()))
+            .filter(table -> table.placement() instanceof Placement.ByColumn)
+            .isPresent();
   }
 
   /// Whether an error is a duplicate or the violation of a foreign key. The stamps cover all that

@@ -230,6 +230,41 @@ class PlacedRowsTest {
   }
 
   @Test
+  void aRefusedStatementCarriesNoValueToAnotherTablespace() throws SQLException {
+    each(c, "create unique index local on t(home, email)");
+    // A small table is indexed in one transaction.
+    c.unwrap(SqlSession.class).engine().steps().setRows(1_000);
+    for (String statement :
+        List.of(
+            "create unique index on t(email)",
+            "create unique index on t(email, home)",
+            "create unique index on t(lower(email))",
+            "create unique index on t(home, email) where id > 0",
+            "create unique index on t(email) tablespace us",
+            "alter table t add unique (email)",
+            "alter table t add unique (email) using index tablespace us",
+            "alter table t add column m int, add unique (email)",
+            "alter table t add column twin text generated always as (email) stored unique",
+            "alter table t drop column home",
+            "create table mail(email text references t(email))",
+            "create table u(home, email unique) " + BY_HOME + " as select home, email from t")) {
+      for (boolean isAlone : List.of(true, false)) {
+        Set<String> logs =
+            store.logged(
+                "of eu",
+                () -> {
+                  c.setAutoCommit(isAlone);
+                  each(c, "update t set n = 1 where home = 'us' and id = 1");
+                  assertNotEquals("ok", state(c, statement), statement);
+                  c.setAutoCommit(true);
+                });
+        logs.remove("eu");
+        assertEquals(Set.of(), logs, statement);
+      }
+    }
+  }
+
+  @Test
   void aConcealedSearchConflictsOnlyWithinItsGap() throws SQLException {
     each(c, "create index on t(email)");
     String[][] cases = {{"of us 55", "40001"}, {"of us 75", "ok"}};

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.Write;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.Tablespaces;
@@ -132,6 +133,11 @@ final class PlacedStore implements AutoCloseable {
 
   /// Returns the tablespaces in which the commits of a script validate bounds with a text.
   Set<String> validated(Connection c, String script, String marker) throws SQLException {
+    return logged(marker, () -> Local.each(c, script.split("; ")));
+  }
+
+  /// Returns the tablespaces that log a text, as part of a key that a commit validates or writes.
+  Set<String> logged(String marker, Action action) throws SQLException {
     var tablespaces = new Tablespaces(catalog());
     var names = new TreeSet<String>();
     local
@@ -140,8 +146,9 @@ final class PlacedStore implements AutoCloseable {
             0,
             request -> {
               if (request instanceof ClientMessage.Commit commit) {
-                commit.reads().stream()
-                    .map(read -> read.observed().range())
+                Stream.concat(
+                        commit.reads().stream().map(read -> read.observed().range()),
+                        commit.writes().stream().map(Write::keys))
                     .flatMap(range -> Stream.concat(Stream.of(range.start()), range.end().stream()))
                     .filter(key -> text(key.unsafeBytes()).contains(marker))
                     .forEach(key -> names.add(tablespaces.name(SqlKeyLayout.tablespaceOf(key))));
@@ -149,7 +156,7 @@ final class PlacedStore implements AutoCloseable {
               return false;
             },
             reply -> false);
-    Local.each(c, script.split("; "));
+    action.run();
     local.transport().lose(0, request -> false, reply -> false);
     return names;
   }

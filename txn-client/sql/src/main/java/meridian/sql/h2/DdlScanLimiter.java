@@ -57,7 +57,7 @@ public final class DdlScanLimiter {
     return new TreeSet<>(tablesScanned);
   }
 
-  boolean isHidden() {
+  public boolean isHidden() {
     return isHidden;
   }
 
