@@ -59,7 +59,8 @@ record ControlStatements(
       }
       case Grant grant -> grant(grant);
       case Control.VacuousGrant() ->
-          warnings.accept("no privileges were changed: a schema or a function has none of its own");
+          warnings.accept(
+              "no privileges were changed: a database, a schema or a function has none of its own");
       case Control.ShowGrants(String grantee) -> {
         return Optional.of(privileges().show(grantee));
       }

@@ -34,8 +34,7 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
     } catch (MeridianException failed) {
       throw failed.errorReason() == ErrorReason.PERMISSION_DENIED
           ? new SQLException(
-              "permission denied to manage databases: an administrator can GRANT ALL ON DATABASE "
-                  + Databases.DEFAULT_NAME,
+              "permission denied to manage databases: an administrator can GRANT ALL ON ALL DATABASES",
               "42501",
               failed)
           : SqlErrorTranslator.translated(failed);

@@ -22,7 +22,6 @@ import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.h2.Engine;
 import meridian.sql.syntax.Control.Grant;
 import meridian.sql.syntax.Token;
 
@@ -49,7 +48,7 @@ record Privileges(Database kv, SearchPath path) {
       }
     }
     var changes = new ArrayList<AccessChange>();
-    for (Key prefix : prefixes(grant.target())) {
+    for (Key prefix : prefixes(grant)) {
       changes.add(
           grant.isRevoke()
               ? AccessChange.atMost(prefix, grant.access())
@@ -57,7 +56,9 @@ record Privileges(Database kv, SearchPath path) {
     }
     if (!grant.isRevoke()) {
       // The list of databases lets the user connect. A whole database needs nothing else.
-      boolean isOfDatabase = grant.target() instanceof Grant.Target.WholeDatabase;
+      boolean isOfDatabase =
+          grant.target() instanceof Grant.Target.WholeDatabase
+              || grant.target() instanceof Grant.Target.AllDatabases;
       if (isOfDatabase || !catalog().database().isDefault()) {
         changes.add(AccessChange.atLeast(SqlKeyLayout.databases(), Access.READ));
       }
@@ -73,7 +74,11 @@ record Privileges(Database kv, SearchPath path) {
   /// Returns an H2 query that lists the effective privileges of a user or role.
   String show(String name) throws SQLException {
     var objects = new LinkedHashMap<Key, String>();
-    objects.put(SqlKeyLayout.root(catalog().database()), "SCHEMA " + Engine.SCHEMA);
+    objects.put(SqlKeyLayout.root(), "ALL DATABASES");
+    kv.read(ReadOptions.STRICT, Databases::all)
+        .forEach(
+            (database, id) ->
+                objects.putIfAbsent(SqlKeyLayout.root(id), "ALL OBJECTS IN DATABASE " + database));
     for (Definition.Named one : catalog().all(Definition.Named.class)) {
       if (!(one instanceof Definition.Sequence sequence && sequence.isOfColumn())) {
         prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
@@ -103,28 +108,38 @@ record Privileges(Database kv, SearchPath path) {
     }
   }
 
-  private List<Key> prefixes(Grant.Target target) throws SQLException {
-    return switch (target) {
-      case Grant.Target.Schema() -> List.of(SqlKeyLayout.root(catalog().database()));
+  private List<Key> prefixes(Grant grant) throws SQLException {
+    return switch (grant.target()) {
+      case Grant.Target.AllDatabases() -> List.of(SqlKeyLayout.root());
+      case Grant.Target.CurrentDatabase() -> List.of(SqlKeyLayout.root(catalog().database()));
       case Grant.Target.WholeDatabase(String name) -> {
-        Optional<DatabaseId> found = kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name));
-        yield List.of(SqlKeyLayout.root(found.orElseThrow(() -> Databases.unknown(name, ""))));
+        DatabaseId database =
+            kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name))
+                .orElseThrow(() -> Databases.unknown(name, ""));
+        if (database.isDefault() && !grant.isRevoke()) {
+          throw new SQLException(
+              "a right on the whole default database would cover all other databases too: name ALL TABLES or ALL DATABASES, or create a database for this user",
+              "0A000");
+        }
+        yield List.of(SqlKeyLayout.root(database));
       }
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();
-      case Grant.Target.Named(List<List<String>> names) -> {
+      case Grant.Target.Named(List<List<String>> names, boolean areSequences) -> {
         var all = new ArrayList<Key>();
         for (String name : names.stream().map(path::relation).toList()) {
-          List<Key> own =
-              prefixes(
-                  catalog()
-                      .named(name)
-                      .orElseThrow(() -> new SQLException("there is no table " + name, "42S02")));
-          if (own.isEmpty()) {
+          Definition.Named object =
+              catalog()
+                  .named(name)
+                  .orElseThrow(() -> new SQLException("there is no table " + name, "42S02"));
+          if (areSequences && !(object instanceof Definition.Sequence)) {
+            throw new SQLException(name + " is not a sequence", "42809");
+          }
+          if (prefixes(object).isEmpty()) {
             throw new SQLException(
                 name + " has no privileges of its own: name the tables that it reads", "0A000");
           }
-          all.addAll(own);
+          all.addAll(prefixes(object));
         }
         yield all;
       }
@@ -178,7 +193,10 @@ record Privileges(Database kv, SearchPath path) {
         ? "user " + user + " may not read any table" + remedy + "a table"
         : "user "
             + user
-            + " may not change definitions: an administrator can GRANT ALL ON SCHEMA main";
+            + " may not change definitions: an administrator can GRANT ALL ON "
+            + (catalog.database().isDefault()
+                ? "ALL DATABASES"
+                : "ALL OBJECTS IN DATABASE and this database's name");
   }
 
   /// Returns the error message for a federation's member that may not write a key.

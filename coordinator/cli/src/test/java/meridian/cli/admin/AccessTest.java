@@ -47,6 +47,8 @@ import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
 import meridian.jdbc.MeridianDriver;
+import meridian.model.Access;
+import meridian.model.AccessChange;
 import meridian.model.Key;
 import meridian.model.Lifetime;
 import meridian.model.UserSpace;
@@ -439,7 +441,7 @@ class AccessTest {
     try (Database db = connect("root", "");
         Connection root = MeridianDriver.connect(db)) {
       sql(root, "create database trial");
-      sql(root, "grant all privileges on database trial to tester");
+      sql(root, "grant all privileges on all objects in database trial to tester");
       try (Connection tester =
               DriverManager.getConnection(url.replace("%s", "trial"), "tester", "correct staple");
           Connection inTrial = MeridianDriver.connect(db, Databases.open(db, "trial"))) {
@@ -467,6 +469,50 @@ class AccessTest {
   }
 
   @Test
+  void noGrantGivesMoreThanInPostgres() throws Exception {
+    addUser("till", "");
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create database shop");
+      sql(root, "create table salary(n int)");
+      for (String words :
+          List.of(
+              "all privileges on database postgres",
+              "all on database shop",
+              "create on database shop",
+              "select on database shop",
+              "all on schema main",
+              "select on schema main",
+              "all on schema public",
+              "all on all objects in database postgres")) {
+        var refused =
+            assertThrows(SQLException.class, () -> sql(root, "grant " + words + " to till"));
+        assertEquals("0A000", refused.getSQLState(), words);
+        assertTrue(refused.getMessage().contains("ALL DATABASES"), refused.getMessage());
+      }
+      refusedSql("0A000", root, "grant insert, update, delete on salary to till");
+      refusedSql("42809", root, "grant all on sequence salary to till");
+      sql(root, "grant connect on database shop to till");
+      sql(root, "grant usage on schema main to till");
+      assertEquals("", sql(root, "show grants for till"));
+
+      // Release 0.5.0 has stored this for GRANT ALL ON DATABASE postgres.
+      db.changeAccess("till", List.of(AccessChange.atLeast(Key.utf8("sql"), Access.WRITE)));
+      String listed = sql(root, "show grants for till");
+      assertTrue(listed.startsWith("ALL DATABASES ALL;") && listed.contains("salary ALL"), listed);
+      sql(root, "revoke all on database postgres from till");
+      assertEquals("", sql(root, "show grants for till"));
+
+      sql(root, "grant select on all objects in database shop to till");
+      assertEquals("ALL OBJECTS IN DATABASE shop SELECT;", sql(root, "show grants for till"));
+      sql(root, "revoke all on all objects in database shop from till");
+      assertEquals("", sql(root, "show grants for till"));
+      sql(root, "drop table salary");
+      sql(root, "drop database shop");
+    }
+  }
+
+  @Test
   void grantsOutliveSchemaChangesOfAnOwnerWhoIsNoAdministrator() throws Exception {
     admin("root", "role add viewers").ok();
     Path password = Files.writeString(folder.resolve("password"), "correct staple");
@@ -482,7 +528,7 @@ class AccessTest {
     try (Database db = connect("root", "");
         Connection root = MeridianDriver.connect(db)) {
       sql(root, "create table log(id serial, d numeric(6, 2), e numeric(6, 2), s varchar(5))");
-      sql(root, "grant all on schema main to owner");
+      sql(root, "grant all on all databases to owner");
       sql(root, "grant all on log to clerk");
       sql(root, "grant select on log to viewers");
       try (Connection owner = DriverManager.getConnection(url, "owner", "correct staple");

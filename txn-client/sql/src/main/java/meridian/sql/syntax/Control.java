@@ -53,16 +53,21 @@ public sealed interface Control extends Statement {
     /// The objects that a GRANT or REVOKE applies to.
     public sealed interface Target {
       /// The named tables and sequences.
-      record Named(List<List<String>> names) implements Target {}
+      ///
+      /// @param areSequences whether the statement calls them sequences
+      record Named(List<List<String>> names, boolean areSequences) implements Target {}
 
       /// All tables that currently exist.
       record AllTables(Optional<String> schema) implements Target {}
 
-      /// The whole schema, including its definitions and tables that are created later.
-      record Schema() implements Target {}
-
-      /// The whole schema of a named database.
+      /// A database's definitions, and its present and future tables.
       record WholeDatabase(String name) implements Target {}
+
+      /// The same for the session's database.
+      record CurrentDatabase() implements Target {}
+
+      /// The same for all present and future databases, and the list of them.
+      record AllDatabases() implements Target {}
     }
 
     /// Whether the grantee is PostgreSQL's name for all users. A role may have that name too.
@@ -71,7 +76,7 @@ public sealed interface Control extends Statement {
     }
   }
 
-  /// GRANT or REVOKE of privileges on a schema that are not needed, or never held.
+  /// GRANT or REVOKE of privileges on a schema or a database that are not needed, or never held.
   record VacuousGrant() implements Control {}
 
   /// SHOW GRANTS FOR.
@@ -105,7 +110,7 @@ public sealed interface Control extends Statement {
 
   /// CREATE TABLESPACE.
   ///
-  /// @param survive `none`, `node` or `region`
+  /// @param survive the value of the option: "none", "node" or "region"
   record CreateTablespace(String name, boolean ifNotExists, List<String> regions, String survive)
       implements OnPlacement {}
 

@@ -7,11 +7,15 @@ import meridian.model.Access;
 import meridian.sql.syntax.Control.Grant;
 
 /// Parses GRANT and REVOKE, from after their first word.
+///
+/// No statement may grant more than the same words do in PostgreSQL. The rights on whole databases
+/// therefore have words of their own.
 record GrantParser(Tokens in, boolean isRevoke) {
   static final String USAGE =
-      "GRANT SELECT | ALL ON table, ... | ALL TABLES | SCHEMA main | DATABASE name TO name, or REVOKE ... FROM name";
+      "GRANT SELECT | ALL ON table, ... | ALL TABLES | ALL OBJECTS IN DATABASE name | ALL DATABASES TO name, or REVOKE ... FROM name";
 
-  private static final Set<String> OF_SCHEMAS = Token.words("ALL PRIVILEGES USAGE CREATE ,");
+  private static final Set<String> OF_CONTAINERS =
+      Token.words("ALL PRIVILEGES USAGE CREATE CONNECT TEMP TEMPORARY ,");
   private static final List<String> WRITES = List.of("INSERT", "UPDATE", "DELETE");
 
   Control statement() {
@@ -19,35 +23,50 @@ record GrantParser(Tokens in, boolean isRevoke) {
       return onFunctions();
     }
     int words = 0;
-    while (in.peek(words).isAny(OF_SCHEMAS)) {
+    while (in.peek(words).isAny(OF_CONTAINERS)) {
       words++;
     }
-    if (words > 0
-        && in.peek(words).is("ON")
-        && in.peek(words + 1).is("SCHEMA")
-        && !in.peek(words + 2).is("MAIN")) {
-      return vacuous(words);
+    if (words > 0 && in.peek(words).is("ON") && isOnContainer(words + 1)) {
+      boolean isOfDatabase = in.peek(words + 1).is("DATABASE") || in.peek(words + 2).is("MAIN");
+      if (!(isRevoke && isOfDatabase && in.is("ALL"))) {
+        return vacuous(words);
+      }
     }
     Access access = access();
     in.expect("ON");
+    if (!isRevoke && isOnContainer(0)) {
+      throw noPrivilegesOfItsOwn();
+    }
     Grant.Target target = target();
     return new Grant(isRevoke, access, target, grantee());
   }
 
-  /// Refuses a statement on a schema if ignoring it would mislead a named user's administrator.
+  /// Whether the token at an offset begins the name of a schema or a database.
+  private boolean isOnContainer(int offset) {
+    return (in.peek(offset).is("SCHEMA") || in.peek(offset).is("DATABASE"))
+        && in.peek(offset + 1).isName()
+        && !in.peek(offset + 1).is(isRevoke ? "FROM" : "TO");
+  }
+
+  /// Refuses a statement on a schema or a database if ignoring it would mislead a named user's
+  /// administrator. A right on any table lets its user connect, and use all schemas.
   private Control vacuous(int words) {
-    boolean grantsUsage = !isRevoke && in.is("USAGE", "ON");
+    boolean grantsEntry = !isRevoke && (in.is("USAGE", "ON") || in.is("CONNECT", "ON"));
     in.seek(in.index() + words + 2);
     in.list(in::label);
-    if (!grantee().equalsIgnoreCase("public") && !grantsUsage) {
-      throw new SqlError(
-          "0A000",
-          "a schema has no privileges of its own: name ALL TABLES IN SCHEMA, or SCHEMA main for all schemas and their definitions");
+    if (!grantee().equalsIgnoreCase("public") && !grantsEntry) {
+      throw noPrivilegesOfItsOwn();
     }
-    while (grantsUsage && in.take(",")) {
+    while (grantsEntry && in.take(",")) {
       in.label();
     }
     return new Control.VacuousGrant();
+  }
+
+  private static SqlError noPrivilegesOfItsOwn() {
+    return new SqlError(
+        "0A000",
+        "a schema or a database has no privileges of its own: name ALL TABLES IN SCHEMA name; for all present and future tables and their definitions, name ALL OBJECTS IN DATABASE name, or ALL DATABASES");
   }
 
   private boolean isOnFunctions() {
@@ -92,16 +111,27 @@ record GrantParser(Tokens in, boolean isRevoke) {
     if (isRevoke) {
       return reads ? Access.NONE : Access.READ;
     }
+    if (!reads) {
+      throw new SqlError(
+          "0A000", "the right to change rows includes reading them: name SELECT too");
+    }
     return named.isEmpty() ? Access.READ : Access.WRITE;
   }
 
   private Grant.Target target() {
-    if (in.take("SCHEMA")) {
+    if (isOnContainer(0)) { // Only a REVOKE gets here.
+      if (in.take("DATABASE")) {
+        return new Grant.Target.WholeDatabase(in.name());
+      }
+      in.expect("SCHEMA");
       in.expect("MAIN");
-      return new Grant.Target.Schema();
+      return new Grant.Target.CurrentDatabase();
     }
-    if (!in.peek(1).is(isRevoke ? "FROM" : "TO") && in.peek(1).isName() && in.take("DATABASE")) {
+    if (!in.takeAny("ALL OBJECTS IN DATABASE").isEmpty()) {
       return new Grant.Target.WholeDatabase(in.name());
+    }
+    if (!in.takeAny("ALL DATABASES").isEmpty()) {
+      return new Grant.Target.AllDatabases();
     }
     if (in.take("ALL")) {
       in.expect("TABLES");
@@ -113,7 +143,7 @@ record GrantParser(Tokens in, boolean isRevoke) {
                 return in.label();
               }));
     }
-    in.takeAny("TABLE", "SEQUENCE");
-    return new Grant.Target.Named(in.list(in::relation));
+    boolean areSequences = in.takeAny("TABLE", "SEQUENCE").equals("SEQUENCE");
+    return new Grant.Target.Named(in.list(in::relation), areSequences);
   }
 }
