@@ -197,35 +197,13 @@ class FederationRulesTest {
         run(ExitCode.USAGE, "restore --shards 2 --from " + folder.resolve("backup") + at));
   }
 
-  /// A federation has no turns, so only the commit enforces row locks.
-  private void lockRows(Connection second) throws SQLException {
-    String foreign = "select * from account for update";
-    String own = "select * from item for update";
-    String write = "update item set tag = 'z'";
-    String readCommitted = "set meridian.read_committed = on";
-    try (Connection rival = connect(2)) {
-      for (String sql :
-          List.of(
-              "begin",
-              foreign,
-              write,
-              "commit",
-              readCommitted,
-              "begin",
-              foreign,
-              "commit",
-              "begin",
-              own)) {
-        execute(rival, sql);
-      }
-      for (String sql : List.of(readCommitted, "begin", own, "commit", "begin", foreign, write)) {
-        execute(second, sql);
-      }
-      denied(second, "commit", "org2 may not write account");
-      assertEquals(
-          "40001", assertThrows(SQLException.class, () -> execute(rival, "commit")).getSQLState());
+  /// A federation has no turns, so it refuses a lock instead of pretending to hold it.
+  private void lockRows(Connection second) {
+    for (String clause : List.of("for update", "for share", "for update skip locked")) {
+      var refused =
+          assertThrows(SQLException.class, () -> execute(second, "select * from item " + clause));
+      contains("cannot lock what it reads", refused.getMessage());
     }
-    execute(second, "set meridian.read_committed = off");
   }
 
   private void useTables(Connection first, Connection second) throws SQLException {

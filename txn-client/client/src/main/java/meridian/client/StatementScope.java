@@ -53,6 +53,16 @@ public final class StatementScope {
     }
   }
 
+  /// See [StatementReads#requireHeld].
+  public void requireHeld(Collection<Key> keys) {
+    driver.<Boolean>await(then -> reads.requireHeld(keys, then));
+  }
+
+  /// See [StatementReads#requireRereadable].
+  public void requireRereadable(Collection<Key> changed) {
+    driver.<Boolean>await(then -> reads.requireRereadable(changed, then));
+  }
+
   /// Returns whether the statement's reads show a single point in time.
   public boolean isConsistent(Predicate<KeyRange> selected) {
     return driver.<Boolean>await(then -> reads.checkConsistency(selected, then));

@@ -42,10 +42,10 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
   /// The lock costs a round trip to the key's leader. It does not stop plain reads, programs, or
   /// writes of transactions that have not read the key. The commit is validated as usual.
   ///
-  /// @throws PermanentException if the user may not write the key, or the isolation level is below
-  ///   `SERIALIZABLE`
-  /// @throws RetriableException at the timeout, or if this transaction is the youngest in a
-  ///   deadlock
+  /// @throws PermanentException if the user may not write the key, the isolation level is below
+  ///   `SERIALIZABLE`, the transaction would lock more than 1 MiB of keys, or in a federation
+  /// @throws RetriableException at the timeout, if this transaction is the youngest in a deadlock,
+  ///   or if the key's shard has no room for the lock
   public Optional<Value> getForUpdate(Key key) {
     return Optional.ofNullable(getAllForUpdate(List.of(key)).get(key));
   }

@@ -142,6 +142,11 @@ public final class Attempt {
             why -> then.accept(failed(why)));
   }
 
+  /// Whether the attempt sees the latest versions of the keys that it locks, if it can.
+  public boolean followsLocks() {
+    return readsLatest();
+  }
+
   /// Ends a wait for a lock, as if it had timed out.
   public void stopWaiting() {
     run.turns().stop(LockResult.End.TIMED_OUT);

@@ -1,12 +1,14 @@
 package meridian.txn;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.Loops;
@@ -32,6 +34,12 @@ final class AttemptLocks {
   }
 
   void lockForUpdate(List<Key> keys, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+    var wanted = new TreeSet<>(keys);
+    run.turns().makeRoom(wanted, _ -> true);
+    if (!run.turns().hasRoomFor(wanted)) {
+      whenFailed.accept(tooMany());
+      return;
+    }
     forUpdate.addAll(keys);
     lock(
         keys,
@@ -47,22 +55,60 @@ final class AttemptLocks {
                         keys.getFirst(),
                         "deadlock: lock keys in the same order, or with one getAllForUpdate")));
           } else {
-            Optional<Key> outdated =
-                result.changed().stream()
-                    .filter(key -> attempt.buffer().coverage().at(key).isPresent())
-                    .findFirst();
-            outdated.ifPresentOrElse(
-                key ->
-                    whenFailed.accept(
-                        attempt.abort(
-                            AbortReason.at(
-                                AbortReason.Kind.READ_CONFLICT,
-                                key,
-                                "it was overwritten between a plain read and the read for update"))),
-                whenDone);
+            run.turns().markRequested(keys);
+            failureUnlessHeld(keys)
+                .or(() -> failureIfOutdated(result.changed()))
+                .ifPresentOrElse(whenFailed, whenDone);
           }
         },
         whenFailed);
+  }
+
+  /// Returns an error if a claim has ended without a key that the application has asked to lock
+  /// (rule L22).
+  Optional<RuntimeException> failureUnlessHeld(Collection<Key> keys) {
+    HeldTurns turns = run.turns();
+    Optional<Key> missing = keys.stream().filter(key -> !turns.holdsFirmly(key)).findFirst();
+    if (missing.isPresent() && (turns.isOnFederation() || attempt.isOnLearner())) {
+      return Optional.of(
+          new InvalidRequest(
+              "a federation or a learner cannot lock what it reads: read without a lock in a serializable transaction, and retry after a conflict"));
+    }
+    return missing
+        .filter(_ -> turns.areOffered())
+        .map(
+            key ->
+                turns.hasRoomFor(Set.of(key))
+                    ? attempt.abort(
+                        AbortReason.at(
+                            AbortReason.Kind.OVERLOADED,
+                            key,
+                            "its shard has no room for further locks: try again"))
+                    : tooMany());
+  }
+
+  private static InvalidRequest tooMany() {
+    return new InvalidRequest(
+        ErrorReason.LIMIT_EXCEEDED,
+        "a transaction can lock at most %d MiB of keys, which is about 9,000 keys or rows: lock fewer, or one that stands for them"
+            .formatted(Turns.TXN_BYTES_MAX >> 20));
+  }
+
+  /// Returns an error if the attempt keeps seeing a key as it was before its lock's last holder
+  /// changed it (rule L22).
+  ///
+  /// @param changed locked keys whose latest version differs from the one that was read
+  Optional<RuntimeException> failureIfOutdated(Collection<Key> changed) {
+    return changed.stream()
+        .filter(key -> !attempt.followsLocks() || attempt.buffer().coverage().at(key).isPresent())
+        .findFirst()
+        .map(
+            key ->
+                attempt.abort(
+                    AbortReason.at(
+                        AbortReason.Kind.READ_CONFLICT,
+                        key,
+                        "it was overwritten between a plain read and the read for update")));
   }
 
   /// Claims keys, and adds those that were not read before to the read set.
@@ -127,32 +173,43 @@ final class AttemptLocks {
         next();
         return;
       }
-      // A key that a full reply leaves out counts as changed.
-      var unconfirmed = new TreeSet<>(keys);
-      fetch =
-          Optional.of(
-              attempt.fetchAside(
-                  Loops.map(keys, Reading.Range::point),
-                  Timestamp.ZERO,
-                  page -> take(page, unconfirmed),
-                  () -> answered(keys, unconfirmed),
-                  whenFailed));
-      fetch.get().start(claim, untilMicros);
+      read(keys, claim, () -> answered(keys));
     }
 
-    private void take(Reading.Page page, Set<Key> unconfirmed) {
+    /// Reads keys, with further requests for those that a full reply leaves out.
+    private void read(List<Key> keys, Optional<Turns.Claim> claim, Runnable then) {
+      var unread = new TreeSet<>(keys);
+      Attempt.Fetch request =
+          attempt.fetchAside(
+              Loops.map(keys, Reading.Range::point),
+              Timestamp.ZERO,
+              page -> take(page, unread),
+              () -> {
+                if (unread.isEmpty()) {
+                  then.run();
+                } else {
+                  attempt.afterClaim(
+                      () -> read(List.copyOf(unread), Optional.empty(), then), whenFailed);
+                }
+              },
+              whenFailed);
+      fetch = claim.isPresent() ? Optional.of(request) : fetch;
+      request.start(claim, untilMicros);
+    }
+
+    private void take(Reading.Page page, Set<Key> unread) {
       Key key = page.covered().start();
       TxnReadSet read = attempt.buffer().coverage();
-      if (!read.differsFrom(page)) {
-        unconfirmed.remove(key);
+      unread.remove(key);
+      if (read.differsFrom(page)) {
+        changed.add(key);
       }
       if (attempt.readsLatest() && read.at(key).isEmpty() && run.turns().held().contains(key)) {
         attempt.keep(page);
       }
     }
 
-    private void answered(List<Key> keys, Set<Key> unconfirmed) {
-      changed.addAll(unconfirmed);
+    private void answered(List<Key> keys) {
       // An unbounded wait ends without its key only if this client has missed its renewals.
       boolean mustRepeat =
           terms.waits()

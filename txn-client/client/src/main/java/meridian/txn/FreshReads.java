@@ -3,6 +3,7 @@ package meridian.txn;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import meridian.model.AbortReason;
 import meridian.model.KeyRange;
@@ -45,6 +46,13 @@ final class FreshReads {
 
   void clear() {
     proven.truncate(0);
+  }
+
+  void forget(Predicate<KeyRange> selected) {
+    List<TxnReadSet.ReadInterval> kept =
+        proven.since(0).stream().filter(one -> !selected.test(one.range())).toList();
+    clear();
+    kept.forEach(one -> add(one.read()));
   }
 
   /// Reports whether reads are fresh. If not, the statement must run again on a new snapshot.

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -30,6 +31,12 @@ final class HeldTurns {
   private final long deadlineMicros;
   private final long silenceMicrosMax;
   private final TreeSet<Key> held = new TreeSet<>();
+
+  /// The held keys that were granted before any firm claim. A waiter may have taken them over.
+  private final TreeSet<Key> revocable = new TreeSet<>();
+
+  /// The held keys that the application has asked to lock. None is given up silently (rule L22).
+  private final TreeSet<Key> requested = new TreeSet<>();
 
   /// The keys that the latest claims have found locked.
   private final TreeSet<Key> busy = new TreeSet<>();
@@ -73,6 +80,32 @@ final class HeldTurns {
     return isFirm;
   }
 
+  /// Whether a key is held, and no waiter can have taken it over.
+  boolean holdsFirmly(Key key) {
+    return held.contains(key) && !revocable.contains(key);
+  }
+
+  /// Records that the application relies on the turns of keys.
+  void markRequested(Collection<Key> keys) {
+    keys.stream().filter(held::contains).forEach(requested::add);
+  }
+
+  boolean holdsRequested() {
+    return !requested.isEmpty();
+  }
+
+  boolean hasRoomFor(Set<Key> keys) {
+    return excessBytes(keys) <= 0;
+  }
+
+  private long excessBytes(Set<Key> keys) {
+    return heldBytes + keys.stream().mapToLong(this::addedBytes).sum() - Turns.TXN_BYTES_MAX;
+  }
+
+  private long addedBytes(Key key) {
+    return held.contains(key) ? 0 : Turns.sizeBytes(key);
+  }
+
   boolean isClaiming() {
     return pending.isPresent();
   }
@@ -83,8 +116,9 @@ final class HeldTurns {
     List<Key> claimed = new ArrayList<>();
     long bytes = heldBytes;
     for (Key key : terms.waits() ? new TreeSet<>(keys) : new LinkedHashSet<>(keys)) {
-      if (!held.contains(key) && bytes + Turns.sizeBytes(key) <= Turns.TXN_BYTES_MAX) {
-        bytes += Turns.sizeBytes(key);
+      boolean isHeld = terms.isFirm() ? holdsFirmly(key) : held.contains(key);
+      if (!isHeld && bytes + addedBytes(key) <= Turns.TXN_BYTES_MAX) {
+        bytes += addedBytes(key);
         claimed.add(key);
       }
     }
@@ -112,15 +146,12 @@ final class HeldTurns {
 
   /// Releases as few dispensable turns as are needed for a claim of `keys` to fit the limit, or
   /// none if that is not enough.
-  void makeRoom(Collection<Key> keys, Predicate<Key> isDispensable) {
-    long excess =
-        heldBytes
-            + keys.stream().filter(key -> !held.contains(key)).mapToLong(Turns::sizeBytes).sum()
-            - Turns.TXN_BYTES_MAX;
+  void makeRoom(Set<Key> keys, Predicate<Key> isDispensable) {
+    long excess = excessBytes(keys);
     List<Key> released = new ArrayList<>();
     for (Iterator<Key> last = held.descendingIterator(); excess > 0 && last.hasNext(); ) {
       Key key = last.next();
-      if (isDispensable.test(key)) {
+      if (isDispensable.test(key) && !requested.contains(key) && !keys.contains(key)) {
         released.add(key);
         excess -= Turns.sizeBytes(key);
       }
@@ -128,6 +159,15 @@ final class HeldTurns {
     if (excess <= 0) {
       release(released);
     }
+  }
+
+  boolean isOnFederation() {
+    return session.isOnFederation();
+  }
+
+  /// Whether a coordinator has announced that it takes claims.
+  boolean areOffered() {
+    return session.requests().endpoints().knowTurns();
   }
 
   /// Returns a claim without keys. Its read waits for the commits that the leaders know of.
@@ -185,9 +225,15 @@ final class HeldTurns {
     boolean hasReportedWait = !blockers.isEmpty() && !held.isEmpty();
     endClaim().keys().forEach(busy::remove);
     busy.addAll(answer.busy());
+    forget(answer.busy());
     wasIgnored |= answer.isEmpty();
     for (Key key : answer.granted()) {
       heldBytes += held.add(key) ? Turns.sizeBytes(key) : 0;
+      if (isFirm) {
+        revocable.remove(key);
+      } else {
+        revocable.add(key);
+      }
       if (answer.waitedMicros() > 0) {
         session.conflicts().add(key, timers.nowMicros());
       }
@@ -234,20 +280,26 @@ final class HeldTurns {
     }
   }
 
-  /// Drops turns that a commit has ended, which needs no message.
+  /// Drops turns that have ended at their leaders, which needs no message.
   void forget(List<Key> keys) {
     for (Key key : keys) {
       heldBytes -= held.remove(key) ? Turns.sizeBytes(key) : 0;
+      revocable.remove(key);
+      requested.remove(key);
     }
   }
 
   /// Moves the turns to a new ID of the transaction. A key that has waiters goes to them instead.
   void transferTo(TxnId other) {
     List<Key> keys = List.copyOf(held);
+    List<Key> wereRevocable = List.copyOf(revocable);
+    List<Key> wereRequested = List.copyOf(requested);
     long bytes = heldBytes;
     release(keys);
     txn = other.firstAttempt();
     held.addAll(keys);
+    revocable.addAll(wereRevocable);
+    requested.addAll(wereRequested);
     heldBytes = bytes;
     send(List.of(), 1);
   }
@@ -258,6 +310,7 @@ final class HeldTurns {
     step = parked.step();
     isFirm = true;
     held.addAll(parked.keys());
+    requested.addAll(parked.keys());
     heldBytes = Loops.sum(parked.keys(), Turns::sizeBytes);
   }
 

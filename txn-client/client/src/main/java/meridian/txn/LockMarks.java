@@ -148,7 +148,13 @@ final class LockMarks {
   }
 
   boolean hasUnread() {
-    return !locks.isEmpty() && locks.getLast().reads.isEmpty();
+    return hasUnreadAmong(locks.size());
+  }
+
+  /// Whether the mark of one of the oldest `count` locks has not been read.
+  boolean hasUnreadAmong(int count) {
+    int last = Math.min(count, locks.size()) - 1;
+    return last >= 0 && locks.get(last).reads.isEmpty();
   }
 
   /// Reads the marks that have not been read yet.

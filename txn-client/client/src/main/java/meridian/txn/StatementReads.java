@@ -5,10 +5,12 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -42,6 +44,9 @@ public final class StatementReads {
   private Turns.Terms terms = Turns.Terms.IMPLICIT;
 
   private boolean waitsWithClaim;
+
+  /// Selects the reads that the statement's own locks must protect.
+  private Predicate<KeyRange> followsOwnLocks = _ -> false;
 
   /// The key for which a read has waited.
   private Optional<Key> awaited = Optional.empty();
@@ -118,8 +123,46 @@ public final class StatementReads {
   }
 
   /// Gives up turns of written keys if a claim of `keys` would otherwise exceed the limit.
-  public void makeRoom(Collection<Key> keys) {
+  public void makeRoom(Set<Key> keys) {
     run.turns().makeRoom(keys, attempt.buffer()::isWritten);
+  }
+
+  public boolean hasRoomFor(Set<Key> keys) {
+    return run.turns().hasRoomFor(keys);
+  }
+
+  /// Fails if a claim has ended without one of the keys, which the application has asked to lock.
+  public void requireHeld(Collection<Key> keys, Consumer<CallbackResult<Boolean>> then) {
+    then.accept(resultOf(attempt.locks().failureUnlessHeld(keys)));
+  }
+
+  /// Fails if another run would again see an old version of one of the locked keys. The statement's
+  /// own reads must have been discarded.
+  public void requireRereadable(Collection<Key> changed, Consumer<CallbackResult<Boolean>> then) {
+    then.accept(resultOf(attempt.locks().failureIfOutdated(changed)));
+  }
+
+  private static CallbackResult<Boolean> resultOf(Optional<RuntimeException> failure) {
+    return failure.isPresent()
+        ? new CallbackResult.Failed<>(failure.get())
+        : new CallbackResult.Ok<>(true);
+  }
+
+  /// Records that the application relies on the locks of keys until the transaction ends.
+  public void markRequested(Collection<Key> keys) {
+    run.turns().markRequested(keys);
+  }
+
+  /// Whether an earlier statement has locked a key because the application asked for that.
+  public boolean holdsRequested() {
+    return run.turns().holdsRequested();
+  }
+
+  /// Makes [#checkFreshness] prove again that the selected reads are current, because they may be
+  /// older than the statement's locks, or than the reading of its marks.
+  public void doubt(Predicate<KeyRange> selected) {
+    followsOwnLocks = selected;
+    fresh.forget(selected);
   }
 
   /// Makes the commit conflict with other holders of the rows' locks; see [LockMarks].
@@ -141,7 +184,8 @@ public final class StatementReads {
 
   private void readMarks(Runnable whenDone, Consumer<CallbackResult<Boolean>> ifFailed) {
     if (attempt.readsLatest() && attempt.marks().hasUnread()) {
-      fresh.clear(); // Another holder may have committed since the reads so far.
+      // Another holder may have committed since the reads so far.
+      fresh.forget(attempt.marks().hasUnreadAmong(marksBefore) ? _ -> true : followsOwnLocks);
       attempt.marks().read(whenDone, why -> ifFailed.accept(new CallbackResult.Failed<>(why)));
     } else {
       whenDone.run();
@@ -189,6 +233,11 @@ public final class StatementReads {
     return run.turns().held().contains(key);
   }
 
+  /// Whether a key is held, and no waiter can have taken it over.
+  public boolean holdsFirmly(Key key) {
+    return run.turns().holdsFirmly(key);
+  }
+
   /// Whether the statement's last claim of a key has found it locked by another transaction.
   public boolean isBusy(Key key) {
     return run.turns().busy().contains(key);
@@ -214,8 +263,14 @@ public final class StatementReads {
             .toList());
   }
 
-  /// Releases the locks of all statements, to end a deadlock.
+  /// Releases the locks of all statements, to end a deadlock. If the application relies on one of
+  /// them, the transaction cannot continue.
   public void releaseAll() {
+    if (holdsRequested()) {
+      attempt.abort(
+          AbortReason.of(
+              AbortReason.Kind.LOCK_CONFLICT, "a deadlock has ended the transaction's locks"));
+    }
     release(run.turns().held());
   }
 

@@ -2,6 +2,7 @@ package meridian.frameworks;
 
 import java.sql.SQLException;
 import java.util.List;
+import meridian.sql.SqlSession;
 import meridian.sql.h2.Engine;
 import org.flywaydb.core.api.configuration.Configuration;
 import org.flywaydb.core.internal.database.base.Connection;
@@ -162,10 +163,13 @@ final class FlywayDatabase extends Database<FlywayDatabase.Session> {
     }
 
     /// Reads the whole table, since row locks alone would not cover a new row. The commit validates
-    /// this read, and fails if another process has changed the table.
+    /// this read, and fails if another process has changed the table. A federation has no row
+    /// locks.
     @Override
     protected void doLock() throws SQLException {
-      jdbcTemplate.execute("SELECT * FROM " + this + " FOR UPDATE");
+      var store = jdbcTemplate.getConnection().unwrap(SqlSession.class).database();
+      boolean isFederation = store.stateless().organization() != 0;
+      jdbcTemplate.execute("SELECT * FROM " + this + (isFederation ? "" : " FOR UPDATE"));
     }
 
     @Override

@@ -102,7 +102,7 @@ record StatementExecution(
                     pieces.stream().mapToLong(Outcome::count).sum(),
                     Optional.empty()));
       } catch (SQLException error) {
-        if (!canStream || !isTooLarge(error)) {
+        if (!canStream || !isTooLarge(error) || plan.mayLockRows()) {
           throw error;
         }
       }

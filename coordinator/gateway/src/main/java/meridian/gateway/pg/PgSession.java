@@ -354,6 +354,12 @@ final class PgSession implements AutoCloseable {
   private void lock(Command.Lock lock) throws SQLException {
     transaction.requireExplicit("LOCK TABLE");
     transaction.prepareExport();
+    // Nothing makes a schema change wait, but a held snapshot keeps the tables as they are.
+    if (!sql.holdsSnapshot()) {
+      throw SqlStates.unsupported(
+          "LOCK TABLE outside a READ ONLY transaction with a snapshot",
+          "use pg_advisory_xact_lock or SELECT FOR UPDATE");
+    }
     for (List<Node> probe : lock.probes()) {
       run(new Command.Sql(probe), List.of(), false).close();
     }

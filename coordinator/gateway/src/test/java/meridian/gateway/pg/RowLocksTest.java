@@ -368,7 +368,7 @@ class RowLocksTest {
   }
 
   @Test
-  void holdersOfALockThatWasNeverGrantedDoNotBothCommit() throws Exception {
+  void writersOfARowThatWasNeverLockedDoNotBothCommit() throws Exception {
     Connection other = sessions.get(5);
     each(
         first,
@@ -376,51 +376,88 @@ class RowLocksTest {
         "insert into filler select repeat('x', 3000) || n from generate_series(1, 400) s(n)");
     String last = " where k = repeat('x', 3000) || 99";
     String lock = "select 1 from filler" + last + " for update";
+    String beyondTheLimit = "update filler set k = k";
     String book = "insert into job select %d, 0, 0 where not exists (select 1 from job)";
     everywhere(READ_COMMITTED);
     for (String rival :
         List.of(lock, "update filler set k = k" + last, "delete from filler" + last)) {
-      each(second, "begin", "select 1 from filler for update", book.formatted(1));
+      each(second, "begin", beyondTheLimit, book.formatted(1));
       each(other, "begin", rival, book.formatted(2));
-      each(second, "commit");
-      assertEquals("40001", state(other, "commit"), rival);
-      assertEquals("1", rows(first, "delete from job returning id"));
+      String outcomes = state(second, "commit") + " " + state(other, "commit");
+      assertTrue(outcomes.matches("ok 40001|40001 ok"), rival + ": " + outcomes);
+      assertEquals(1, rows(first, "delete from job returning id").length());
     }
-
-    each(second, "begin", "select 1 from filler for update");
-    each(other, "begin", lock, "commit");
-    assertEquals("40001", state(second, "commit"), "neither writes");
-
-    each(second, "begin", "select 1 from filler for update");
-    each(other, "begin", "savepoint s", lock, "rollback to s", INCREMENT, "commit");
-    each(second, "commit", "begin", "select 1 from filler for update", book.formatted(1));
-    each(other, "set meridian.read_committed = off", "begin", lock, book.formatted(2), "commit");
-    assertEquals("40001", state(second, "commit"), "the rival is serializable");
+    assertEquals("54000", state(first, "select 1 from filler for update"));
     assertEquals("", Local.problems(second, "filler"));
   }
 
   @Test
-  void aLockOnALargeViewConflictsOnlyInTheRowsThatItSelects() throws Exception {
-    everywhere(READ_COMMITTED);
+  void aLockOnALargeViewTakesOnlyTheRowsThatItSelects() throws Exception {
     each(
         first,
         "insert into job select n, n, 0 from generate_series(1, 1200) s(n)",
         "create view jobs as select runs + 1 as run, rank, id from job",
-        "create view nested as select id, rank from jobs");
-    // The holder uses the driver, since a gateway would replay it after a conflict.
-    String hold = "select id from job where id = 1200 for update";
+        "create view nested as select id, rank from jobs",
+        "set lock_timeout = '200ms'");
+    each(second, "begin", "select id from job where id = 1200 for update");
     for (String view : List.of("jobs", "nested")) {
       String lock = "select id from " + view + " order by %s limit 1 for update";
-      each(second, "begin", hold);
-      each(first, "begin", lock.formatted("id"), "commit");
-      each(second, "commit");
+      assertEquals("1", rows(first, lock.formatted("id")));
       for (String order : List.of("rank desc", "-rank")) {
-        each(second, "begin", hold);
-        each(first, "begin", lock.formatted(order), "commit");
-        assertEquals("40001", state(second, "commit"), view + " by " + order);
+        assertEquals("55P03", state(first, lock.formatted(order)), view + " by " + order);
       }
     }
-    each(second, "drop view nested", "drop view jobs");
+    each(second, "commit", "drop view nested", "drop view jobs");
+  }
+
+  @Test
+  void aTriggerThatLocksARoomFillsExactlyItsSeats() throws Exception {
+    each(
+        first,
+        "create table room(id int primary key, seats int)",
+        "create table booking(id int primary key, room int)",
+        "insert into room values (1, 10)",
+        """
+        create function check_seats() returns trigger language plpgsql as $$
+        declare most int;
+        begin
+          select seats into most from room where id = new.room for update;
+          if (select count(*) from booking where room = new.room) >= most then
+            return null;
+          end if;
+          return new;
+        end $$""",
+        "create trigger check_seats before insert on booking for each row execute function check_seats()");
+    everywhere(READ_COMMITTED);
+    concurrently(
+        4,
+        (session, client, round) ->
+            each(session, "insert into booking values (" + (10 * client + round) + ", 1)"));
+    assertEquals("10", rows(first, "select count(*) from booking"));
+  }
+
+  @Test
+  void aWriterThatHasLostItsRowToAnotherWaitsWhenItLocksIt() throws Exception {
+    Connection other = sessions.get(5);
+    each(second, "begin", INCREMENT);
+    each(other, "begin", INCREMENT); // takes the row over after five seconds
+    assertEquals("55P03", state(second, "select v from t where k = 0 for update nowait"));
+    assertEquals("55P03", state(second, "select v from t where k = 0 for update wait 0.1"));
+  }
+
+  @Test
+  void aTableLockThatWouldBlockNothingIsRefused() throws Exception {
+    for (String mode : List.of("access share", "row share", "row exclusive", "exclusive")) {
+      each(first, "begin");
+      assertEquals("0A000", state(first, "lock table t in " + mode + " mode"), mode);
+      each(first, "rollback");
+    }
+    each(
+        first,
+        "begin isolation level repeatable read read only",
+        "lock table t in access share mode");
+    each(second, "alter table t add column later int", "alter table t drop column later");
+    assertEquals("8", rows(first, "select count(*) from t"));
   }
 
   @Test

@@ -93,7 +93,8 @@ public final class FederatedSimulation {
                 chance.pick(List.of(200_000L, 500_000L, 800_000L)),
                 chance.percent(40),
                 false,
-                chance.percent(30)));
+                chance.percent(30),
+                /* hasLocks= */ false));
     world.observe(chains);
     world.observe(votes);
   }

@@ -65,7 +65,8 @@ public final class SimClient implements Node {
       long thinkMicrosMax,
       boolean mixesLevels,
       boolean readsByClock,
-      boolean isImpatient) {
+      boolean isImpatient,
+      boolean hasLocks) {
     /// Creates the context of a cluster's clients.
     public static SharedContext of(
         SimulatedCluster cluster,
@@ -83,7 +84,8 @@ public final class SimClient implements Node {
           thinkMicrosMax,
           mixesLevels,
           cluster.plan().clocks().isKnown(),
-          cluster.has(DisruptionKind.IMPATIENT_CLIENTS));
+          cluster.has(DisruptionKind.IMPATIENT_CLIENTS),
+          true);
     }
   }
 
@@ -549,6 +551,7 @@ public final class SimClient implements Node {
           context.stage().phase() == WorkloadPhases.Phase.WORK
               && options.reads() == TxnOptions.Reads.VALIDATED
               && !script.isReadOnly()
+              && context.hasLocks()
               && locking.percent(lockPercent);
       RecordingTransaction tx =
           new RecordingTransaction(

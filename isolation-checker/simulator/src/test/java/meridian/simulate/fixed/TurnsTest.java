@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.stream.IntStream;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.node.ClockBound;
@@ -46,6 +47,27 @@ class TurnsTest {
     cluster.world.machine(ThreeRegions.CLIENTS.get(1)).destroy();
     cluster.run(2 * SECONDS);
     assertEquals("locked", waiter.state);
+  }
+
+  @Test
+  void aReadForUpdateFailsIfItsKeysExceedTheLimit() {
+    SteppedTxn greedy = begin(0).lock(largeKeys(0, 300));
+    assertTrue(greedy.state.contains("at most 1 MiB"), greedy.state);
+  }
+
+  @Test
+  void aReadForUpdateFailsIfTheShardHasNoRoom() {
+    SteppedTxn last = begin(0).lock(largeKeys(0, 250));
+    for (int i = 1; i < 12 && last.state.equals("locked"); i++) {
+      last = begin(0).lock(largeKeys(i, 250));
+    }
+    assertTrue(last.state.contains("no room for further locks"), last.state);
+  }
+
+  private static Key[] largeKeys(int group, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> Key.utf8("a%d/%d/%s".formatted(group, i, "x".repeat(4_000))))
+        .toArray(Key[]::new);
   }
 
   @Test

@@ -84,7 +84,7 @@ public final class AdvisoryLocks implements AutoCloseable {
     try {
       if (acquired.isEmpty() && lease.filter(Lease::isAlive).isEmpty()) {
         lease = Optional.of(kv.leases().grant(LEASE_TTL));
-        var unused =
+        var _ =
             lease
                 .orElseThrow()
                 .whenLost()
@@ -174,6 +174,11 @@ public final class AdvisoryLocks implements AutoCloseable {
       acquired.keySet().removeAll(unheld.keySet());
       unheld.values().forEach(Lock::close);
     }
+  }
+
+  /// Returns the number of locks that are held in the store. It cannot fall within a [Scope].
+  public int count() {
+    return acquired.size();
   }
 
   public boolean isAnyHeld() {

@@ -35,7 +35,7 @@ final class ForUpdateClause {
 
   private final Engine engine;
   private final Select select;
-  private final ForUpdate.Type type;
+  private final ForUpdate clause;
   private final List<TableFilter> tables = new ArrayList<>();
   private final List<TableFilter> views = new ArrayList<>();
   private Optional<ViewRowLocks> viewLocks = Optional.empty();
@@ -44,7 +44,7 @@ final class ForUpdateClause {
   private ForUpdateClause(Select select, Engine engine) {
     this.engine = engine;
     this.select = select;
-    this.type = select.getForUpdate().getType();
+    this.clause = select.getForUpdate();
   }
 
   static void install(Select select, Engine engine) {
@@ -108,7 +108,9 @@ final class ForUpdateClause {
   }
 
   private void begin(long limit) {
+    requireLocks();
     boolean readsView = !views.isEmpty();
+    ForUpdate.Type type = clause.getType();
     boolean waits = type != ForUpdate.Type.SKIP_LOCKED && type != ForUpdate.Type.NOWAIT;
     if (readsView
         && !waits
@@ -123,11 +125,11 @@ final class ForUpdateClause {
             locks -> {
               if (readsView && waits) {
                 viewLocks = viewLocks.or(() -> Optional.of(new ViewRowLocks(engine, views)));
-                viewLocks.orElseThrow().begin(locks, type, limit, orderByColumns());
+                viewLocks.orElseThrow().begin(locks, limit, orderByColumns());
               }
               var begun =
                   new RowSelection(
-                      type,
+                      clause,
                       limit,
                       Optional.ofNullable(select.getSortOrder())
                           .filter(any -> limit != RowSelection.UNLIMITED));
@@ -138,6 +140,17 @@ final class ForUpdateClause {
               locks.select(
                   begun, Loops.map(tables, table -> (KvTable) table.getTable()), readsView);
             });
+  }
+
+  /// Only a rehearsal may omit the locks, since the transaction that it repeats has them.
+  private void requireLocks() {
+    boolean mayWrite =
+        engine.run().orElse(null) instanceof SpeculativeRun run && run.optionalWriter().isPresent();
+    if (engine.rowLocks().isEmpty() && (!mayWrite || engine.isDefining())) {
+      throw DbException.fromUser(
+          "0A000",
+          "FOR UPDATE cannot lock rows in a schema change, in a read of the past or of a snapshot, or in a query that is too large for a transaction: omit it, or lock the rows in a transaction");
+    }
   }
 
   @SuppressWarnings("ReferenceEquality") // H2 marks a missing row with one shared object.

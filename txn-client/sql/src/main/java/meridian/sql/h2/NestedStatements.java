@@ -83,6 +83,9 @@ final class NestedStatements implements Host {
     DefaultNullOrdering ordering = engine.database().getDefaultNullOrdering();
     Runnable resume = engine.suspend(routines.stack().isVolatile());
     engine.database().setDefaultNullOrdering(DefaultNullOrdering.HIGH);
+    Optional<RunFootprint> ofVolatile =
+        engine.rowLocks().map(RowLocks::footprint).filter(_ -> routines.stack().isVolatile());
+    ofVolatile.ifPresent(footprint -> footprint.volatileDepth++);
     depth++;
     try {
       return run(new Key(sql, engine.searchPath().schemas(), facts), parameters);
@@ -90,6 +93,7 @@ final class NestedStatements implements Host {
       throw PassThroughException.unwrap(DbException.toSQLException(failed));
     } finally {
       depth--;
+      ofVolatile.ifPresent(footprint -> footprint.volatileDepth--);
       engine.database().setDefaultNullOrdering(ordering);
       CACHE_ID.set(session, cacheId);
       resume.run();

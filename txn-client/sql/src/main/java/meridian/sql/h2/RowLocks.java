@@ -1,12 +1,14 @@
 package meridian.sql.h2;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -69,6 +71,22 @@ public final class RowLocks implements AutoCloseable {
 
   private boolean readsSnapshots;
   private Set<Key> needed = Set.of();
+
+  /// The needed rows that a query has selected for update.
+  private Set<Key> requested = Set.of();
+
+  /// The requested rows that have changed since the last run read them.
+  private List<Key> outdated = List.of();
+
+  /// The row locks, and the number of advisory locks, that are known to precede the reads of
+  /// volatile functions.
+  private Set<Key> precedingRows = Set.of();
+
+  private int precedingAdvisoryLocks;
+
+  /// The tables that volatile functions have read in any run.
+  private final Set<Long> readByVolatile = new TreeSet<>();
+
   private boolean hasRun;
   private boolean hasSucceeded;
 
@@ -76,7 +94,8 @@ public final class RowLocks implements AutoCloseable {
     this.engine = engine;
     this.scope = tx.beginStatement();
     this.policy = policy;
-    this.locker = new RowLocker(scope, policy, this::tableName);
+    this.locker = new RowLocker(scope, this::tableName);
+    this.precedingAdvisoryLocks = engine.advisoryLocks().count();
     // The nearest replica may lack the writes of an advisory lock's previous holder.
     if (policy.isReadCommitted() || engine.advisoryLocks().isAnyHeld()) {
       scope.run(StatementReads::readAtLeaders);
@@ -142,7 +161,7 @@ public final class RowLocks implements AutoCloseable {
       tables.forEach(footprint::addSkippingQuery);
       scope.run(StatementReads::claimNothingWithReads);
     } else {
-      claimWithReads(selection.type == ForUpdate.Type.NOWAIT ? Turns.Terms.FIRM : policy.terms());
+      claimWithReads(Turns.Terms.FIRM);
     }
   }
 
@@ -199,6 +218,7 @@ public final class RowLocks implements AutoCloseable {
     var taken = new HashSet<Key>();
     boolean isResultProvisional = false;
     boolean needsMoreCandidates = false;
+    footprint.viewRows.stream().flatMap(ViewRows::selectedKeys).forEach(awaited::add);
     for (RowSelection selection : footprint.selections) {
       List<List<Key>> rows =
           selection.skipsLocked()
@@ -206,6 +226,7 @@ public final class RowLocks implements AutoCloseable {
               : selection.inOrder().stream().limit(selection.limit).toList();
       List<Key> keys = rows.stream().flatMap(List::stream).toList();
       if (selection.type == ForUpdate.Type.NOWAIT) {
+        locker.request(keys);
         locker.takeAll(keys);
       }
       (selection.skipsLocked() || selection.type == ForUpdate.Type.NOWAIT ? taken : awaited)
@@ -219,25 +240,26 @@ public final class RowLocks implements AutoCloseable {
               && selection.size() > SPARE_CANDIDATES
               && rows.size() < selection.size();
     }
-    locker.makeRoom(awaited);
-    boolean isOptional = awaited.isEmpty() && !policy.isFirm();
-    if (!isResultProvisional && policy.locksWrites()) {
-      awaited.addAll(footprint.changedRows);
-      awaited.addAll(insertsToLock());
-    }
-    locker.await(awaited, taken, policy.terms().onlyIfNear(isOptional));
+    requested = new HashSet<>(taken);
+    requested.addAll(awaited);
+    await(awaited, !isResultProvisional && policy.locksWrites(), taken);
     taken.addAll(awaited);
     if (!isResultProvisional) {
       chosen.ifPresent(taken::addAll);
     }
     needed = taken;
-    if (locker.takeChange()) {
+    List<Key> changed = locker.takeChangedRows();
+    outdated = changed.stream().filter(requested::contains).toList();
+    if (!changed.isEmpty()) {
       return Verdict.RESTART;
     }
     if (isResultProvisional) {
       choices = chosen.isEmpty() ? 1 : choices + 1;
       chosen = needsMoreCandidates ? Optional.empty() : Optional.of(needed);
       return Verdict.RERUN;
+    }
+    if (policy.isReadCommitted()) {
+      orderVolatileReads();
     }
     if (policy.isReadCommitted() && !(isFresh(hasFailed) && isConsistent())) {
       readsSnapshots = true;
@@ -246,9 +268,69 @@ public final class RowLocks implements AutoCloseable {
     return Verdict.FINAL;
   }
 
+  /// Waits for the selected rows, and adds the written ones to them.
+  ///
+  /// @param taken the rows that have been locked without waiting
+  private void await(SortedSet<Key> keys, boolean locksWrites, Set<Key> taken) throws SQLException {
+    var selected = new TreeSet<>(keys);
+    Turns.Terms terms =
+        selected.isEmpty() ? policy.terms().onlyIfNear(!policy.isFirm()) : Turns.Terms.FIRM;
+    if (locksWrites) {
+      keys.addAll(footprint.changedRows);
+      keys.addAll(insertsToLock());
+    }
+    if (!selected.isEmpty()) {
+      locker.request(selected);
+      locker.makeRoom(requested);
+      if (!scope.query(reads -> reads.hasRoomFor(keys))) {
+        // The written rows get the room that is left.
+        locker.await(selected, taken, terms, timeout());
+        taken.addAll(selected);
+      }
+    }
+    locker.await(keys, taken, terms, timeout());
+  }
+
+  /// Returns the shortest of `lock_timeout` and the limits of `WAIT`, or zero if there is none.
+  private Duration timeout() {
+    Duration shortest = policy.timeout();
+    for (RowSelection selection : footprint.selections) {
+      if (selection.timeout.isPositive()
+          && (shortest.isZero() || selection.timeout.compareTo(shortest) < 0)) {
+        shortest = selection.timeout;
+      }
+    }
+    return shortest;
+  }
+
+  /// Makes the reads of volatile functions and triggers follow the statement's locks (rule L23).
+  /// They were made before the locks were taken, so [#isFresh] must prove them again, and the marks
+  /// must protect them from now on.
+  private void orderVolatileReads() {
+    boolean hasNewTables = readByVolatile.addAll(footprint.readByVolatile);
+    if (readByVolatile.isEmpty()) {
+      return;
+    }
+    var rows = new TreeSet<>(requested);
+    rows.addAll(footprint.changedRows);
+    footprint.inserted().forEach(rows::remove); // each run may generate other keys
+    int advisoryLocks = engine.advisoryLocks().count();
+    boolean hasNewLocks = !rows.equals(precedingRows) || advisoryLocks != precedingAdvisoryLocks;
+    if (hasNewLocks) {
+      precedingRows = rows;
+      precedingAdvisoryLocks = advisoryLocks;
+      scope.run(StatementReads::dropMarks);
+      mark(rows);
+    }
+    if (hasNewLocks || (hasNewTables && (!rows.isEmpty() || advisoryLocks > 0))) {
+      scope.run(reads -> reads.doubt(range -> isOfRows(range, readByVolatile::contains)));
+    }
+  }
+
   /// Returns the first rows of a selection that could be locked.
   private List<List<Key>> takeFree(RowSelection selection) {
     List<List<Key>> free = selection.inOrder();
+    free.forEach(locker::request);
     while (true) {
       free = free.stream().filter(row -> !Loops.any(row, locker::isBusy)).toList();
       List<List<Key>> first = free.stream().limit(selection.limit).toList();
@@ -336,14 +418,20 @@ public final class RowLocks implements AutoCloseable {
   public void restart() {
     chosen = Optional.empty();
     scope.restart(range -> isOfTable(range, table -> true));
+    if (!outdated.isEmpty()) {
+      scope.requireRereadable(outdated);
+    }
     scope.run(readsSnapshots ? StatementReads::readNewSnapshot : StatementReads::readAtLeaders);
   }
 
   /// Keeps the locks that the final run needs, and exempts the reads from validation that its level
   /// allows.
   public void succeed() {
-    if (!isPlainQuery() || !footprint.viewRows.isEmpty() || !footprint.changedRows.isEmpty()) {
+    if (!isPlainQuery() || !footprint.changedRows.isEmpty()) {
       markRows();
+    }
+    if (!requested.isEmpty()) {
+      scope.run(reads -> reads.markRequested(requested));
     }
     if (!validatesAllReads()) {
       if (policy.isReadCommitted() && isPlainQuery()) {
@@ -369,10 +457,7 @@ public final class RowLocks implements AutoCloseable {
   private void markRows() {
     boolean isExposed = policy.isReadCommitted() && !policy.isRepeatable();
     List<Key> unwritten =
-        Stream.concat(needed.stream(), footprint.viewRows.stream().flatMap(ViewRows::selectedKeys))
-            .filter(row -> !footprint.written.contains(row))
-            .sorted()
-            .toList();
+        needed.stream().filter(row -> !footprint.written.contains(row)).sorted().toList();
     mark(unwritten);
     if (isExposed) {
       mark(footprint.changedRows);

@@ -41,7 +41,7 @@ final class RunFootprint {
 
   final List<RowSelection> selections = new ArrayList<>();
 
-  /// The rows behind the views of locking queries, which may be too many to wait for.
+  /// The rows behind the views of locking queries.
   final List<ViewRows> viewRows = new ArrayList<>();
 
   /// The tables that were read with SKIP LOCKED.
@@ -58,6 +58,12 @@ final class RunFootprint {
 
   /// The number of nested constraint checks that are running.
   int checkDepth;
+
+  /// The number of statements of volatile functions and triggers that are running.
+  int volatileDepth;
+
+  /// The tables that such statements have read. In PostgreSQL, each has a snapshot of its own.
+  final Set<Long> readByVolatile = new TreeSet<>();
 
   /// The replicated tables that the run has read in another copy than the primary one.
   final Set<Long> replicasRead = new TreeSet<>();
@@ -100,6 +106,9 @@ final class RunFootprint {
 
   void read(KeyRange range) {
     hasPlainReads |= checkDepth == 0;
+    if (volatileDepth > 0 && checkDepth == 0) {
+      SqlKeyLayout.tableOf(range.start()).ifPresent(readByVolatile::add);
+    }
     if (checkDepth > 0
         && range.isPoint()
         && SqlKeyLayout.tableOf(range.start()).filter(cascadeTargets::contains).isEmpty()) {

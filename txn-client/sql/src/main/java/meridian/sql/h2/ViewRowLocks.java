@@ -7,25 +7,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.model.Key;
 import meridian.model.Loops;
-import meridian.sql.h2.lock.RowSelection;
 import meridian.sql.h2.lock.ViewRows;
-import org.h2.command.query.ForUpdate;
+import meridian.sql.lower.Source;
 import org.h2.command.query.Select;
 import org.h2.expression.ExpressionColumn;
 import org.h2.index.QueryExpressionIndex;
+import org.h2.message.DbException;
 import org.h2.result.SortOrder;
+import org.h2.table.QueryExpressionTable;
+import org.h2.table.Table;
 import org.h2.table.TableFilter;
 import org.h2.value.Value;
 
 /// Locks the table rows behind the views and subqueries of a query with FOR UPDATE. H2 computes a
 /// view's rows before it joins or limits them, so this may lock more rows than the query returns.
 final class ViewRowLocks {
-  /// The statement does not wait for further rows. If it selects them, their holders conflict at
-  /// the commit.
-  private static final int ROWS_MAX = 1_000;
-
   /// A query that reads tables for `view`, in whose rows `columns` identify its own.
   private static final class Origin {
     final TableFilter view;
@@ -42,8 +39,8 @@ final class ViewRowLocks {
   private final List<Origin> origins = new ArrayList<>();
   private final List<KvTable> tables = new ArrayList<>();
 
-  /// Present only while the locking query runs: other statements may share the plan of a view.
-  private Optional<RowSelection> selection = Optional.empty();
+  /// Whether the locking query is running. Other statements may share the plan of a view.
+  private boolean isRunning;
 
   /// @param views whose plans [PlanCorrector] has already corrected
   ViewRowLocks(Engine engine, List<TableFilter> views) {
@@ -63,11 +60,20 @@ final class ViewRowLocks {
 
   /// @param copied maps columns of `outermost` to the columns of `view` that they copy
   private void observe(TableFilter outermost, TableFilter view, Map<Integer, Integer> copied) {
-    if (!(PlanCorrector.underlying(view) instanceof QueryExpressionIndex index)
-        || !(index.getQuery() instanceof Select select)
+    if (view.getTableAlias().endsWith(Source.UNLOCKED)
+        || !(PlanCorrector.underlying(view) instanceof QueryExpressionIndex index)) {
+      return;
+    }
+    if (!(index.getQuery() instanceof Select select)
         || select.isGroupQuery()
         || select.isAnyDistinct()
+        || select.isWindowQuery()
         || select.getFetch() != null) {
+      if (index.getQuery().getTables().stream().anyMatch(ViewRowLocks::isStored)) {
+        throw DbException.fromUser(
+            "0A000",
+            "FOR UPDATE cannot lock the rows behind a view or subquery with grouping, DISTINCT, a window, a set operation or a limit: lock them in their table, or name the other tables with OF");
+      }
       return;
     }
     Map<Integer, ExpressionColumn> plain = new TreeMap<>();
@@ -96,21 +102,20 @@ final class ViewRowLocks {
       ForUpdateClause.filter(
           select,
           () -> {
-            selection.ifPresent(
-                rows -> {
-                  List<Key> keys = ForUpdateClause.currentKeys(stored);
-                  origin.rows.addScanned(
-                      plain.values().stream()
-                          .map(column -> column.getValue(engine.session()))
-                          .toList(),
-                      keys);
-                  if (rows.size() < ROWS_MAX) {
-                    rows.add(new RowSelection.Candidate(keys, Value.EMPTY_VALUES));
-                  }
-                });
+            if (isRunning) {
+              origin.rows.addScanned(
+                  plain.values().stream().map(column -> column.getValue(engine.session())).toList(),
+                  ForUpdateClause.currentKeys(stored));
+            }
             return true;
           });
     }
+  }
+
+  private static boolean isStored(Table table) {
+    return table instanceof KvTable
+        || (table instanceof QueryExpressionTable view
+            && view.getQuery().getTables().stream().anyMatch(ViewRowLocks::isStored));
   }
 
   private static Map<Integer, Integer> copiedFrom(
@@ -133,15 +138,15 @@ final class ViewRowLocks {
     }
   }
 
-  void begin(RowLocks locks, ForUpdate.Type type, long limit, Optional<SortOrder> order) {
-    if (selection.isEmpty()) {
-      selection = Optional.of(new RowSelection(type, RowSelection.UNLIMITED, Optional.empty()));
+  void begin(RowLocks locks, long limit, Optional<SortOrder> order) {
+    if (!isRunning) {
+      isRunning = true;
       engine.afterRun(
           () -> {
-            selection = Optional.empty();
+            isRunning = false;
             origins.forEach(origin -> origin.rows = new ViewRows());
           });
-      locks.select(selection.get(), tables, true);
+      tables.forEach(locks.footprint()::addTarget);
       origins.forEach(origin -> locks.footprint().viewRows.add(origin.rows));
     }
     origins.forEach(origin -> origin.rows.beginExecution(limit, order));

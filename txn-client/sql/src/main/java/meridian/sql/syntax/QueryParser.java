@@ -338,9 +338,14 @@ final class QueryParser {
       } else {
         locksAll = true;
       }
-      lock =
+      String clause =
           " FOR UPDATE "
               + (in.take("WAIT") ? "WAIT " + in.next().sql() : in.takeAny("NOWAIT", "SKIP LOCKED"));
+      if (!lock.isEmpty() && !lock.equals(clause)) {
+        throw SqlError.unsupported(
+            "locking clauses that wait differently", "give all the same NOWAIT or SKIP LOCKED");
+      }
+      lock = clause;
     }
     return new Query.Lock(lock, locksAll ? List.of() : tables);
   }

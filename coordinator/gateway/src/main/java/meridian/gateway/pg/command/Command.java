@@ -45,7 +45,7 @@ public sealed interface Command {
       List<Node> result, List<Node> arguments, List<Integer> positions, boolean isInWith)
       implements Command {}
 
-  /// LOCK TABLE in a mode that lets other sessions read and write.
+  /// LOCK TABLE in ACCESS SHARE mode.
   ///
   /// @param probes for each table, a query that fails unless the table exists
   record Lock(List<List<Node>> probes) implements Command {}

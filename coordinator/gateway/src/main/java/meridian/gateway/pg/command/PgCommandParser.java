@@ -154,9 +154,9 @@ public final class PgCommandParser {
       name = in.take(".") ? SqlTree.sql("$1 . $2", name, List.of(Node.quoted(in.label()))) : name;
       probes.add(SqlTree.sql("select from $1 limit 0", name));
     } while (in.take(","));
-    if (in.takeAny("IN ACCESS SHARE", "IN ROW SHARE", "IN ROW EXCLUSIVE").isEmpty()) {
+    if (in.takeAny("IN ACCESS SHARE").isEmpty()) {
       throw SqlStates.unsupported(
-          "LOCK in a mode above ROW EXCLUSIVE", "use pg_advisory_xact_lock or SELECT FOR UPDATE");
+          "LOCK in a mode above ACCESS SHARE", "use pg_advisory_xact_lock or SELECT FOR UPDATE");
     }
     in.expect("MODE");
     in.take("NOWAIT");

@@ -51,8 +51,8 @@ with s as (select set_config('app.n', (current_setting('app.n')::int + 1)::text,
 select 1, set_config('app.leader', 'yes', false) where pg_try_advisory_lock(1);
 select pg_advisory_unlock(1), current_setting('app.leader');
 lock author in access share mode;
-begin;
-lock table only public.author, archive.book in row exclusive mode nowait;
+begin isolation level repeatable read read only;
+lock table only public.author, archive.book in access share mode nowait;
 commit;
 
 -- the details of errors

@@ -27,7 +27,8 @@ public record LockPolicy(
     private static final long serialVersionUID = 1;
   }
 
-  /// Whether the application has asked for locks, so that a wait does not end by itself.
+  /// Whether the application relies even on the locks of writes, so that a wait for one does not
+  /// end by itself.
   public boolean isFirm() {
     return isReadCommitted || !timeout.isZero();
   }
@@ -37,6 +38,7 @@ public record LockPolicy(
     return isFirm() || !isRepeatable;
   }
 
+  /// Returns the terms for the locks of writes. Those of FOR UPDATE are always firm.
   public Turns.Terms terms() {
     return isFirm() ? Turns.Terms.FIRM : Turns.Terms.IMPLICIT;
   }

@@ -22,40 +22,53 @@ import meridian.txn.Turns;
 /// Acquires the row locks of one statement, and turns the failures into SQL errors.
 public final class RowLocker {
   private final StatementScope scope;
-  private final LockPolicy policy;
   private final Function<Key, String> tableName;
 
   /// The keys for which the statement continues without a lock, and relies on validation.
   private final Set<Key> waived = new HashSet<>();
 
-  private boolean hasChangedRows;
+  /// The keys that the application has asked to lock. The statement fails without one (rule L22).
+  private final Set<Key> requested = new HashSet<>();
 
-  public RowLocker(StatementScope scope, LockPolicy policy, Function<Key, String> tableName) {
+  private final List<Key> changedRows = new ArrayList<>();
+
+  public RowLocker(StatementScope scope, Function<Key, String> tableName) {
     this.scope = scope;
-    this.policy = policy;
     this.tableName = tableName;
   }
 
   public boolean isSettled(Key key) {
-    return waived.contains(key) || scope.query(reads -> reads.holds(key) || reads.hasAwaited(key));
+    return waived.contains(key)
+        || scope.query(
+            reads ->
+                requested.contains(key)
+                    ? reads.holdsFirmly(key)
+                    : reads.holds(key) || reads.hasAwaited(key));
   }
 
   public boolean isBusy(Key key) {
     return scope.query(reads -> reads.isBusy(key));
   }
 
-  /// Returns whether a row that was locked since the last call has a newer version than the
+  /// Returns the rows that were locked since the last call, and have a newer version than the
   /// statement has read.
-  public boolean takeChange() {
-    boolean was = hasChangedRows;
-    hasChangedRows = false;
-    return was;
+  public List<Key> takeChangedRows() {
+    List<Key> taken = List.copyOf(changedRows);
+    changedRows.clear();
+    return taken;
+  }
+
+  /// Declares that the application asks for the locks of keys, if the statement takes them.
+  public void request(Collection<Key> keys) {
+    keys.stream().filter(requested::add).forEach(waived::remove);
   }
 
   /// Waits for keys.
   ///
   /// @param kept other locks that the statement needs
-  public void await(SortedSet<Key> keys, Set<Key> kept, Turns.Terms terms) throws SQLException {
+  /// @param timeout zero for none
+  public void await(SortedSet<Key> keys, Set<Key> kept, Turns.Terms terms, Duration timeout)
+      throws SQLException {
     Optional<Key> first =
         keys.isEmpty()
             ? Optional.empty()
@@ -66,23 +79,32 @@ public final class RowLocker {
     // Hold no later key while waiting, so that two single statements cannot deadlock.
     release(key -> !kept.contains(key) && (!keys.contains(key) || key.compareTo(first.get()) > 0));
     List<Key> wanted = keys.stream().filter(key -> !isSettled(key)).toList();
-    LockResult.End end = lock(wanted, terms);
+    LockResult.End end = lock(wanted, terms, timeout);
     if (end == LockResult.End.TIMED_OUT) {
       throw new SQLException(
           "canceling statement due to lock timeout (lock_timeout is %d ms) on a row of %s"
-              .formatted(policy.timeout().toMillis(), tableName.apply(first.get())),
+              .formatted(timeout.toMillis(), tableName.apply(first.get())),
           "55P03");
     }
     if (end == LockResult.End.DEADLOCK) {
+      boolean reliesOnLocks =
+          terms.isFirm() || !requested.isEmpty() || scope.query(StatementReads::holdsRequested);
       scope.run(StatementReads::releaseAll);
-      if (policy.isFirm()) {
+      if (reliesOnLocks) {
         throw new SQLTransactionRollbackException(
             "deadlock detected on a row of %s: retry the transaction, and lock rows in the same order everywhere"
                 .formatted(tableName.apply(first.get())),
             "40P01");
       }
     }
-    keys.stream().filter(key -> !isSettled(key)).forEach(waived::add);
+    waive(keys.stream().filter(key -> !isSettled(key)).toList());
+  }
+
+  private void waive(List<Key> missing) {
+    if (Loops.any(missing, requested::contains)) {
+      scope.requireHeld(missing.stream().filter(requested::contains).toList());
+    }
+    waived.addAll(missing);
   }
 
   /// Takes all keys without waiting, or fails.
@@ -103,13 +125,14 @@ public final class RowLocker {
   public void takeFree(List<Key> keys, int count) {
     List<Key> wanted = keys.stream().filter(key -> !isSettled(key)).toList();
     if (!wanted.isEmpty()) {
-      makeRoom(wanted);
-      lock(wanted, Turns.Terms.FIRM.takingFree(count));
-      wanted.stream()
-          .filter(key -> !isBusy(key))
-          .limit(count)
-          .filter(key -> !isSettled(key))
-          .forEach(waived::add);
+      makeRoom(keys);
+      lock(wanted, Turns.Terms.FIRM.takingFree(count), Duration.ZERO);
+      waive(
+          wanted.stream()
+              .filter(key -> !isBusy(key))
+              .limit(count)
+              .filter(key -> !isSettled(key))
+              .toList());
     }
   }
 
@@ -117,13 +140,13 @@ public final class RowLocker {
   /// cannot hold both.
   public void makeRoom(Collection<Key> keys) {
     if (!keys.isEmpty()) {
-      scope.run(reads -> reads.makeRoom(keys));
+      scope.run(reads -> reads.makeRoom(new HashSet<>(keys)));
     }
   }
 
-  private LockResult.End lock(List<Key> keys, Turns.Terms terms) {
-    LockResult result = scope.lock(keys, terms, terms.waits() ? policy.timeout() : Duration.ZERO);
-    hasChangedRows |= Loops.any(result.changed(), this::isSettled);
+  private LockResult.End lock(List<Key> keys, Turns.Terms terms, Duration timeout) {
+    LockResult result = scope.lock(keys, terms, timeout);
+    result.changed().stream().filter(this::isSettled).forEach(changedRows::add);
     return result.end();
   }
 

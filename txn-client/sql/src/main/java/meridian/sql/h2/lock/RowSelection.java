@@ -1,5 +1,6 @@
 package meridian.sql.h2.lock;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,14 +20,18 @@ public final class RowSelection {
 
   public final ForUpdate.Type type;
 
+  /// The limit of `WAIT`; zero for none.
+  public final Duration timeout;
+
   /// The number of rows to lock: the sum of OFFSET and LIMIT, as in PostgreSQL.
   public final long limit;
 
   private final Optional<SortOrder> order;
   private final List<Candidate> candidates = new ArrayList<>();
 
-  public RowSelection(ForUpdate.Type type, long limit, Optional<SortOrder> order) {
-    this.type = type;
+  public RowSelection(ForUpdate clause, long limit, Optional<SortOrder> order) {
+    this.type = clause.getType();
+    this.timeout = Duration.ofMillis(type == ForUpdate.Type.WAIT ? clause.getTimeoutMillis() : 0);
     this.limit = limit;
     this.order = order;
   }
