@@ -1,7 +1,6 @@
 # Three servers and a gateway, for development. There is no TLS, so ports are published on loopback only.
 #
 #   docker compose up -d
-#   docker compose run --rm init     # once
 name: meridian
 
 x-service: &service
@@ -22,7 +21,7 @@ x-server: &server
     - --data=/var/lib/meridian/data
     - --listen=0.0.0.0:7101
     - --health=0.0.0.0:8101
-    - --require-init
+    - --require-init # for an image of release 0.5.0
     - --replaces=auto
     - --insecure
 
@@ -53,12 +52,12 @@ services:
       # Add this for applications that do not retry transactions:
       # - --read-committed
     ports: ["127.0.0.1:5432:5432", "127.0.0.1:6101:6101"]
-  # The profile keeps `up` from creating a new cluster when the volumes are missing.
+  # Its volume records the creation, so that servers which have lost their volumes do not become a new cluster.
   init:
     <<: *service
-    profiles: [init]
-    restart: "no"
-    command: [init, "--at=server1:8101"]
+    restart: on-failure
+    volumes: ["created:/var/lib/meridian"]
+    command: [init, "--at=server1:8101", "--once=/var/lib/meridian/created"]
 
 configs:
   cluster:
@@ -71,6 +70,7 @@ configs:
       shards: {spread: 6, replicas: 3}
 
 volumes:
+  created:
   data1:
   data2:
   data3:

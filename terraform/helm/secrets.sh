@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Creates the certificates and the password that a release of the chart lacks, and prints its Secrets.
+# Creates the certificates, keys and passwords that a release of the chart lacks, and prints its Secrets.
 set -euo pipefail
 
 if [ $# -lt 4 ]; then
@@ -37,9 +37,13 @@ entry() { # key; the value is on standard input
   printf '  "%s": "%s"\n' "$1" "$(base64 | tr -d '\n')"
 }
 
-print_secrets() { # holders
-  local holder file
-  for holder; do
+generate() { # file
+  bash "$(dirname "$0")/../modules/certificates/secret.sh" "$directory/$1"
+}
+
+print_secrets() { # zones
+  local holder file zone
+  for holder in client gateway "${@/#/server-}"; do
     begin_secret "tls-$holder"
     entry ca.crt <"$directory/ca.crt"
     entry tls.crt <"$directory/$holder.crt"
@@ -49,6 +53,15 @@ print_secrets() { # holders
   begin_secret passwords
   for file in "$directory"/*.password; do
     head -n 1 "$file" | tr -d '\r\n' | entry "$(basename "$file" .password)"
+  done
+  begin_secret health
+  entry server <"$directory/server.token"
+  entry gateway <"$directory/gateway.token"
+  begin_secret backup-key
+  entry key <"$directory/backup.secret"
+  begin_secret storage-keys
+  for zone; do
+    entry "$zone" <"$directory/storage-$zone.secret"
   done
 }
 
@@ -71,9 +84,12 @@ issue client client client
 issue gateway gateway gateway --host "$release-gateway,$release-gateway.$domain${GATEWAY_HOSTS:+,$GATEWAY_HOSTS}"
 for zone; do
   issue "server-$zone" node "server-$zone" --region "$zone" --host "$release,$release.$domain,*.$release-servers.$domain"
+  generate "storage-$zone.secret"
 done
-[ -s "$directory/root.password" ] || (umask 077 && od -An -N 16 -t x1 /dev/urandom | tr -d ' \n' >"$directory/root.password")
+for file in root.password server.token gateway.token backup.secret; do
+  generate "$file"
+done
 
 # All or nothing, because kubectl would apply a Secret that lacks a file.
-secrets=$(set -e; print_secrets client gateway "${@/#/server-}")
+secrets=$(set -e; print_secrets "$@")
 echo "$secrets"

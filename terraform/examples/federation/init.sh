@@ -25,10 +25,12 @@ for member in $MEMBERS; do
   printf '%s\n' "node: $node" "cluster: ../certs/cluster.yaml" "tls: ../certs/$member/node$node" >"../n$node/node.yaml"
 done
 
-cat >cluster.yaml <<END
+# The file identifies the federation, so it must never change.
+[ -e cluster.yaml ] || cat >cluster.yaml <<END
 cluster: trade
 shards: {spread: 2}
 federation:
+  rules: 2
   members:
 $(grep -h '{name:' "${entries[@]}")
 nodes:

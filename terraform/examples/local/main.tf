@@ -9,10 +9,8 @@ variable "gateways" {
 module "topology" {
   source = "../../modules/topology"
 
-  name         = "shop"
-  gateways     = var.gateways
-  tls          = true
-  require_init = true
+  name     = "shop"
+  gateways = var.gateways
   regions = {
     oregon   = { nodes = 1 }
     iowa     = { nodes = 1 }

@@ -34,12 +34,10 @@ variable "backup" {
 module "topology" {
   source = "../../modules/topology"
 
-  name         = "shop"
-  gateways     = var.gateways
-  shards       = 12
-  replicas     = 5
-  tls          = true
-  require_init = true
+  name     = "shop"
+  gateways = var.gateways
+  shards   = 12
+  replicas = 5
   regions = {
     us-west1                = { nodes = 1, cidr = "10.1.0.0/16" }
     us-central1             = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -55,7 +53,6 @@ module "certificates" {
 
   topology = module.topology
   folder   = "${path.root}/certs"
-  users    = var.backup == null ? [] : ["backup"]
 }
 
 module "cluster" {

@@ -29,10 +29,8 @@ variable "backup" {
 module "topology" {
   source = "../../modules/topology"
 
-  name         = "shop"
-  gateways     = var.gateways
-  tls          = true
-  require_init = true
+  name     = "shop"
+  gateways = var.gateways
   regions = {
     us-west-2      = { nodes = 1, cidr = "10.1.0.0/16" }
     eu-west-1      = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -45,7 +43,6 @@ module "certificates" {
 
   topology = module.topology
   folder   = "${path.root}/certs"
-  users    = var.backup == null ? [] : ["backup"]
 }
 
 module "cluster" {

@@ -31,6 +31,8 @@ tls:
 server:
   storage: 100Gi
   storageClass: "" # default: the cluster's
+  # Fixed at installation: a Secret with an entry for each zone, whose key encrypts the data of that zone's servers.
+  storageKeySecret: "" # secrets.sh creates RELEASE-storage-keys
   downgradeWith: "" # during a rollback of `image`: the newer image, which converts each server's state back
   settings: {} # further keys of each server's file: {log-format: json, tuning: {snapshots: 10m}}
   resources: # the heap is half of the memory limit
@@ -60,7 +62,8 @@ backup:
   every: 1d
   retain: 7d
   user: root # an administrator whose password is in RELEASE-passwords
-  keySecret: "" # a Secret whose entry `key` encrypts the backups
+  keySecret: "" # a Secret whose entry `key` encrypts the backups; default: RELEASE-backup-key
+  unencrypted: false # whether to write backups without a key
   s3:
     region: ""
     endpoint: ""

@@ -54,9 +54,9 @@ resource "aws_vpc_endpoint" "access" {
 
 # Less than AmazonSSMManagedInstanceCore, which would also let machines read every parameter of the account.
 resource "aws_iam_role_policy" "access" {
-  count = var.operator_access ? 1 : 0
+  for_each = { for name, machine in local.machines : name => machine if var.operator_access }
 
-  role = aws_iam_role.node.name
+  role = aws_iam_role.node[each.key].name
   policy = jsonencode({
     Version = "2012-10-17"
     Statement = [{

@@ -11,6 +11,7 @@ locals {
         ["--every", var.backup.every, "--retain", var.backup.retain],
         ["--s3-region", node.region, "--s3-machine-role"],
         var.topology.tls ? ["--tls", "/etc/meridian/certs/backup"] : [],
+        var.backup.encrypt ? ["--key-file", "/etc/meridian/certs/backup.secret"] : [],
       )
     }
   }
@@ -29,7 +30,7 @@ resource "aws_s3_bucket" "backup" {
   }
 }
 
-# Machines cannot delete versions, so whatever they delete or overwrite is recoverable for a week.
+# The machine cannot delete versions, so whatever it deletes or overwrites is recoverable for a week.
 resource "aws_s3_bucket_versioning" "backup" {
   count = length(local.backup_nodes)
 
@@ -67,7 +68,7 @@ resource "aws_s3_bucket_lifecycle_configuration" "backup" {
 resource "aws_iam_role_policy" "backup" {
   count = length(local.backup_nodes)
 
-  role = aws_iam_role.node.name
+  role = aws_iam_role.node[var.backup.machine].name
   policy = jsonencode({
     Version = "2012-10-17"
     Statement = [

@@ -23,13 +23,15 @@ locals {
     for i, a in keys(local.regions) : { for j, b in keys(local.regions) : "${a}/${b}" => { a = a, b = b } if i < j }
   ]...)
 
-  # What each node shows and whom it trusts, as files on this machine.
+  # Each node's certificates and secrets, as files on this machine.
   certificates = merge([
     for name, node in local.nodes : {
       for file in concat(
-        ["ca.crt", "node${node.id}.crt", "node${node.id}.key"],
+        ["ca.crt", "node${node.id}.crt", "node${node.id}.key", "health.token"],
+        var.topology.encrypt_storage ? ["storage${node.id}.secret"] : [],
         length(node.gateways) > 0 ? ["gateway${node.id}.crt", "gateway${node.id}.key"] : [],
         contains(keys(local.backup_nodes), name) ? ["backup.crt", "backup.key"] : [],
+        contains(keys(local.backup_nodes), name) && try(var.backup.encrypt, false) ? ["backup.secret"] : [],
       ) : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
@@ -237,8 +239,8 @@ resource "aws_s3_object" "certificate" {
 
   lifecycle {
     precondition {
-      condition     = each.value.file != "backup.crt" || fileexists("${var.certificates}/backup.crt")
-      error_message = "The backup service needs a certificate: set users = [\"backup\"] in the module certificates, and apply that first."
+      condition     = fileexists("${var.certificates}/${each.value.file}")
+      error_message = "${var.certificates} lacks ${each.value.file}: apply the module certificates first. In a directory of your own, create a .token or .secret file with `openssl rand -hex 32`."
     }
   }
 }
@@ -252,7 +254,10 @@ resource "aws_s3_object" "revocations" {
   content = local.revocations
 }
 
+# A role for each machine, so that none can read another's keys.
 resource "aws_iam_role" "node" {
+  for_each = local.machines
+
   name_prefix = "meridian-"
   tags        = local.tags
   assume_role_policy = jsonencode({
@@ -262,20 +267,29 @@ resource "aws_iam_role" "node" {
 }
 
 resource "aws_iam_role_policy" "node" {
-  role = aws_iam_role.node.name
+  for_each = local.machines
+
+  role = aws_iam_role.node[each.key].name
   policy = jsonencode({
     Version = "2012-10-17"
-    Statement = [{
-      Effect   = "Allow"
-      Action   = ["s3:GetObject", "s3:ListBucket"]
-      Resource = flatten([for bucket in aws_s3_bucket.release : [bucket.arn, "${bucket.arn}/*"]])
-    }]
+    Statement = [
+      { Effect = "Allow", Action = ["s3:ListBucket"], Resource = [aws_s3_bucket.release[each.value.region].arn] },
+      {
+        Effect = "Allow"
+        Action = ["s3:GetObject"]
+        Resource = [
+          for key in ["meridian.tar.gz", "java.tar.gz", "${each.value.server}/*"] : "${aws_s3_bucket.release[each.value.region].arn}/${key}"
+        ]
+      },
+    ]
   })
 }
 
 resource "aws_iam_instance_profile" "node" {
+  for_each = local.machines
+
   name_prefix = "meridian-"
-  role        = aws_iam_role.node.name
+  role        = aws_iam_role.node[each.key].name
   tags        = local.tags
 }
 
@@ -326,7 +340,7 @@ resource "aws_ebs_volume" "data" {
 
     precondition {
       condition     = terraform_data.cluster.output == local.kept
-      error_message = "A cluster's name, initial nodes, their zones and addresses, shards and replicas cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
+      error_message = "A cluster's name, initial nodes, their zones and addresses, shards, replicas and encrypt_storage cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
     }
     precondition {
       condition     = terraform_data.place[each.key].output == local.places[each.key]
@@ -353,6 +367,7 @@ module "machine" {
 
   topology = { cluster_file = var.topology.cluster_file, nodes = local.nodes }
   backup   = local.backup_services
+  create   = local.create
   disks    = { for name, disk in aws_ebs_volume.data : name => "/dev/disk/by-id/nvme-Amazon_Elastic_Block_Store_${replace(disk.id, "-", "")}" }
   fetch = {
     for name, node in local.nodes : name =>
@@ -373,7 +388,7 @@ resource "aws_instance" "node" {
   subnet_id              = aws_subnet.zone["${each.value.region}/${each.value.zone}"].id
   private_ip             = each.value.host
   vpc_security_group_ids = [aws_security_group.node[each.value.region].id]
-  iam_instance_profile   = aws_iam_instance_profile.node.name
+  iam_instance_profile   = aws_iam_instance_profile.node[each.key].name
   user_data_base64       = base64gzip(module.machine.user_data[each.value.server])
   tags                   = merge(local.tags, { Name = "meridian-${local.name}-${each.key}" })
 

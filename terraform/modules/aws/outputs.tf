@@ -24,7 +24,7 @@ output "health" {
 }
 
 output "metrics" {
-  description = "Prometheus scrape targets, by region."
+  description = "Prometheus scrape targets, by region. With TLS, they require the bearer token in health.token."
   value = {
     for region in keys(local.regions) : region =>
     [for node in local.nodes : "${node.host}:${node.health_port}" if node.region == region]
@@ -45,11 +45,15 @@ output "login" {
 }
 
 output "init" {
-  description = "With require_init: by initial machine, the command that creates the cluster. Run one of them, once, on its machine."
+  description = "By initial machine, the command that creates an empty cluster after all disks were lost. The first cluster is created without it."
   value = {
-    for name, node in local.nodes : name =>
-    "sudo /opt/meridian/meridian init --at ${node.host}:${node.port}${var.topology.tls ? " --tls /etc/meridian/certs/node${node.id}" : ""}"
-    if var.topology.require_init && !node.joins
+    for name, node in local.nodes : name => join("", concat(
+      ["sudo sh -c '"],
+      var.topology.tls ? ["MERIDIAN_HEALTH_TOKEN=$(cat /etc/meridian/certs/health.token) "] : [],
+      ["/opt/meridian/meridian init --at ${node.host}:${node.port}"],
+      var.topology.tls ? [" --tls /etc/meridian/certs/node${node.id}"] : [],
+      ["'"],
+    )) if !node.joins
   }
 }
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes what a cluster has no certificates for yet: make.sh FOLDER
+# Makes the certificates and secrets that a cluster lacks: make.sh FOLDER
 set -euo pipefail
 
 EXISTS=73
@@ -34,3 +34,6 @@ while read -r user; do
   [ -z "$user" ] || make user "$user"
 done <<<"${USERS:-}"
 make client "$CLIENT"
+for name in health.token ${SECRETS:-}; do
+  bash "$(dirname "$0")/secret.sh" "$folder/$name"
+done

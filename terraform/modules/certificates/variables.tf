@@ -1,8 +1,9 @@
 variable "topology" {
   description = "All outputs of the module `topology`: topology = module.topology."
   type = object({
-    cluster_file = string
-    names        = map(string)
+    cluster_file    = string
+    names           = map(string)
+    encrypt_storage = optional(bool, false)
     nodes = optional(map(object({
       id       = number
       region   = string
@@ -21,14 +22,14 @@ variable "folder" {
 }
 
 variable "client" {
-  description = "The first client's name. Its certificate is for you."
+  description = "The first client's name. Its certificate admits an application, which also logs in with a password."
   type        = string
-  default     = "root"
+  default     = "client"
   nullable    = false
 }
 
 variable "users" {
-  description = "Users who log in by certificate. The backup service of the cloud modules needs [\"backup\"]."
+  description = "Users who log in by certificate, besides root and backup."
   type        = set(string)
   default     = []
   nullable    = false

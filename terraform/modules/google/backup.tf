@@ -11,6 +11,7 @@ locals {
         ["--connect", var.topology.clients[node.region], "--to", local.backup_location],
         ["--every", var.backup.every, "--retain", var.backup.retain],
         var.topology.tls ? ["--tls", "/etc/meridian/certs/backup"] : [],
+        var.backup.encrypt ? ["--key-file", "/etc/meridian/certs/backup.secret"] : [],
       )
     }
   }

@@ -18,13 +18,15 @@ locals {
   # Every region has a zone b.
   zones = { for name, node in local.nodes : name => node.zone == "" ? "${node.region}-b" : node.zone }
 
-  # What each node shows and whom it trusts, as files on this machine.
+  # Each node's certificates and secrets, as files on this machine.
   certificates = merge([
     for name, node in local.nodes : {
       for file in concat(
-        ["ca.crt", "node${node.id}.crt", "node${node.id}.key"],
+        ["ca.crt", "node${node.id}.crt", "node${node.id}.key", "health.token"],
+        var.topology.encrypt_storage ? ["storage${node.id}.secret"] : [],
         length(node.gateways) > 0 ? ["gateway${node.id}.crt", "gateway${node.id}.key"] : [],
         contains(keys(local.backup_nodes), name) ? ["backup.crt", "backup.key"] : [],
+        contains(keys(local.backup_nodes), name) && try(var.backup.encrypt, false) ? ["backup.secret"] : [],
       ) : "${name}/${file}" => { node = name, file = file }
     } if var.topology.tls
   ]...)
@@ -52,41 +54,53 @@ resource "google_compute_subnetwork" "region" {
 }
 
 resource "google_compute_firewall" "node" {
-  name                    = local.prefix
-  network                 = google_compute_network.cluster.id
-  source_ranges           = concat([for region in local.regions : region.cidr], var.clients)
-  target_service_accounts = [google_service_account.node.email]
+  name          = local.prefix
+  network       = google_compute_network.cluster.id
+  source_ranges = concat([for region in local.regions : region.cidr], var.clients)
+  target_tags   = [local.prefix]
 
   allow {
     protocol = "tcp"
     ports    = distinct(flatten([for node in local.nodes : [node.port, node.health_port, values(node.gateways)]]))
   }
+
+  depends_on = [google_compute_instance.node] # running machines get the tag before the rule asks for it
 }
 
 # Identity-Aware Proxy connects from this range, and only for operators whom IAM authorizes.
 resource "google_compute_firewall" "access" {
   count = var.operator_access ? 1 : 0
 
-  name                    = "${local.prefix}-access"
-  network                 = google_compute_network.cluster.id
-  source_ranges           = ["35.235.240.0/20"]
-  target_service_accounts = [google_service_account.node.email]
+  name          = "${local.prefix}-access"
+  network       = google_compute_network.cluster.id
+  source_ranges = ["35.235.240.0/20"]
+  target_tags   = [local.prefix]
 
   allow {
     protocol = "tcp"
     ports    = ["22"]
   }
+
+  depends_on = [google_compute_instance.node]
 }
 
 # ---- What machines install -----------------------------------------------------------------------
 
-resource "google_service_account" "node" {
+# An account for each machine, so that none can read another's keys.
+resource "google_service_account" "machine" {
+  for_each = local.machines
+
   # At most 30 characters, and unique in the project even if two clusters' names differ only at the end.
-  account_id   = length(local.prefix) <= 30 ? local.prefix : "${substr(local.prefix, 0, 21)}-${substr(sha1(local.prefix), 0, 8)}"
-  display_name = "Nodes of the cluster ${var.topology.name}"
+  account_id   = "meridian-${substr(sha1(local.prefix), 0, 12)}-${each.key}"
+  display_name = "Machine ${each.key} of the cluster ${var.topology.name}"
+}
+
+# Machines of release 0.5.0 share this account, and keep it until they are replaced.
+removed {
+  from = google_service_account.node
 
   lifecycle {
-    ignore_changes = [account_id] # a running machine cannot change its account
+    destroy = false
   }
 }
 
@@ -137,8 +151,8 @@ resource "google_storage_bucket_object" "certificate" {
 
   lifecycle {
     precondition {
-      condition     = each.value.file != "backup.crt" || fileexists("${var.certificates}/backup.crt")
-      error_message = "The backup service needs a certificate: set users = [\"backup\"] in the module certificates, and apply that first."
+      condition     = fileexists("${var.certificates}/${each.value.file}")
+      error_message = "${var.certificates} lacks ${each.value.file}: apply the module certificates first. In a directory of your own, create a .token or .secret file with `openssl rand -hex 32`."
     }
   }
 }
@@ -154,10 +168,21 @@ resource "google_storage_bucket_object" "revocations" {
   source_md5hash = md5(local.revocations)
 }
 
-resource "google_storage_bucket_iam_member" "node" {
+# For the account that the machine really has, so it is granted after the machine has started. The installation waits.
+resource "google_storage_bucket_iam_member" "machine" {
+  for_each = local.machines
+
   bucket = google_storage_bucket.release.name
   role   = "roles/storage.objectViewer"
-  member = "serviceAccount:${google_service_account.node.email}"
+  member = "serviceAccount:${google_compute_instance.node[each.key].service_account[0].email}"
+
+  condition {
+    title = "Objects of ${each.value.server}"
+    expression = join(" || ", [
+      for prefix in ["meridian.tar.gz", "java.tar.gz", "ca.crl", "${each.value.server}/"] :
+      "resource.name.startsWith(\"projects/_/buckets/${google_storage_bucket.release.name}/objects/${prefix}\")"
+    ])
+  }
 }
 
 # ---- Nodes ---------------------------------------------------------------------------------------
@@ -215,7 +240,7 @@ resource "google_compute_disk" "data" {
 
     precondition {
       condition     = terraform_data.cluster.output == local.kept
-      error_message = "A cluster's name, initial nodes, their zones and addresses, shards and replicas cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
+      error_message = "A cluster's name, initial nodes, their zones and addresses, shards, replicas and encrypt_storage cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or make another cluster."
     }
     precondition {
       condition     = terraform_data.place[each.key].output == local.places[each.key]
@@ -247,6 +272,7 @@ module "machine" {
 
   topology = { cluster_file = var.topology.cluster_file, nodes = local.nodes }
   backup   = local.backup_services
+  create   = local.create
   disks    = { for name, node in local.nodes : name => "/dev/disk/by-id/google-data" }
   fetch    = { for name, node in local.nodes : name => concat(local.fetch, ["meridian.tar.gz", "java.tar.gz"]) }
   certificates = {
@@ -262,6 +288,7 @@ resource "google_compute_instance" "node" {
   zone         = local.zones[each.value.server]
   machine_type = var.machine_type
   labels       = local.labels
+  tags         = [local.prefix]
   metadata     = { user-data = module.machine.user_data[each.value.server], enable-oslogin = "TRUE" }
 
   boot_disk {
@@ -289,7 +316,7 @@ resource "google_compute_instance" "node" {
   }
 
   service_account {
-    email  = google_service_account.node.email
+    email  = google_service_account.machine[each.key].email
     scopes = ["cloud-platform"]
   }
 
@@ -300,7 +327,7 @@ resource "google_compute_instance" "node" {
   lifecycle {
     # Otherwise a new release, or a new image, would replace all nodes at once. One after the other gets
     # it by `terraform apply -replace`.
-    ignore_changes       = [boot_disk, machine_type, metadata]
+    ignore_changes       = [boot_disk, machine_type, metadata, service_account]
     replace_triggered_by = [terraform_data.server[each.key]]
 
     precondition {
@@ -311,7 +338,7 @@ resource "google_compute_instance" "node" {
 
   depends_on = [
     google_storage_bucket_object.release, google_storage_bucket_object.java, google_storage_bucket_object.certificate,
-    google_storage_bucket_object.revocations, google_storage_bucket_iam_member.node,
+    google_storage_bucket_object.revocations,
   ]
 }
 

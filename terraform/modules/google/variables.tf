@@ -1,16 +1,16 @@
 variable "topology" {
   description = "All outputs of the module `topology`: topology = module.topology. Its regions and zones have the cloud's own names, and every region has a network."
   type = object({
-    name         = string
-    cluster_file = string
-    identity     = string
-    clients      = map(string)
-    postgres     = optional(map(string), {})
-    http         = optional(map(list(string)), {})
-    health       = map(string)
-    names        = map(string)
-    tls          = bool
-    require_init = optional(bool, false)
+    name            = string
+    cluster_file    = string
+    identity        = string
+    clients         = map(string)
+    postgres        = optional(map(string), {})
+    http            = optional(map(list(string)), {})
+    health          = map(string)
+    names           = map(string)
+    tls             = bool
+    encrypt_storage = optional(bool, false)
     nodes = map(object({
       id          = number
       region      = string
@@ -64,13 +64,13 @@ variable "java" {
 }
 
 variable "certificates" {
-  description = "With tls = true in the topology: the local directory that contains ca.crt, and node1.crt and node1.key for node 1 and so on, such as module.certificates.folder."
+  description = "With TLS: the local directory that contains ca.crt, health.token, and node1.crt and node1.key for node 1 and so on, such as module.certificates.folder."
   type        = string
   default     = null
 
   validation {
     condition     = var.topology.tls == (var.certificates != null)
-    error_message = "Certificates and tls = true in the topology must be set together: certificates = module.certificates.folder."
+    error_message = "A topology uses TLS by default, and then needs certificates = module.certificates.folder. To keep a cluster without TLS, set tls = false and insecure = true in its topology, and omit certificates."
   }
 }
 
@@ -99,6 +99,7 @@ variable "backup" {
     machine = string
     every   = optional(string, "1d")
     retain  = optional(string, "7d")
+    encrypt = optional(bool, true)
     disk_gb = optional(number, 500)
   })
   default = null
@@ -115,6 +116,10 @@ variable "backup" {
       ]] : minutes[0] <= minutes[1] && minutes[1] <= 3650 * 1440
     ][0], false)
     error_message = "Write every and retain like 30m, 12h or 7d, with retain from every to 3650d."
+  }
+  validation {
+    condition     = var.topology.tls || !try(var.backup.encrypt, false)
+    error_message = "The key of the backups reaches its machine with the certificates: use TLS, or confirm unencrypted backups with encrypt = false."
   }
 }
 

@@ -54,7 +54,7 @@ resource "terraform_data" "files" {
   lifecycle {
     precondition {
       condition     = terraform_data.folder.output == { path = local.folder, identity = var.topology.identity }
-      error_message = "A cluster's name, initial nodes, shards, replicas and folder cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or run `terraform destroy` first, which deletes the data."
+      error_message = "A cluster's name, initial nodes, shards, replicas, encrypt_storage and folder cannot be changed. To add nodes, give their numbers in the region: joins = [7]. Otherwise undo that change, or run `terraform destroy` first, which deletes the data."
     }
   }
 
@@ -96,7 +96,7 @@ resource "terraform_data" "server" {
 
 # Runs once in the folder's life, so that no later apply creates a second cluster from empty disks.
 resource "terraform_data" "created" {
-  count = var.topology.require_init && length(local.founders) > 0 ? 1 : 0
+  count = length(local.founders) > 0 ? 1 : 0
 
   triggers_replace = terraform_data.folder.id
   depends_on       = [terraform_data.server]

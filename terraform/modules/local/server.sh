@@ -76,6 +76,10 @@ write_files() { # folder, the node's own file
   printf %s "$CLUSTER_FILE" >"$1/cluster.yaml"
   printf %s "$2" >"$1/node.yaml"
   ln -sfn ../certs "$1/certs" # if there are some
+  if grep -q '^storage-key-file: ' "$1/node.yaml" && [ ! -e "$1/data" ]; then
+    mkdir -p "$1/../certs"
+    bash "$(dirname "$0")/../certificates/secret.sh" "$1/certs/storage${1##*/n}.secret"
+  fi
 }
 
 # The server whose folder this is.
@@ -185,24 +189,33 @@ stop() {
 
 # ---- The cluster ---------------------------------------------------------------------------------
 
+# Until the cluster has users, commands need its certificates and its health token.
+use_certificates() {
+  if [ -n "$ROOT" ]; then
+    MERIDIAN_HEALTH_TOKEN=$(cat "${ROOT%/*}/health.token")
+    export MERIDIAN_TLS=$ROOT MERIDIAN_HEALTH_TOKEN
+  fi
+}
+
 create_cluster() { # a health address
-  MERIDIAN_TLS=$ROOT "$MERIDIAN" init --at "$1"
+  use_certificates
+  "$MERIDIAN" init --at "$1"
 }
 
 become_root() {
+  use_certificates
   if [ -n "$ROOT" ]; then
-    [ -s "$ROOT.password" ] || (umask 077 && od -An -N 12 -t x1 /dev/urandom | tr -d ' \n' >"$ROOT.password")
     MERIDIAN_PASSWORD=$(cat "$ROOT.password")
-    export MERIDIAN_TLS=$ROOT MERIDIAN_USER=${ROOT##*/} MERIDIAN_PASSWORD
+    export MERIDIAN_USER=root MERIDIAN_PASSWORD
   fi
 }
 
 # Waits until every shard answers. With certificates there are users from then on, first ROOT.
 ready() {
+  [ -z "$ROOT" ] || add_administrator
   become_root
   local look=("$MERIDIAN" shell --connect "$1" --timeout $READY_SECONDS -e 'scan limit 1')
   "${look[@]}" >/dev/null 2>&1 || "${look[@]}" >/dev/null
-  [ -z "$ROOT" ] || add_administrator
   await_replacements
   await_health
 }
@@ -236,10 +249,9 @@ await_health() {
 
 add_administrator() {
   local said end=$((SECONDS + READY_SECONDS))
-  until said=$("$MERIDIAN" admin user add "$MERIDIAN_USER" --admin --password-file "$ROOT.password" --at "$HEALTH" 2>&1); do
-    case $said in
-      *"there is a user"*) return ;; # since an earlier apply
-    esac
+  use_certificates
+  bash "$(dirname "$0")/../certificates/secret.sh" "$ROOT.password"
+  until said=$("$MERIDIAN" init-users --if-absent --password-file "$ROOT.password" --at "$HEALTH" 2>&1); do
     [ $SECONDS -lt $end ] || fail "$said"
     sleep 1
   done

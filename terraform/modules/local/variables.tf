@@ -8,7 +8,6 @@ variable "topology" {
     http         = optional(map(list(string)), {})
     health       = map(string)
     tls          = bool
-    require_init = optional(bool, false)
     nodes = map(object({
       host     = string
       port     = number

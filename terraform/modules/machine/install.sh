@@ -61,7 +61,10 @@ heap=$(awk '/^MemTotal:/ { print int($2 / 2048) }' "$root/proc/meminfo")
 
 [ ! -e "$etc/certificates.sh" ] || systemctl enable --now meridian-certificates.timer
 systemctl enable --now meridian-disk.timer
+# Only a disk on which no server has ever run can be the first of a new cluster.
+[ ! -e "$etc/create" ] || [ -e "$data/data" ] || [ -e "$data/created" ] || { touch "$data/uncreated" && sync; }
 systemctl enable --now meridian
+[ ! -e "$etc/create" ] || systemctl enable --now meridian-create
 [ ! -e "$etc/backup" ] || systemctl enable --now meridian-backup
 sync
 touch "$etc/installed"

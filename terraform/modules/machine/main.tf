@@ -7,6 +7,7 @@ locals {
       { install = concat(["/etc/meridian/install.sh", var.disks[name]], var.fetch[name]) },
       contains(keys(var.certificates), name) ? { fetch-certificates = var.certificates[name] } : {},
       contains(keys(var.backup), name) ? { backup = concat(["/opt/meridian/meridian", "backup"], var.backup[name].options) } : {},
+      contains(keys(var.create), name) ? { create = concat(["/etc/meridian/create.sh"], var.create[name]) } : {},
     )
   }
 
@@ -15,6 +16,7 @@ locals {
       ["install.sh", "meridian.service", "meridian-install.service", "meridian-disk.service", "meridian-disk.timer"],
       contains(keys(var.certificates), name) ? ["certificates.sh", "meridian-certificates.service", "meridian-certificates.timer"] : [],
       contains(keys(var.backup), name) ? ["meridian-backup.service"] : [],
+      contains(keys(var.create), name) ? ["create.sh", "meridian-create.service"] : [],
     )
   }
 

@@ -14,7 +14,7 @@ variable "disks" {
 }
 
 variable "certificates" {
-  description = "By node, if the cluster has TLS: a command and its arguments that put its latest ca.crt, node1.crt and node1.key into the current directory."
+  description = "By node, if the cluster has TLS: a command and its arguments that put its latest ca.crt, node1.crt, node1.key and secrets into the current directory."
   type        = map(list(string))
   default     = {}
   nullable    = false
@@ -23,6 +23,13 @@ variable "certificates" {
 variable "fetch" {
   description = "By node: a command and its arguments that put meridian.tar.gz, a release, and java.tar.gz, a JDK, into the current directory."
   type        = map(list(string))
+  nullable    = false
+}
+
+variable "create" {
+  description = "For the one node that creates a new cluster: its client address, followed with TLS by the name of its certificate, such as node1."
+  type        = map(list(string))
+  default     = {}
   nullable    = false
 }
 

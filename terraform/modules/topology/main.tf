@@ -154,10 +154,11 @@ locals {
         "region: ${jsonencode(node.region)}",
         "listen: ${jsonencode("${node.at}:${node.port}")}",
       ],
-      var.require_init ? ["require-init: true"] : [],
+      ["require-init: true"], # for a server that still runs release 0.5.0
       node.replaces ? ["replaces: ${node.machine}"] : [],
-      # Beyond loopback a server wants one or the other.
-      var.tls ? ["tls: certs/node${node.id}", "health-tls: true"] : local.on_one_machine ? [] : ["insecure: true"],
+      var.tls ? ["tls: certs/node${node.id}", "health-tls: true", "health-token-file: certs/health.token"] : [],
+      var.insecure ? ["insecure: true"] : [],
+      var.encrypt_storage ? ["storage-key-file: certs/storage${node.id}.secret"] : [],
       [for protocol, port in node.gateways : "${protocol}: ${jsonencode("${node.at}:${port}")}"],
       var.tls && length(var.gateways) > 0 ? ["gateway-tls: certs/gateway${node.id}"] : [],
       [for key, value in var.settings : "${jsonencode(key)}: ${jsonencode(value)}"],

@@ -51,9 +51,9 @@ output "tls" {
   value       = var.tls
 }
 
-output "require_init" {
-  description = "Whether new servers wait for `meridian init`."
-  value       = var.require_init
+output "encrypt_storage" {
+  description = "Whether each node has a key for its data directory."
+  value       = var.encrypt_storage
 }
 
 output "names" {
@@ -68,12 +68,12 @@ output "shards" {
 
 output "identity" {
   description = "The cluster's immutable properties. Data directories record them, and cannot be used with others."
-  value = jsonencode({
+  value = jsonencode(merge(var.encrypt_storage ? { encrypt_storage = true } : {}, {
     name     = var.name
     nodes    = { for node in local.nodes : node.id => node.region if !node.joins }
     shards   = var.shards
     replicas = var.replicas
-  })
+  }))
 }
 
 output "regions" {

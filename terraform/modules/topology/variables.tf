@@ -269,16 +269,44 @@ variable "clocks" {
 }
 
 variable "tls" {
-  description = "Whether nodes and clients use TLS. Each node then reads ca.crt, node1.crt and node1.key, with its own number, in the directory certs beside its file."
+  description = "Whether nodes and clients use TLS, and metrics require a token. Each node then reads ca.crt, health.token, and node1.crt and node1.key with its own number, in the directory certs beside its file."
   type        = bool
-  default     = false
+  default     = true
   nullable    = false
 }
 
-variable "require_init" {
-  description = "Whether only `meridian init` may create the cluster, so that servers with empty disks never do. Recommended; release 0.3.0 lacks it."
+variable "insecure" {
+  description = "Lets nodes without TLS listen beyond loopback. Any client that reaches them can then read and write everything."
   type        = bool
   default     = false
+  nullable    = false
+
+  validation {
+    condition     = var.insecure || var.tls || alltrue([for r in var.regions : r.cidr == null && r.hosts == null])
+    error_message = "Without TLS, any client that reaches these machines can read and write everything: remove tls = false, or confirm it with insecure = true."
+  }
+  validation {
+    condition     = !var.insecure || !var.tls
+    error_message = "A cluster with TLS needs no insecure = true: remove it, or also set tls = false."
+  }
+}
+
+variable "encrypt_storage" {
+  description = "Whether each node encrypts its data directory with a key of its own, storage1.secret for node 1, in the directory certs. It is fixed when the cluster is created."
+  type        = bool
+  default     = false
+  nullable    = false
+
+  validation {
+    condition     = !var.encrypt_storage || var.tls
+    error_message = "Storage keys reach the nodes with their certificates: remove tls = false."
+  }
+}
+
+variable "require_init" {
+  description = "Has no effect: only `meridian init` ever creates a cluster, and the modules run it for you."
+  type        = bool
+  default     = true
   nullable    = false
 }
 
@@ -289,8 +317,8 @@ variable "settings" {
   nullable    = false
 
   validation {
-    condition     = !var.tls || length(setintersection(try(keys(var.settings), []), ["tls", "health-tls"])) == 0
-    error_message = "With tls = true the files of all nodes name their certificates: leave tls and health-tls out of settings."
+    condition     = !var.tls || length(setintersection(try(keys(var.settings), []), ["tls", "health-tls", "health-token-file"])) == 0
+    error_message = "With tls = true the files of all nodes name their certificates and token: leave tls, health-tls and health-token-file out of settings."
   }
   validation {
     condition     = length(setintersection(try(keys(var.settings), []), ["postgres", "http", "gateway-tls"])) == 0
@@ -298,7 +326,11 @@ variable "settings" {
   }
   validation {
     condition     = !contains(try(keys(var.settings), []), "require-init")
-    error_message = "Leave require-init out of settings, and set require_init = true."
+    error_message = "Leave require-init out of settings: every server requires `meridian init`."
+  }
+  validation {
+    condition     = !var.encrypt_storage || !contains(try(keys(var.settings), []), "storage-key-file")
+    error_message = "With encrypt_storage = true the files of all nodes name their keys: leave storage-key-file out of settings."
   }
   validation {
     condition     = can(keys(var.settings)) && length(setintersection(try(keys(var.settings), []), ["cluster", "node", "data", "listen", "health", "insecure"])) == 0

@@ -2,7 +2,7 @@
 
 resource "terraform_data" "files" {
   provisioner "local-exec" {
-    interpreter = ["sh", "-euc", "mkdir \"$0\"; cd \"$0\"; echo revoked >ca.crl; touch ca.crt backup.crt backup.key; for n in 1 2 3 4 5 6 7; do touch node$n.crt node$n.key gateway$n.crt gateway$n.key; done"]
+    interpreter = ["sh", "-euc", "mkdir \"$0\"; cd \"$0\"; echo revoked >ca.crl; touch ca.crt health.token backup.crt backup.key backup.secret; for n in 1 2 3 4 5 6 7; do touch storage$n.secret node$n.crt node$n.key gateway$n.crt gateway$n.key; done"]
     command     = "/tmp/meridian-${self.id}"
   }
 

@@ -6,11 +6,10 @@ mock_provider "aws" {
 }
 
 variables {
-  release      = "main.tf"
-  java         = "main.tf"
-  name         = "Shop_1"
-  tls          = true
-  require_init = true
+  release         = "main.tf"
+  java            = "main.tf"
+  name            = "Shop_1"
+  encrypt_storage = true
   regions = {
     here  = { nodes = 2, cidr = "10.1.0.0/16" }
     there = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -55,9 +54,10 @@ run "created" {
   }
   assert {
     condition = { for key, object in aws_s3_object.certificate : key => basename(object.source) if startswith(key, "n2/") } == {
-      "n2/ca.crt" = "ca.crt", "n2/node2.crt" = "node2.crt", "n2/node2.key" = "node2.key"
+      "n2/ca.crt"       = "ca.crt", "n2/node2.crt" = "node2.crt", "n2/node2.key" = "node2.key"
+      "n2/health.token" = "health.token", "n2/storage2.secret" = "storage2.secret"
     }
-    error_message = "A node gets its own certificate."
+    error_message = "A node gets its own certificate and storage key."
   }
   assert {
     condition     = distinct([for object in aws_s3_object.revocations : trimspace(object.content)]) == tolist(["revoked"])
@@ -69,10 +69,27 @@ run "created" {
   }
   assert {
     condition = (
-      strcontains(module.machine.user_data["n1"], "require-init: true")
-      && endswith(output.init["n1"], "init --at 10.1.0.10:7101 --tls /etc/meridian/certs/node1")
+      [for name, text in module.machine.user_data : name if strcontains(text, "meridian-create.service")] == ["n1"]
+      && strcontains(module.machine.user_data["n1"], "create.sh' '10.1.0.10:7101' 'node1'")
+      && endswith(output.init["n1"], "init --at 10.1.0.10:7101 --tls /etc/meridian/certs/node1'")
     )
-    error_message = "Servers wait for the operator's command."
+    error_message = "One machine creates the cluster."
+  }
+}
+
+run "a_disk_that_is_made_again_creates_no_cluster" {
+  plan_options {
+    replace = [aws_ebs_volume.data["n1"]]
+  }
+
+  variables {
+    topology     = run.first
+    certificates = run.certificates.folder
+  }
+
+  assert {
+    condition     = !anytrue([for text in module.machine.user_data : strcontains(text, "meridian-create.service")])
+    error_message = "Only the first disk may begin a cluster."
   }
 }
 
@@ -105,9 +122,10 @@ run "a_region_joins_a_disk_is_replaced_and_a_node_retires" {
   assert {
     condition = (
       [for name, text in module.machine.user_data : name if strcontains(text, "'${output.backup}' '--every' '1d' '--retain' '30d'")] == ["n6"]
-      && [for key in keys(aws_s3_object.certificate) : key if endswith(key, "/backup.key")] == ["n6/backup.key"]
+      && [for key in keys(aws_s3_object.certificate) : key if strcontains(key, "/backup.")] == ["n6/backup.crt", "n6/backup.key", "n6/backup.secret"]
+      && strcontains(module.machine.user_data["n6"], "'--key-file' '/etc/meridian/certs/backup.secret'")
     )
-    error_message = "The backup service and its key go to the current server of its machine."
+    error_message = "The backup service and its keys go to the current server of its machine."
   }
   assert {
     condition     = length(setsubtract(["n1/gateway1.crt", "n6/gateway6.key"], keys(aws_s3_object.certificate))) == 0

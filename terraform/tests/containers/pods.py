@@ -92,6 +92,8 @@ class Pods:
         match volume:
             case {"emptyDir": _}:
                 return self.engine.volume(own)
+            case {"secret": {"secretName": name, "items": items}}:
+                return self.engine.volume(own, {each["path"]: self._secret(name)[each["key"]] for each in items})
             case {"secret": {"secretName": name}}:
                 return self.engine.volume(own, self._secret(name))
             case {"configMap": {"name": name}}:

@@ -25,7 +25,7 @@ APP_PASSWORD = "tea for two"
 VALUES = {
     "shards": 2,
     "initialUsers": [{"name": "app", "write": ["cart/"]}],
-    "server": {"settings": {"nodes-per-server": 1}},
+    "server": {"settings": {"nodes-per-server": 1}, "storageKeySecret": "shop-storage-keys"},
     "gateway": {"count": 1},
     "backup": {"claim": "backups"},
 }
@@ -38,6 +38,7 @@ class ChartTest(unittest.TestCase):
             self.certs = Path(scratch, "certs")
             self.create_secrets()
             self.install()
+            self.scrape()
             self.write_through_the_gateway()
             self.back_up()
             self.scale_out()
@@ -68,14 +69,24 @@ class ChartTest(unittest.TestCase):
         self.pods.await_probe("readiness", *FOUNDERS, GATEWAY)
         self.pods.await_probe("liveness", *FOUNDERS)  # now with users
 
+    def scrape(self):
+        tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        tls.load_verify_locations(self.certs / "ca.crt")
+        for pod, holder, context in (FOUNDERS[0], "server", tls), (GATEWAY, "gateway", None):
+            token = {"Authorization": "Bearer " + (self.certs / f"{holder}.token").read_text().strip()}
+            for headers, status in ({}, 401), (token, 200):
+                self.assertEqual(status, self.engine.request(pod, 8101, "/metrics", None, headers, context, "shop")[0])
+        self.assertIn("is encrypted", (self.engine.directory / f"{FOUNDERS[0]}.log").read_text())
+
     def write_through_the_gateway(self):
         self.engine.wait_until("app has written", lambda: self.call("put", key="cart/1", value="tea")[0] == 200)
         self.assertEqual(403, self.call("put", key="price/tea", value="0")[0])
 
     def back_up(self):
         self.pods.start("shop-backup-0")
-        check = ["restore", "--check", f"--from={self.engine.volume('backups')}/shop"]
+        check = ["restore", "--check", f"--from={self.engine.volume('backups')}/shop", f"--key-file={self.certs}/backup.secret"]
         self.engine.wait_until("a backup is restorable", lambda: "is intact" in self.meridian(*check).stdout, pause_seconds=5)
+        self.assertIn("is encrypted", self.meridian(*check[:-1]).stderr)
 
     def scale_out(self):
         # The test moves the shard of cart/ itself, so that it knows which servers hold that key.
@@ -123,7 +134,7 @@ class ChartTest(unittest.TestCase):
         root = {
             "MERIDIAN_TLS": str(self.certs / "client"),
             "MERIDIAN_USER": "root",
-            "MERIDIAN_PASSWORD": (self.certs / "root.password").read_text(),
+            "MERIDIAN_PASSWORD": (self.certs / "root.password").read_text().strip(),
         }
         result = subprocess.run(
             [MERIDIAN, *arguments], env=self.engine.environment | root,
@@ -146,16 +157,30 @@ class ComposeTest(unittest.TestCase):
             configs = engine.volume("configs", {name: each["content"] for name, each in compose["configs"].items()})
             for name in compose["services"]:
                 engine.add_host(name, name)
-            for name, service in compose["services"].items():
-                mounts = {each["target"]: configs / each["source"] for each in service.get("configs", [])}
-                for volume in service.get("volumes", []):
-                    source, target = volume.split(":")
-                    mounts[target] = engine.volume(source)
-                engine.start(name, service["command"], service.get("environment", {}), mounts)
-            engine.await_success("init")
+
+            def up():
+                for name, service in compose["services"].items():
+                    mounts = {each["target"]: configs / each["source"] for each in service.get("configs", [])}
+                    for volume in service.get("volumes", []):
+                        source, target = volume.split(":")
+                        mounts[target] = engine.volume(source)
+                    engine.start(name, service["command"], service.get("environment", {}), mounts)
+                engine.await_success("init")
+
+            up()
             put = '{"key": "cart/1", "value": "tea"}'
             engine.wait_until("a write succeeds", lambda: engine.request("gateway", 6101, "/v1/put", put)[0] == 200)
             self.assertIn('"tea"', engine.request("gateway", 6101, "/v1/get", '{"keys": ["cart/1"]}')[1])
+
+            for name in compose["services"]:
+                engine.kill(name)
+            for volume in "data1", "data2", "data3":
+                shutil.rmtree(engine.volume(volume))
+            up()
+            engine.wait_until(
+                "the empty servers wait for an operator",
+                lambda: "all servers of the cluster file are empty" in engine.request("server1", 8101, "/healthz")[1],
+            )
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ def chart_that_finds(installed, scratch):
     chart = shutil.copytree(CHART, Path(scratch, "chart"))
     (chart / "installed").write_text(json.dumps(installed))
     rules = chart / "templates/validation.yaml"
-    rules.write_text(re.sub(r"\(lookup .*?\)", '(.Files.Get "installed" | fromJson)', rules.read_text()))
+    rules.write_text(re.sub(r"\(lookup (?:[^()]|\([^()]*\))*\)", '($.Files.Get "installed" | fromJson)', rules.read_text()))
     return chart
 
 
@@ -114,6 +114,29 @@ class RenderingTest(unittest.TestCase):
             container = pod_templates(objects)["Deployment/shop-backup"]["spec"]["containers"][0]
             self.assertEqual(uses_role, "--s3-machine-role" in container["args"])
             self.assertEqual(uses_role, "envFrom" not in container)
+
+    def test_backups_are_encrypted_unless_that_is_declined(self):
+        for values, secret in ({}, "shop-backup-key"), ({"keySecret": "own"}, "own"), ({"unencrypted": True}, None):
+            pod = pod_templates(render(backup={"claim": "backups"} | values))["Deployment/shop-backup"]["spec"]
+            keys = {each["name"]: each.get("secret", {}).get("secretName") for each in pod["volumes"]}
+            self.assertEqual(secret, keys.get("key"))
+            self.assertEqual(bool(secret), "--key-file=/etc/backup/key" in pod["containers"][0]["args"])
+
+    def test_a_server_gets_only_the_storage_key_of_its_zone(self):
+        for zone, each in zip(ZONES, server_sets(render(server={"storageKeySecret": "keys"}))):
+            [volume] = [one for one in each["template"]["spec"]["volumes"] if one["name"] == "storage-key"]
+            self.assertEqual([{"key": zone, "path": "key"}], volume["secret"]["items"])
+
+    def test_an_upgrade_does_not_change_what_is_encrypted_by_itself(self):
+        installed = render()["ConfigMap/shop"]
+        del installed["data"]["encrypted"]
+        with tempfile.TemporaryDirectory() as scratch:
+            chart = chart_that_finds(installed, scratch)
+            with self.assertRaisesRegex(Refused, "storageKeySecret"):
+                render(chart=chart, server={"storageKeySecret": "keys"})
+            with self.assertRaisesRegex(Refused, "backup.unencrypted=true"):
+                render(chart=chart, backup={"claim": "backups"})
+            render(chart=chart, backup={"claim": "backups", "unencrypted": True})
 
     def test_invalid_values_are_refused(self):
         for message, values in {

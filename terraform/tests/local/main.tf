@@ -36,14 +36,14 @@ variable "upgraded" {
 module "topology" {
   source = "../../modules/topology"
 
-  name         = "trial"
-  regions      = var.regions
-  port         = var.port
-  health_port  = var.port + 100
-  tls          = var.tls
-  require_init = true
-  replaced     = var.replaced
-  retired      = var.retired
+  name            = "trial"
+  regions         = var.regions
+  port            = var.port
+  health_port     = var.port + 100
+  tls             = var.tls
+  encrypt_storage = var.tls
+  replaced        = var.replaced
+  retired         = var.retired
 }
 
 module "cluster" {

@@ -79,6 +79,31 @@ attempt
 grep -F "$disk-2 $DESTDIR/var/backups/meridian " "$DESTDIR/etc/fstab"
 grep -x 'systemctl enable --now meridian-backup' "$CALLS"
 
+# A machine prepares a new cluster only on a disk that has never had a server.
+data=$DESTDIR/var/lib/meridian
+if grep meridian-create "$CALLS"; then exit 1; fi
+touch "$etc/create"
+for earlier in data created; do
+  touch "$data/$earlier"
+  attempt
+  [ ! -e "$data/uncreated" ]
+  rm "$data/$earlier"
+done
+attempt
+[ -e "$data/uncreated" ]
+grep -x 'systemctl enable --now meridian-create' "$CALLS"
+
+# A fetch takes a rotated key, but never replaces a key by an unrelated one.
+fetches_keys() { # a digit for each key
+  mock "$etc/fetch-certificates" <<<"printf '%064d\n' $* >storage1.secret"
+  PATH=$PWD/mocks:$PATH "$etc/certificates.sh"
+}
+fetches_keys 1
+if fetches_keys 2; then exit 1; fi
+grep -x '0*1' "$etc/certs/storage1.secret"
+fetches_keys 2 1
+fetches_keys 2
+
 # A fetch starts a server that has failed on its configuration, and leaves any other as it is.
 fetch_starts_server() { # the unit's state, the server's exit code
   mock mocks/systemctl <<SH

@@ -13,7 +13,6 @@ module "topology" {
   source = "../../modules/topology"
 
   name = "shop"
-  tls  = true
   regions = {
     oregon  = { nodes = 1, cidr = "10.1.0.0/16" }
     belgium = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -35,7 +34,7 @@ module "machine" {
   disks    = { for name in keys(module.topology.nodes) : name => var.device }
   certificates = {
     for name, node in module.topology.nodes : name =>
-    ["sh", "-c", "cp /root/certs/ca.crt \"$0\".* .", "/root/certs/node${node.id}"]
+    ["sh", "-c", "cp /root/certs/ca.crt /root/certs/health.token \"$0\".* .", "/root/certs/node${node.id}"]
   }
   fetch = { for name in keys(module.topology.nodes) : name => ["sh", "-c", "cp \"$0\"/*.tar.gz .", "/root/what it's from"] }
 }

@@ -87,6 +87,17 @@ volumeMounts:
   - {name: tls, mountPath: /etc/tls, readOnly: true}
 {{- end }}
 
+{{/* A volume with one entry of the Secret RELEASE-health. Takes (list $ ENTRY). */}}
+{{- define "meridian.healthToken" -}}
+- name: health
+  secret: {secretName: {{ (first .).Release.Name }}-health, items: [{key: {{ last . }}, path: token}], defaultMode: 0400}
+{{- end }}
+
+{{/* The Secret whose entry `key` encrypts the backups, or nothing. */}}
+{{- define "meridian.backupKey" -}}
+{{- if not .Values.backup.unencrypted }}{{ .Values.backup.keySecret | default (print .Release.Name "-backup-key") }}{{ end }}
+{{- end }}
+
 {{/* The variables with which a command logs in. Takes (list $ USER). */}}
 {{- define "meridian.login" -}}
 - {name: MERIDIAN_USER, value: {{ quote (last .) }}}

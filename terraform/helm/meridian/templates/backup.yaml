@@ -1,4 +1,5 @@
 {{- $backup := .Values.backup }}
+{{- $key := include "meridian.backupKey" . }}
 {{- if or $backup.to $backup.claim }}
 apiVersion: apps/v1
 kind: Deployment
@@ -19,7 +20,7 @@ spec:
         - name: backups
           persistentVolumeClaim: {claimName: {{ quote . }}}
         {{- end }}
-        {{- with $backup.keySecret }}
+        {{- with $key }}
         - name: key
           secret: {secretName: {{ quote . }}, defaultMode: 0400}
         {{- end }}
@@ -32,7 +33,7 @@ spec:
             {{- if $backup.claim }}
             - {name: backups, mountPath: /var/backups}
             {{- end }}
-            {{- if $backup.keySecret }}
+            {{- if $key }}
             - {name: key, mountPath: /etc/backup, readOnly: true}
             {{- end }}
           args:
@@ -42,7 +43,7 @@ spec:
             - {{ print "--to=" ($backup.to | default (print "/var/backups/" .Release.Name)) | replace "$" "$$" | quote }}
             - --every={{ $backup.every }}
             - --retain={{ $backup.retain }}
-            {{- if $backup.keySecret }}
+            {{- if $key }}
             - --key-file=/etc/backup/key
             {{- end }}
             {{- with $backup.s3.region }}

@@ -4,6 +4,8 @@ kind: ConfigMap
 data:
   # Lets the next upgrade detect a scale-in.
   servers: {{ quote .Values.servers }}
+  # Lets the next upgrade detect that the volumes would get or lose a key.
+  encrypted: {{ empty .Values.server.storageKeySecret | not | quote }}
   # The argument with which the hook in rollback.yaml succeeds.
   rollback-to-{{ .Values.servers }}-servers: --version
   cluster.yaml: | {{- include "meridian.clusterFile" . | nindent 4 }}

@@ -30,6 +30,7 @@ spec:
       annotations: {{ .Values.gateway.podAnnotations | default dict | toJson }}
     spec:
       {{- include "meridian.pod" (list $ .Values.gateway "gateway") | nindent 6 }}
+        {{- include "meridian.healthToken" (list $ "gateway") | nindent 8 }}
       # After the delay, running requests get 5 seconds.
       terminationGracePeriodSeconds: {{ add .Values.gateway.shutdownDelaySeconds 25 }}
       topologySpreadConstraints:
@@ -41,6 +42,7 @@ spec:
       containers:
         - name: gateway
           {{- include "meridian.container" (list $ .Values.gateway.resources) | nindent 10 }}
+            - {name: health, mountPath: /etc/health, readOnly: true}
           args:
             - gateway
             - --connect={{ include "meridian.addresses" . }}
@@ -54,7 +56,10 @@ spec:
             {{- if .Values.gateway.readCommitted }}
             - --read-committed
             {{- end }}
-          env: {{ .Values.gateway.env | default list | toJson }}
+          env:
+            # Not an argument, which an image of release 0.5.0 would refuse.
+            - {name: MERIDIAN_HEALTH_TOKEN_FILE, value: /etc/health/token}
+            {{- with .Values.gateway.env }}{{ toYaml . | nindent 12 }}{{ end }}
           ports:
             - {name: postgres, containerPort: 5432}
             - {name: https, containerPort: 6101}

@@ -44,6 +44,9 @@ spec:
             - --at=https://{{ include "meridian.founder" (list $ (first $.Values.zones)) }}:8101
           env:
             - {name: MERIDIAN_TLS, value: /etc/tls/tls}
+            - name: MERIDIAN_HEALTH_TOKEN
+              valueFrom:
+                secretKeyRef: {name: {{ $.Release.Name }}-health, key: server}
             {{- if .logsIn }}{{ include "meridian.login" (list $ "root") | nindent 12 }}{{ end }}
         {{- end }}
       {{- end }}

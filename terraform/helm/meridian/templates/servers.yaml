@@ -58,6 +58,11 @@ spec:
       {{- include "meridian.pod" (list $ $.Values.server (print "server-" $zone)) | nindent 6 }}
         - name: config
           configMap: {name: {{ quote $.Release.Name }}}
+        {{- include "meridian.healthToken" (list $ "server") | nindent 8 }}
+        {{- with $.Values.server.storageKeySecret }}
+        - name: storage-key
+          secret: {secretName: {{ quote . }}, items: [{key: {{ quote $zone }}, path: key}], defaultMode: 0400}
+        {{- end }}
       {{- with $.Values.zoneLabel }}
       affinity:
         nodeAffinity:
@@ -84,6 +89,10 @@ spec:
         - name: server
           {{- include "meridian.container" (list $ $.Values.server.resources) | nindent 10 }}
             - {name: config, mountPath: /etc/meridian, readOnly: true}
+            - {name: health, mountPath: /etc/health, readOnly: true}
+            {{- if $.Values.server.storageKeySecret }}
+            - {name: storage-key, mountPath: /etc/storage, readOnly: true}
+            {{- end }}
             - {name: data, mountPath: /var/lib/meridian}
           args:
             - server
@@ -92,11 +101,15 @@ spec:
             - --listen=0.0.0.0:7101
             - --advertise=$(POD_NAME).{{ include "meridian.serverDomain" $ }}:7101
             - --join={{ include "meridian.addresses" $ }}
-            - --require-init
+            - --require-init # for an image of release 0.5.0
             - --replaces=auto
             - --tls=/etc/tls/tls
             - --health=0.0.0.0:8101
             - --health-tls
+            - --health-token-file=/etc/health/token
+            {{- if $.Values.server.storageKeySecret }}
+            - --storage-key-file=/etc/storage/key
+            {{- end }}
           env:
             - name: POD_NAME
               valueFrom:
@@ -109,14 +122,14 @@ spec:
             httpGet: {path: /healthz, port: health, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 4
-          # Not /healthz, which fails without a majority: a restart would not help.
+          # Not /healthz, which fails without a majority: a restart would not help. The console's page needs no token.
           startupProbe:
-            httpGet: {path: /metrics, port: health, scheme: HTTPS}
+            httpGet: {path: /console/, port: health, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 4
             failureThreshold: 360
           livenessProbe:
-            httpGet: {path: /metrics, port: health, scheme: HTTPS}
+            httpGet: {path: /console/, port: health, scheme: HTTPS}
             periodSeconds: 20
             timeoutSeconds: 10
             failureThreshold: 6

@@ -17,7 +17,7 @@
   {{- end }}
 {{- end }}
 
-{{- range list "cluster" "node" "data" "region" "join" "replaces" "require-init" "listen" "advertise" "health" "tls" "health-tls" }}
+{{- range list "cluster" "node" "data" "region" "join" "replaces" "require-init" "listen" "advertise" "health" "tls" "health-tls" "health-token-file" "storage-key-file" }}
   {{- if hasKey $.Values.server.settings . }}
     {{- fail (printf "server.settings: remove %s, which the chart sets" .) }}
   {{- end }}
@@ -35,6 +35,9 @@
   {{- if and .to .claim }}
     {{- fail "backup: set either to or claim, not both" }}
   {{- end }}
+  {{- if and .unencrypted .keySecret }}
+    {{- fail "backup: set either keySecret or unencrypted, not both" }}
+  {{- end }}
   {{- if and .to (eq (empty .s3.credentialsSecret) (empty .s3.serviceAccount)) }}
     {{- fail "backup.s3: set either credentialsSecret or serviceAccount" }}
   {{- end }}
@@ -43,6 +46,17 @@
 {{- with (lookup "v1" "ConfigMap" .Release.Namespace .Release.Name).data }}
   {{- if not (deepEqual (get . "cluster.yaml" | fromYaml) (include "meridian.clusterFile" $ | fromYaml)) }}
     {{- fail "zones, replicas, shards and clusterDomain are fixed at installation: restore them, and use `meridian admin` to change shards" }}
+  {{- end }}
+  {{- if ne (get . "encrypted" | default "false") (empty $.Values.server.storageKeySecret | not | toString) }}
+    {{- fail "server.storageKeySecret: whether volumes are encrypted is fixed at installation: restore it" }}
+  {{- end }}
+  {{- if not (lookup "v1" "Secret" $.Release.Namespace (print $.Release.Name "-health")) }}
+    {{- fail (printf "the Secret %s-health is missing: repeat the secrets.sh command of the installation, or create it as the chart's README says" $.Release.Name) }}
+  {{- end }}
+  {{- /* Only a release that chart 0.5.0 has installed lacks the entry. */}}
+  {{- $backup := $.Values.backup }}
+  {{- if and (not (hasKey . "encrypted")) (or $backup.to $backup.claim) (not (or $backup.keySecret $backup.unencrypted)) }}
+    {{- fail (printf "backup: backups are now encrypted by default. To continue the present ones, set backup.unencrypted=true. To encrypt, choose an empty location and set backup.keySecret=%s-backup-key" $.Release.Name) }}
   {{- end }}
   {{- if and (lt $servers (int .servers)) (ne $servers (int $.Values.retiredDownTo)) }}
     {{- fail (printf "servers: the cluster has %s. Drain and retire the last ones, then add --set retiredDownTo=%d" .servers $servers) }}

@@ -11,6 +11,8 @@ run "topology" {
 
   variables {
     name     = "Shop_1"
+    tls      = false
+    insecure = true
     gateways = { postgres = 5432, http = 6101 }
     regions = {
       us-west-2      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west-2c", "us-west-2b"] }
@@ -28,7 +30,7 @@ run "planned" {
     release  = "main.tf"
     java     = "main.tf"
     clients  = ["10.9.0.0/16", "10.1.0.0/16"] # the second is also a region's
-    backup   = { machine = "n2" }
+    backup   = { machine = "n2", encrypt = false }
   }
 
   override_resource {
@@ -37,6 +39,20 @@ run "planned" {
     values          = { bucket = "kept", arn = "arn:aws:s3:::kept" }
   }
 
+  override_resource {
+    target          = aws_s3_bucket.release
+    override_during = plan
+    values          = { bucket = "files", arn = "arn:aws:s3:::files" }
+  }
+
+  assert {
+    condition = keys(aws_iam_role.node) == keys(aws_instance.node) && alltrue([
+      for name, policy in aws_iam_role_policy.node : jsondecode(policy.policy).Statement[1].Resource == [
+        "arn:aws:s3:::files/meridian.tar.gz", "arn:aws:s3:::files/java.tar.gz", "arn:aws:s3:::files/${name}/*"
+      ]
+    ])
+    error_message = "A machine has a role of its own, which reads no other machine's keys."
+  }
   assert {
     condition = (
       output.backup == "s3://kept/shop-1" && aws_s3_bucket.backup[0].region == "eu-west-1"
@@ -91,15 +107,30 @@ run "planned" {
   }
 }
 
+run "unencrypted_backups_need_consent" {
+  command = plan
+
+  variables {
+    topology = run.topology
+    release  = "main.tf"
+    java     = "main.tf"
+    backup   = { machine = "n2" }
+  }
+
+  expect_failures = [var.backup]
+}
+
 run "in_a_zone_without_the_machine_type" {
   module {
     source = "../topology"
   }
 
   variables {
-    name    = "one"
-    survive = "zone"
-    regions = { us-west-2 = { nodes = 3, cidr = "10.1.0.0/16", zones = ["us-west-2a", "us-west-2b", "us-west-2c"] } }
+    name     = "one"
+    tls      = false
+    insecure = true
+    survive  = "zone"
+    regions  = { us-west-2 = { nodes = 3, cidr = "10.1.0.0/16", zones = ["us-west-2a", "us-west-2b", "us-west-2c"] } }
   }
 }
 

@@ -11,6 +11,8 @@ run "topology" {
 
   variables {
     name     = "Shop_1"
+    tls      = false
+    insecure = true
     gateways = { postgres = 5432, http = 6101 }
     regions = {
       us-west1      = { nodes = 2, cidr = "10.1.0.0/16", zones = ["us-west1-a", "us-west1-b"] }
@@ -29,7 +31,7 @@ run "planned" {
     release  = "main.tf"
     java     = "main.tf"
     clients  = ["10.9.0.0/16"]
-    backup   = { machine = "n2" }
+    backup   = { machine = "n2", encrypt = false }
   }
 
   assert {
@@ -111,8 +113,15 @@ run "a_long_name_with_google_in_it" {
     error_message = "Google refuses a bucket whose name contains its own."
   }
   assert {
-    condition     = google_service_account.node.account_id == "meridian-payments-at--${substr(sha1("meridian-payments-at-google-production-eu1"), 0, 8)}"
+    condition     = google_service_account.machine["n1"].account_id == "meridian-${substr(sha1("meridian-payments-at-google-production-eu1"), 0, 12)}-n1"
     error_message = "An account's id has at most 30 characters, and depends on the whole name."
+  }
+  assert {
+    condition = keys(google_service_account.machine) == keys(google_compute_instance.node) && alltrue([
+      for name, grant in google_storage_bucket_iam_member.machine :
+      flatten(regexall("/objects/([^\"]*)", grant.condition[0].expression)) == ["meridian.tar.gz", "java.tar.gz", "ca.crl", "${name}/"]
+    ])
+    error_message = "A machine has an account of its own, which reads no other machine's keys."
   }
 }
 

@@ -171,6 +171,24 @@ run "a_setting_that_follows_from_something_else" {
   expect_failures = [var.settings]
 }
 
+run "plain_text_between_machines_without_consent" {
+  command = plan
+  variables {
+    tls = false
+  }
+  expect_failures = [var.insecure]
+}
+
+run "storage_keys_without_tls" {
+  command = plan
+  variables {
+    tls             = false
+    insecure        = true
+    encrypt_storage = true
+  }
+  expect_failures = [var.encrypt_storage]
+}
+
 run "certificates_named_twice" {
   command = plan
   variables {

@@ -24,7 +24,7 @@ run "three_regions_on_one_machine" {
     error_message = output.cluster_file
   }
   assert {
-    condition     = output.nodes.n2.file == "cluster: cluster.yaml\nnode: 2\nhealth: \"127.0.0.1:8102\"\n"
+    condition     = output.nodes.n2.file == "cluster: cluster.yaml\nnode: 2\nhealth: \"127.0.0.1:8102\"\nrequire-init: true\ntls: certs/node2\nhealth-tls: true\nhealth-token-file: certs/health.token\n"
     error_message = output.nodes.n2.file
   }
 }
@@ -39,6 +39,8 @@ run "machines_have_fixed_addresses_in_the_part_of_their_zone" {
       taiwan  = { nodes = 2, cidr = "10.3.0.0/24" }
     }
     replicas = 5
+    tls      = false
+    insecure = true
   }
 
   assert {
@@ -63,8 +65,8 @@ run "with_tls_each_node_names_its_certificate" {
   command = plan
 
   variables {
-    name = "Shop_1"
-    tls  = true
+    name            = "Shop_1"
+    encrypt_storage = true
     regions = {
       oregon  = { nodes = 1, cidr = "10.1.0.0/16" }
       belgium = { nodes = 1, cidr = "10.2.0.0/16" }
@@ -73,7 +75,7 @@ run "with_tls_each_node_names_its_certificate" {
   }
 
   assert {
-    condition     = endswith(output.nodes.n2.file, "\ntls: certs/node2\nhealth-tls: true\n")
+    condition     = endswith(output.nodes.n2.file, "\ntls: certs/node2\nhealth-tls: true\nhealth-token-file: certs/health.token\nstorage-key-file: certs/storage2.secret\n")
     error_message = output.nodes.n2.file
   }
   assert {
@@ -91,6 +93,8 @@ run "machines_that_are_there_already" {
       belgium = { nodes = 1, hosts = ["fd00::7"] }
       taiwan  = { nodes = 1, hosts = ["10.3.0.9"] }
     }
+    tls      = false
+    insecure = true
   }
 
   assert {
@@ -146,6 +150,8 @@ run "whatever_a_name_says" {
       "Zürich: #1 \"$(id)\" <&> %" = { nodes = 1, cidr = "10.2.0.0/16" }
       "{a: 1}"                     = { nodes = 1, cidr = "10.3.0.0/16" }
     }
+    tls      = false
+    insecure = true
     leaders  = { follow-load = true, pin = ["s1=n2"] }
     clocks   = { bound = "10ms" }
     gateways = { postgres = 5432, http = 6101 }
@@ -196,7 +202,6 @@ run "gateways_on_one_machine" {
 
   variables {
     regions  = { oregon = { nodes = 1 }, belgium = { nodes = 1 }, taiwan = { nodes = 1 } }
-    tls      = true
     gateways = { postgres = 5101 }
   }
 
