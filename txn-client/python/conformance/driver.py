@@ -8,7 +8,7 @@ from queue import SimpleQueue
 from typing import Any
 from uuid import UUID
 
-import meridian
+import meridian_client as meridian
 
 objects: dict[int, Any] = {}
 endings: dict[int, SimpleQueue[bool]] = {}

@@ -1,15 +1,7 @@
 """The parts that need no gateway."""
 
-import pickle
-import subprocess
-import sys
-import tempfile
-import tomllib
 import unittest
-from pathlib import Path
 
-import meridian
-import meridian_client
 from meridian_client._http import Response
 from meridian_client._selector import Selector
 
@@ -54,21 +46,3 @@ class ResponseTest(unittest.TestCase):
     def test_other_protocols_are_refused(self) -> None:
         for data in b"SSH-2.0\r\n\r\n", b"x" * 70_000:
             self.assertRaises(ValueError, Response().feed, data)
-
-
-class ImportNameTest(unittest.TestCase):
-    def test_the_released_name_has_the_same_classes(self) -> None:
-        for name in meridian_client.__all__:
-            self.assertIs(getattr(meridian_client, name), getattr(meridian, name))
-        self.assertIs(meridian.Fence, pickle.loads(b"cmeridian._lease\nFence\n."))
-
-    def test_a_foreign_package_keeps_its_files_and_its_name(self) -> None:
-        root = Path(meridian.__file__).parent
-        shipped = tomllib.loads((root / "pyproject.toml").read_text())["tool"]["setuptools"]
-        with tempfile.TemporaryDirectory() as site:
-            for name in shipped["packages"] + [f"{each}.py" for each in shipped["py-modules"]]:
-                Path(site, name).symlink_to(root / name)
-            Path(site, "meridian").mkdir()
-            Path(site, "meridian/__init__.py").write_text("model = 1")
-            code = "from meridian import model; from meridian_client import Client"
-            subprocess.run([sys.executable, "-B", "-c", code], cwd=site, check=True)

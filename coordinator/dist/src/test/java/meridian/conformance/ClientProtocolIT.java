@@ -338,7 +338,7 @@ class ClientProtocolIT {
           "main.py",
           gateway,
           """
-    import meridian, os
+    import meridian_client as meridian, os
     watch = meridian.Client(os.environ["GATEWAYS"]).watch("k")
     if os.fork() == 0:
         os._exit(next(watch).version != 2)
@@ -358,7 +358,7 @@ class ClientProtocolIT {
           "main.py",
           gateway,
           """
-    import meridian, os
+    import meridian_client as meridian, os
     db = meridian.Client(os.environ["GATEWAYS"])
     lease = db.lease()
     if os.fork() == 0:
