@@ -29,9 +29,12 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.PermanentException;
+import meridian.config.ClusterFile;
 import meridian.dev.DevFederation;
 import meridian.dev.FederationPlan;
 import meridian.exit.ExitCode;
+import meridian.federation.config.FederationKeys;
+import meridian.federation.server.FederatedDataDirectory;
 import meridian.federation.server.FederatedServer;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -39,6 +42,7 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.storage.StoreUnusable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,6 +63,10 @@ class FederationRulesTest {
     Path cluster = folder.resolve("cluster.yaml");
     String upgraded = Files.readString(cluster);
     Files.writeString(cluster, upgraded.replace("rules: 2", "rules: 1"));
+    var newFederation =
+        assertThrows(StoreUnusable.class, () -> new DevFederation(folder, crashes::add));
+    contains("A new federation requires `rules: 2`", newFederation.toString());
+    createStores(cluster);
     try (var started = new DevFederation(folder, crashes::add)) {
       federation = started;
       assertEquals(Optional.empty(), federation.awaitReady());
@@ -89,6 +97,16 @@ class FederationRulesTest {
       exceedSizeLimit();
     }
     assertEquals(List.of(), crashes);
+  }
+
+  /// Leaves the data directories as if their servers had already run with a cluster file.
+  private void createStores(Path cluster) throws Exception {
+    var hash = FederationKeys.of(ClusterFile.read(cluster)).orElseThrow().hash();
+    for (int node = 1; node <= 4; node++) {
+      FederatedDataDirectory.open(
+              folder.resolve("n" + node), hash, new NodeId(node), Optional.empty())
+          .close();
+    }
   }
 
   @Test

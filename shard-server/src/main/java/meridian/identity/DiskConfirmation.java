@@ -17,24 +17,24 @@ import meridian.storage.Feature;
 /// to I3).
 ///
 /// The server cannot know whether its cluster is new or its disk was lost, so it waits for the
-/// greetings of the other founders. If all of them are empty too, they vote on a cluster identity.
-/// Otherwise it adopts theirs. Then it claims its node number, and is confirmed once they have
-/// recorded the claim. From then on they refuse the previous disk.
+/// greetings of the other founders. If all of them are empty too, they vote on a cluster identity
+/// once an operator has asked for a new cluster (rule I7). Otherwise it adopts theirs. Then it
+/// claims its node number, and is confirmed once they have recorded the claim. From then on they
+/// refuse the previous disk.
 ///
 /// @param founders all founders, including this one
 /// @param holdsSoleReplica whether the cluster file gives this server the only replica of a shard
 /// @param groups the members that the cluster file gives each shard
-/// @param requiresInit whether only an operator may propose a new cluster (rule I7)
-/// @param mayKeepNumber whether this disk may take a lost one's number despite `requiresInit`
+/// @param mayKeepNumber whether this disk may take a lost one's number (rule I7)
 /// @param peers the current greetings of connected servers that are not refused
 record DiskConfirmation(
     NodeId self,
     SortedSet<NodeId> founders,
     boolean holdsSoleReplica,
     List<List<NodeId>> groups,
-    boolean requiresInit,
     boolean mayKeepNumber,
     SortedMap<NodeId, Greeting> peers) {
+  private static final String INIT_REMINDER = ", and in a new cluster also for `meridian init`";
 
   /// Why this disk can never be confirmed, if the greetings show a reason.
   Optional<NodeRejectedException> dismissal(NodeIdentity own) {
@@ -55,7 +55,7 @@ record DiskConfirmation(
                       + " To create a new cluster, first stop all servers of the old one.")
                   .formatted(self, changed.get())));
     }
-    if (requiresInit && hadOtherDisk(own) && !holdsSoleReplica && !mayKeepNumber) {
+    if (hadOtherDisk(own) && !holdsSoleReplica && !mayKeepNumber) {
       // Taking the number would lock out the previous disk at once. If this server joins as a new
       // node instead, that disk stays valid until its replicas have been copied (rule I7).
       return Optional.of(
@@ -135,12 +135,12 @@ record DiskConfirmation(
       return "a majority of the servers has lost its disks";
     } else if (isMajorityLost(known(own), own)) {
       return "a majority of a shard's members has lost its disks";
-    } else if (requiresInit && awaitsProposal(own) && missing().isEmpty()) {
+    } else if (awaitsProposal(own) && missing().isEmpty()) {
       return "all servers of the cluster file are empty: mount their volumes, or create a new cluster with `meridian init`";
     }
     return missing().isEmpty()
         ? "the other servers have not recorded it yet"
-        : "it is waiting for " + missing();
+        : "it is waiting for " + missing() + (awaitsProposal(own) ? INIT_REMINDER : "");
   }
 
   /// Returns how many other founders must record a server's first disk. Any two sets of this size
@@ -175,20 +175,19 @@ record DiskConfirmation(
         .orElse(Roster.NONE);
   }
 
-  /// Casts this server's one vote on the cluster's identity, or counts the votes. The
-  /// lowest-numbered connected server proposes an identity and the others copy it, so votes split
-  /// only while servers see different peers. Without a majority, the lowest-numbered server's vote
-  /// wins once all have voted.
+  /// Casts this server's one vote on the cluster's identity, or counts the votes. The server that
+  /// an operator has asked proposes an identity and the others copy it, so votes split only if
+  /// several servers are asked at once. Without a majority, the lowest-numbered server's vote wins
+  /// once all have voted.
   private NodeIdentity vote(NodeIdentity own) {
     SortedMap<NodeId, Long> votes = new TreeMap<>();
     answering().forEach(peer -> votes.put(peer, greeting(peer).identity().vote()));
     votes.put(self, own.vote());
-    boolean isLowest = votes.firstKey().equals(self);
     List<Long> cast = votes.values().stream().filter(vote -> vote != 0).toList();
     if (own.vote() == 0) {
-      long proposal = isLowest && !requiresInit ? Long.reverse(own.disk()) : 0;
-      return new NodeIdentity(
-          own.disk(), cast.isEmpty() ? proposal : cast.getFirst(), false, Roster.NONE);
+      return cast.isEmpty()
+          ? own
+          : new NodeIdentity(own.disk(), cast.getFirst(), false, Roster.NONE);
     }
     return cast.stream()
         .filter(vote -> 2 * Collections.frequency(cast, vote) > founders.size())

@@ -41,21 +41,11 @@ public final class Gatekeeper {
   /// @param founders the servers of the cluster file
   /// @param holdsSoleReplica whether the file gives this node the only replica of a shard
   /// @param groups the members that the file gives each shard
-  /// @param requiresInit whether only [Gatekeeper#initialize] may create a cluster
   public record ConfiguredRole(
       NodeId self,
       SortedSet<NodeId> founders,
       boolean holdsSoleReplica,
-      List<List<NodeId>> groups,
-      boolean requiresInit) {
-    public ConfiguredRole(
-        NodeId self,
-        SortedSet<NodeId> founders,
-        boolean holdsSoleReplica,
-        List<List<NodeId>> groups) {
-      this(self, founders, holdsSoleReplica, groups, false);
-    }
-
+      List<List<NodeId>> groups) {
     public ConfiguredRole(NodeId self, SortedSet<NodeId> founders, boolean holdsSoleReplica) {
       this(self, founders, holdsSoleReplica, List.of());
     }
@@ -171,8 +161,8 @@ public final class Gatekeeper {
     return self.isServer() ? obstacle() : Optional.of("a coordinator cannot create a cluster");
   }
 
-  /// Lets this empty disk take a lost one's number despite `--require-init`. The cluster has
-  /// refused to replace that disk, because a shard has not started yet (rule I7).
+  /// Lets this empty disk take a lost one's number instead of joining under a new one. That is
+  /// necessary if the cluster cannot replace the disk, because a shard has not started (rule I7).
   public void allowKeepingNumber() {
     mayKeepNumber = true;
   }
@@ -517,13 +507,7 @@ public final class Gatekeeper {
 
   private DiskConfirmation confirmation() {
     return new DiskConfirmation(
-        self,
-        seat.founders(),
-        seat.holdsSoleReplica(),
-        seat.groups(),
-        seat.requiresInit(),
-        mayKeepNumber,
-        peers);
+        self, seat.founders(), seat.holdsSoleReplica(), seat.groups(), mayKeepNumber, peers);
   }
 
   private Optional<NodeRejectedException> dismissalOfMember() {

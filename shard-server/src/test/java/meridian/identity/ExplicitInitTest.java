@@ -10,16 +10,16 @@ import meridian.identity.World.Run;
 import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
-/// Servers that were started with `--require-init` (rule I7).
+/// Only an operator creates a cluster (rule I7).
 class ExplicitInitTest {
   private static World world(int size) {
     var world = new World(size, 1);
-    world.requiresInit = true;
+    world.keepsNumbers = false;
     return world;
   }
 
   private static List<Run> create(World world) {
-    List<Run> all = world.found();
+    List<Run> all = world.startAllEmpty();
     assertTrue(all.stream().noneMatch(run -> run.identity().isConfirmed()));
     var _ = all.getLast().gate().initialize(false, List.of());
     world.settle();
@@ -44,7 +44,8 @@ class ExplicitInitTest {
     List<Run> four = Stream.of(1, 2, 3, 4).map(world::startEmpty).toList();
     world.meet(four);
     assertEquals(
-        Optional.of("it is waiting for [n5]"), four.getFirst().gate().initialize(false, List.of()));
+        Optional.of("it is waiting for [n5], and in a new cluster also for `meridian init`"),
+        four.getFirst().gate().initialize(false, List.of()));
     world.settle();
     assertEquals(0, four.getFirst().cluster());
   }
@@ -53,7 +54,7 @@ class ExplicitInitTest {
   void theCommandHeedsTheJoinAddressesOfEveryServer() {
     Run survivor = create(world(1)).getFirst();
     World world = world(3);
-    List<Run> all = world.found();
+    List<Run> all = world.startAllEmpty();
     SplitBrainDetector other = all.getLast().gate().splitBrain();
     Gatekeeper asked = all.getFirst().gate();
 
@@ -115,7 +116,7 @@ class ExplicitInitTest {
   @Test
   void theCommandWaitsUntilFurtherServersHaveAskedToJoin() {
     World world = world(3);
-    Gatekeeper asked = world.found().getFirst().gate();
+    Gatekeeper asked = world.startAllEmpty().getFirst().gate();
     List<String> further = List.of("d:7101", "e:7101");
     asked.onJoinRequest(further.getFirst());
     assertTrue(asked.initialize(true, further).orElseThrow().contains("e:7101 has not asked"));

@@ -55,6 +55,7 @@ class FeaturesTest {
     world.meet(first, second);
     assertFalse(usesNewestVersion(first), "n3 was not heard");
     world.meet(first, second, world.startEmpty(3));
+    world.initialize(first);
     assertTrue(usesNewestVersion(first) && usesNewestVersion(second));
     assertTrue(first.gate().greeting().uses(Feature.LOAD_FOLLOWING));
   }
@@ -62,7 +63,7 @@ class FeaturesTest {
   @Test
   void anUnconfirmedFounderDoesNotDelayTheFeaturesOfANewCluster() {
     World five = new World(5, 1);
-    List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
+    List<Run> four = five.resumeCreation(4);
     five.meet(four);
     assertFalse(usesNewestVersion(four.getFirst()), "n5 may run an earlier release");
     Run late = five.startEmpty(5);
@@ -79,7 +80,7 @@ class FeaturesTest {
   @Test
   void anUnconfirmedFounderOfAnEarlierReleaseLimitsTheFeatures() {
     World five = new World(5, 1);
-    List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
+    List<Run> four = five.resumeCreation(4);
     five.meet(four);
 
     Run first = four.getFirst();
@@ -248,7 +249,7 @@ class FeaturesTest {
   @Test
   void aRestartBeforeTheLastFounderArrivesDoesNotCostTheDefaults() {
     World five = new World(5, 1);
-    List<Run> four = List.of(1, 2, 3, 4).stream().map(five::startEmpty).toList();
+    List<Run> four = five.resumeCreation(4);
     five.meet(four);
     five.stop(four.toArray(Run[]::new));
     List<Run> servers = new ArrayList<>(four.subList(0, 3).stream().map(five::restart).toList());

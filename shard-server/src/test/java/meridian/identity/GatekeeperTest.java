@@ -48,14 +48,16 @@ class GatekeeperTest {
   }
 
   @Test
-  void fourOfFiveFoundAClusterAndTheFifthComesLater() {
+  void fourOfFiveFinishACreationAndTheFifthComesLater() {
     World five = new World(5, 1);
-    List<Run> four = List.of(2, 3, 4, 5).stream().map(five::startEmpty).toList();
-    five.meet(four);
-    assertTrue(five.talk(four.get(0), four.get(3)));
-    Run late = five.startEmpty(1);
-    five.meet(late, four.get(0), four.get(1), four.get(2));
-    assertTrue(five.talk(late, four.get(0)));
+    List<Run> all = five.startAllEmpty();
+    var _ = all.getLast().gate().initialize(false, List.of());
+    five.stop(all.getFirst());
+    five.settle();
+    assertTrue(five.talk(all.get(1), all.get(4)));
+    Run late = five.restart(all.getFirst());
+    five.meet(late, all.get(1), all.get(2), all.get(3));
+    assertTrue(five.talk(late, all.get(1)));
   }
 
   @Test
@@ -97,6 +99,7 @@ class GatekeeperTest {
     guarded.step(new Input.Tick(), new Now(0, 0), new Effects());
     assertEquals(0, taken.size());
     world.meet(first, world.startEmpty(2), world.startEmpty(3));
+    world.initialize(first);
     guarded.step(new Input.Tick(), new Now(0, 0), new Effects());
     assertEquals(1, taken.size());
   }
@@ -216,6 +219,7 @@ class GatekeeperTest {
         Optional.of("a majority of the servers has lost its disks"), first.gate().obstacle());
     world.stop(old.get(2));
     world.meet(first, second, world.startEmpty(3));
+    world.initialize(first);
     assertTrue(world.talk(first, second));
     assertNotEquals(old.get(2).cluster(), first.cluster());
   }

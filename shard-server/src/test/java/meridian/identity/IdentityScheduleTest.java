@@ -136,6 +136,12 @@ class IdentityScheduleTest {
           }
         }
       }
+      if (kind != Kind.MIGRATION && world.random.nextInt(3) == 0) {
+        // Several servers may be asked for a new cluster at the same time, and at any time.
+        world.running.stream()
+            .filter(_ -> world.random.nextBoolean())
+            .forEach(run -> run.gate().initialize(false, List.of()));
+      }
       if (kind == Kind.MIGRATION && world.random.nextInt(20) == 0) {
         // Several servers may finish the upgrade at the same time.
         world.running.stream()
@@ -223,6 +229,7 @@ class IdentityScheduleTest {
     private void heal() {
       stopped().forEach(this::start);
       world.meet(List.copyOf(world.running));
+      world.initialize(world.running.getFirst());
       check();
       if (kind == Kind.MIGRATION) {
         assertEquals(Optional.empty(), world.running.getFirst().gate().finishUpgrade());

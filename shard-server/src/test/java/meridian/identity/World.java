@@ -93,7 +93,10 @@ final class World {
   final List<Run> running = new ArrayList<>();
   final List<Wire> wires = new ArrayList<>();
   boolean hasSoleReplicas;
-  boolean requiresInit;
+
+  /// Whether an empty disk may take the number of a lost one.
+  boolean keepsNumbers = true;
+
   final List<List<NodeId>> groups = new ArrayList<>();
 
   World(int size, long seed) {
@@ -112,13 +115,26 @@ final class World {
             volume.joined,
             random.nextLong());
     volume.keep(memory);
-    var seat = new Gatekeeper.ConfiguredRole(id, founders, hasSoleReplicas, groups, requiresInit);
+    var seat = new Gatekeeper.ConfiguredRole(id, founders, hasSoleReplicas, groups);
     running.add(new Run(id, volume, new Gatekeeper(seat, memory, volume.noted, volume)));
+    if (keepsNumbers) {
+      running.getLast().gate().allowKeepingNumber();
+    }
     return running.getLast();
   }
 
   Run startEmpty(long number) {
     return start(number, new Volume());
+  }
+
+  /// Starts the first servers of the cluster file after a `meridian init` that was interrupted when
+  /// only n1 had voted.
+  List<Run> resumeCreation(int count) {
+    Volume voted = new Volume();
+    voted.keep(new GatekeeperState(new NodeIdentity(11, 7, false, Roster.NONE)));
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(number -> start(number, number == 1 ? voted : new Volume()))
+        .toList();
   }
 
   Run startCoordinator() {
@@ -128,10 +144,23 @@ final class World {
   }
 
   /// Starts all servers of the cluster file with empty disks, and lets them exchange greetings.
-  List<Run> found() {
+  List<Run> startAllEmpty() {
     List<Run> all = founders.stream().map(id -> startEmpty(id.number())).toList();
     meet(all);
     return all;
+  }
+
+  /// Creates a new cluster of all servers of the cluster file.
+  List<Run> found() {
+    List<Run> all = startAllEmpty();
+    initialize(all.getFirst());
+    return all;
+  }
+
+  /// Runs `meridian init` at a server.
+  void initialize(Run server) {
+    var _ = server.gate().initialize(false, List.of());
+    settle();
   }
 
   Run join(long number, Run sponsor) {

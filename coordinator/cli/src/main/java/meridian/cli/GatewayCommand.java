@@ -11,6 +11,7 @@ import java.util.concurrent.Callable;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
 import meridian.config.GatewayConfig;
+import meridian.config.HealthToken;
 import meridian.exit.ExitCode;
 import meridian.gateway.GatewayProcess;
 import meridian.server.Logging;
@@ -77,6 +78,12 @@ public final class GatewayCommand implements Callable<Integer> {
   private Optional<String> health = Optional.empty();
 
   @Option(
+      names = "--" + HealthToken.KEY,
+      paramLabel = "FILE",
+      description = "Serve /metrics only to callers with the bearer token in this file.")
+  private Optional<String> healthTokenFile = Optional.empty();
+
+  @Option(
       names = "--shutdown-delay",
       paramLabel = "DURATION",
       converter = DurationConverter.class,
@@ -130,6 +137,7 @@ public final class GatewayCommand implements Callable<Integer> {
     Map<String, String> flags = new LinkedHashMap<>();
     ports.addTo(flags);
     health.ifPresent(text -> flags.put(GatewayConfig.HEALTH, text));
+    healthTokenFile.ifPresent(text -> flags.put(HealthToken.KEY, text));
     shutdownDelay.ifPresent(
         time -> flags.put(GatewayConfig.SHUTDOWN_DELAY, time.toMillis() + "ms"));
     connect.ifPresent(text -> flags.put("connect", text));

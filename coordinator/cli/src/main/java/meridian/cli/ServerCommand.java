@@ -39,6 +39,7 @@ import picocli.CommandLine.Spec;
           + " keys but tuning can also be given as a variable, MERIDIAN_LISTEN for listen, and most"
           + " as a flag."
           + " Without certificates it listens on loopback only. SIGTERM stops it."
+          + " The servers of a new cluster wait for `meridian init`."
     },
     mixinStandardHelpOptions = true,
     exitCodeListHeading = "%nEnds with%n",
@@ -99,7 +100,7 @@ public final class ServerCommand implements Callable<Integer> {
 
   @Option(
       names = "--require-init",
-      description = "Never create a cluster without `meridian init`. Recommended for all servers.")
+      description = "Has no effect: only `meridian init` ever creates a cluster.")
   private boolean requiresInit;
 
   @Option(
@@ -207,8 +208,8 @@ public final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  /// Joins in place of the lost disk. With `--require-init` it keeps asking, so that the operator
-  /// can start it before or after a recovery.
+  /// Joins in place of the lost disk. It keeps asking, so that the operator can start it before or
+  /// after a recovery.
   private void replace(ConfigSources told, NodeConfig config)
       throws BadConfig, IOException, InterruptedException {
     String reported = "";
@@ -217,9 +218,6 @@ public final class ServerCommand implements Callable<Integer> {
         ClusterJoin.replaceFounder(told, config);
         return;
       } catch (IOException refused) {
-        if (!config.enrollment().requiresInit()) {
-          throw refused;
-        }
         String why = String.valueOf(refused.getMessage());
         if (!why.equals(reported)) {
           spec.commandLine()

@@ -39,10 +39,13 @@ import meridian.server.host.NodeIdentitySetup;
 import meridian.server.host.NodeView;
 import meridian.shard.ShardLayout;
 import meridian.shard.Tuning;
+import meridian.storage.StoreUnusable;
+import meridian.storage.lmdb.DataDirectory;
 
 /// A cluster of nodes in this process. Thread-safe.
 public final class DevCluster implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
+  private static final String CREATED = "CREATED";
   private static final long HEADROOM_BYTES = 64L << 20;
   private static final long MICROS_PER_MILLI = 1_000;
   private static final long LOOK_MILLIS = 20;
@@ -74,7 +77,7 @@ public final class DevCluster implements AutoCloseable {
   ///
   /// @param fatal notified if a node fails fatally
   /// @throws IOException if a port cannot be bound
-  /// @throws meridian.storage.StoreUnusable if a data directory cannot be used
+  /// @throws StoreUnusable if a data directory cannot be used
   public static DevCluster start(DevPlan plan, NodeDriver.Fatal fatal) throws IOException {
     DevCluster cluster = new DevCluster(plan, fatal);
     try {
@@ -87,6 +90,7 @@ public final class DevCluster implements AutoCloseable {
   }
 
   private synchronized void startAll() throws IOException {
+    refuseLostData();
     List<Cluster.Member> listening = new ArrayList<>();
     for (Cluster.Member member : addresses.members()) {
       HostedNode node = start(member);
@@ -97,12 +101,25 @@ public final class DevCluster implements AutoCloseable {
     for (HostedNode node : running.values()) {
       node.join(addresses);
     }
+    Files.writeString(plan.data().resolve(CREATED), "");
+    var _ = running.firstEntry().getValue().createCluster(); // completes in the background
     for (ClusterMap.Node joined : map().nodes().values()) {
       if (joined.disk() != 0
           && joined.state() != ClusterMap.State.RETIRED
           && Files.exists(folder(plan.data(), joined.id()))) {
         add(joined);
       }
+    }
+  }
+
+  /// Keeps a directory whose nodes have lost their files from starting as a new, empty cluster.
+  private void refuseLostData() {
+    if (Files.exists(plan.data().resolve(CREATED))
+        && addresses.members().stream()
+            .allMatch(node -> DataDirectory.cluster(folder(plan.data(), node.id())).isEmpty())) {
+      throw new StoreUnusable(
+          "%s has held a cluster, but the directories of its nodes are empty. Put them back, or delete the file %s there to create a new cluster."
+              .formatted(plan.data(), CREATED));
     }
   }
 
@@ -165,7 +182,7 @@ public final class DevCluster implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             NodeCount.ONE,
-            EnrollmentConfig.DEFAULT,
+            EnrollmentConfig.DEVELOPMENT,
             "# Started by meridian dev, with this cluster file:\n" + plan.cluster().toYaml());
     List<Service> services = List.of(RemoteCommands.of(this));
     HostedNode node =

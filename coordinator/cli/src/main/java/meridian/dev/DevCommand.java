@@ -22,6 +22,7 @@ import meridian.history.Recorder;
 import meridian.latency.LatencyPlan;
 import meridian.latency.LatencyRow;
 import meridian.model.NodeId;
+import meridian.net.HostPort;
 import meridian.paxos.FastPathSettings;
 import meridian.server.Logging;
 import meridian.server.ProcessFailure;
@@ -87,12 +88,24 @@ public final class DevCommand implements Callable<Integer> {
       List.of("--postgres-port", "--http-port", "--http-origin");
   private static final List<String> NON_FEDERATION_OPTIONS =
       List.of(
-          "--nodes", "--replicas", "--electorate", "--follow-load", "--ledger", "--clock-bound");
+          "--nodes",
+          "--replicas",
+          "--electorate",
+          "--follow-load",
+          "--ledger",
+          "--clock-bound",
+          "--console-port");
 
   @Spec private CommandSpec spec;
   @Mixin private DevOptions options;
   @Mixin private DevGatewayOptions gatewayOptions;
   @Mixin private ShellOptions shell;
+
+  @Option(
+      names = "--console-port",
+      paramLabel = "N",
+      description = "The web console's port (default: 8100, or any if that is taken).")
+  private Optional<Integer> consolePort = Optional.empty();
 
   @Option(names = "--headless", description = "Only serve; no shell.")
   private boolean headless;
@@ -139,6 +152,12 @@ public final class DevCommand implements Callable<Integer> {
     if (headless) {
       refuse("--headless", SHELL_OPTIONS::contains);
     }
+    if (consolePort.filter(port -> port < 1 || port > HostPort.PORT_MAX).isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--console-port: expected 1 to %d, not %d"
+              .formatted(HostPort.PORT_MAX, consolePort.get()));
+    }
     long begun = System.nanoTime();
     mode =
         headless
@@ -172,7 +191,8 @@ public final class DevCommand implements Callable<Integer> {
         if (security.isPresent()) {
           security.get().addUsers(cluster.nodes().getFirst());
         }
-        try (var console = new DevConsole(cluster, script ? 0 : DevConsole.DEFAULT_PORT)) {
+        try (var console =
+            new DevConsole(cluster, consolePort.or(() -> Optional.of(0).filter(_ -> script)))) {
           String banner =
               Banner.of(cluster, console.url(), gateways, (System.nanoTime() - begun) / 1_000_000);
           serveUntilCommands(banner);

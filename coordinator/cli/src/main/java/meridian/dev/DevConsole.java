@@ -5,8 +5,11 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
+import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import meridian.net.HostPort;
 import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.NodeServer;
 import meridian.runtime.grpc.PortGuard;
@@ -15,8 +18,7 @@ import meridian.server.host.HostedNode;
 
 /// The web console of `dev`. It has a port of its own, so that it outlives any killed node.
 final class DevConsole implements AutoCloseable {
-  static final int DEFAULT_PORT = 8100;
-
+  private static final int DEFAULT_PORT = 8100;
   private static final String HOST = "127.0.0.1";
 
   private record Backend(HostedNode node, Console console) {}
@@ -29,11 +31,20 @@ final class DevConsole implements AutoCloseable {
   /// The node that currently serves console requests. Confined to the event loop.
   private Optional<Backend> backend = Optional.empty();
 
-  /// @param port the preferred port; if it is taken, any free port is used
-  DevConsole(DevCluster cluster, int port) {
+  /// @param port the port that the user has chosen, or 0 for any; by default [#DEFAULT_PORT], or
+  ///   any if that is taken
+  /// @throws IOException if the chosen port is taken
+  DevConsole(DevCluster cluster, Optional<Integer> port) throws IOException {
     this.cluster = cluster;
     this.workload = new SampleWorkload(cluster);
-    this.server = listen(port).recover(_ -> listen(0)).await();
+    Future<HttpServer> listening =
+        port.map(this::listen).orElseGet(() -> listen(DEFAULT_PORT).recover(_ -> listen(0)));
+    try {
+      this.server = listening.toCompletionStage().toCompletableFuture().join();
+    } catch (CompletionException taken) {
+      vertx.close().await();
+      throw HostedNode.cannotListen(new HostPort(HOST, port.orElse(0)), taken);
+    }
     H2cUpgrades.ignore(server);
   }
 

@@ -84,6 +84,23 @@ public final class ClusterLauncher implements AutoCloseable {
     }
   }
 
+  /// Creates the cluster after the first start of its servers, as `meridian init` does. A
+  /// federation needs no such step, because its data directories were created with its keys.
+  ///
+  /// @param at an address of the first server, as for `--at`
+  /// @param tls the certificates for that address, as for `--tls`
+  public void createCluster(String at, String tls, Duration limit)
+      throws IOException, InterruptedException {
+    if (!spec.isFederated()) {
+      ClusterCreation.await(servers(), at, tls, limit);
+    }
+  }
+
+  /// Creates the cluster through the health address that [#start] has given the first server.
+  public void createCluster(Duration limit) throws IOException, InterruptedException {
+    createCluster(health(1).toString(), "", limit);
+  }
+
   public ClusterSpec spec() {
     return spec;
   }

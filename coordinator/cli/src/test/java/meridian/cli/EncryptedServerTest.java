@@ -71,6 +71,7 @@ class EncryptedServerTest {
 
   private void withServer(String keys, Session session) throws Exception {
     HostedNode node = NodeStarter.start(vertx, config(keys), new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     try (Database database = Meridian.connect("127.0.0.1:" + node.server().port())) {
       session.run(node, database);
     } finally {

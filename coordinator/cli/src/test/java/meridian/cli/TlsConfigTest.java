@@ -206,7 +206,7 @@ class TlsConfigTest {
   }
 
   @Test
-  void anOperatorWithCertificatesStillReachesAHealthAddressWithoutTls() throws Exception {
+  void anOperatorWithCertificatesReachesAHealthAddressWithoutTlsOnlyOnRequest() throws Exception {
     Vertx vertx = NodeServer.vertx(1);
     try {
       int port =
@@ -216,7 +216,14 @@ class TlsConfigTest {
               .listen(0, "127.0.0.1")
               .await()
               .actualPort();
-      assertEquals(ExitCode.OK, hotKeys(port));
+      assertEquals(ExitCode.UNAVAILABLE, hotKeys(port));
+      assertEquals(
+          ExitCode.OK,
+          new CommandLine(new AdminCommand())
+              .execute(
+                  "hot-keys",
+                  "--at=http://127.0.0.1:" + port,
+                  "--tls=" + folder.resolve("certs/ana")));
     } finally {
       vertx.close().await();
     }
@@ -231,6 +238,7 @@ class TlsConfigTest {
     NodeConfig config = soleServer(own);
     Vertx vertx = NodeServer.vertx(1);
     HostedNode node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     try {
       int port = HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
       assertFalse(await(node, health -> health.getBoolean("fit")).containsKey("warning"));
@@ -258,6 +266,7 @@ class TlsConfigTest {
     Vertx vertx = NodeServer.vertx(1);
     HostedNode node =
         NodeStarter.start(vertx, soleServer(own), new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     try {
       await(node, health -> health.getBoolean("fit"));
       authority.revoke("node1");

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import meridian.client.Database;
 import meridian.client.Endpoint;
@@ -44,7 +45,7 @@ class ConsoleBrowserTest {
   void showsAHotKeyASlowDiskAndAFailover() throws Exception {
     try (var browser = new Browser();
         var cluster = DevCluster.start(plan("oregon,iowa,belgium"), _ -> {});
-        var console = new DevConsole(cluster, 0)) {
+        var console = new DevConsole(cluster, Optional.of(0))) {
       browser.open(console.url());
       browser.await("#servers", "n1 oregon healthy s");
       browser.await("#map", "\\d ms");
@@ -104,7 +105,7 @@ class ConsoleBrowserTest {
     DevCredentials.make(folder, plan.cluster());
     try (var browser = new Browser();
         var cluster = DevCluster.start(plan, _ -> {});
-        var console = new DevConsole(cluster, 0)) {
+        var console = new DevConsole(cluster, Optional.of(0))) {
       DevCredentials.of(folder).orElseThrow().addUsers(cluster.nodes().getFirst());
       try (Database root = Meridian.connect(Banner.uri(cluster))) {
         root.put(Key.utf8("price/" + HOSTILE), Value.utf8(HOSTILE));
@@ -144,7 +145,7 @@ class ConsoleBrowserTest {
   void showsResourcesStatementsTablesBackupsAndACrash() throws Exception {
     try (var browser = new Browser();
         var cluster = DevCluster.start(plan("oregon,iowa,belgium"), _ -> {});
-        var console = new DevConsole(cluster, 0);
+        var console = new DevConsole(cluster, Optional.of(0));
         var gateway =
             new Gateway(
                 GatewayConfig.embedded(TlsFiles.NONE, List.of()),

@@ -86,6 +86,7 @@ class EmergencyTest {
                 + settings);
     var config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     running = Optional.of(NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT));
+    running.get().createCluster().await();
     return running.get();
   }
 

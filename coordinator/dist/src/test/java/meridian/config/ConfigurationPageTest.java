@@ -53,7 +53,7 @@ class ConfigurationPageTest {
       listen | `HOST:PORT`, IPv6 as `[::1]:7101`; required for coordinators | from cluster file
       advertise | `HOST:PORT` at which others reach a server that joins | `listen`
       storage-key-file | file with the keys that [encrypt](../operate/security.md#encryption-at-rest) the data directory
-      require-init | only `meridian init` may [create a cluster](../operate/deploy.md#start-the-servers)
+      require-init | has no effect: only `meridian init` ever [creates a cluster](../operate/deploy.md#start-the-servers)
       health | `HOST:PORT` for `/healthz` and `/metrics`; must differ from `listen`
       tls | certificates: `certs/node1`, or `{ca: FILE, cert: FILE, key: FILE}`
       health-tls | use TLS on the health address

@@ -48,7 +48,7 @@ final class SecureCluster implements AutoCloseable {
     certify("gateway", "--host=localhost", "gateway");
     certify("client", "test");
     startServers();
-    launcher.awaitListening(Tasks.PATIENCE);
+    launcher.createCluster(Tasks.PATIENCE);
 
     Path password = Files.writeString(folder.resolve("password"), PASSWORD);
     Tasks.await(

@@ -82,8 +82,8 @@ class BackupIT {
             .formatted(port));
     try (var processes = new Processes(folder)) {
       processes.start("new", "server", "--cluster", "other.yaml", "--node", "1", "--data", "new");
-      processes.awaitSaid("new", "listens on");
       String address = "127.0.0.1:" + port;
+      processes.createCluster("new", address);
       run(processes, "restore --connect %s --from changes --with all", address);
       String then = "restore --connect %s --from changes --at %s --under %s";
       run(processes, then, address, timeOf("whole"), EARLIER);

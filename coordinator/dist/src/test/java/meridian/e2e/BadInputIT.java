@@ -153,7 +153,7 @@ class BadInputIT {
   @Test
   void aShellSaysWhatCannotBeDone() throws Exception {
     processes.start("n1", server("one"));
-    processes.awaitSaid("n1", "listens on");
+    processes.createCluster("n1", "127.0.0.1:" + port);
     String long_key = "k".repeat(5_000);
     String large = "v".repeat(110_000);
     shell(1, List.of("the key is empty", "1 to 4096 bytes"), "put '' 1");

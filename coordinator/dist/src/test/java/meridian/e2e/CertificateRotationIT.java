@@ -125,6 +125,7 @@ class CertificateRotationIT {
           "--tls=" + node + "/" + node,
           "--health=" + healthAddress(node));
     }
+    processes.createCluster(NODES.getFirst(), healthAddress(NODES.getFirst()));
     for (String node : NODES) {
       processes.awaitSaid(node, "health at");
       while (!health(node).getBoolean("fit")) {

@@ -62,6 +62,7 @@ class CollectedChangesTest {
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
     node.join(config.cluster().cluster());
+    node.createCluster().await();
     at = "127.0.0.1:" + port;
     db = Meridian.connect(at);
   }

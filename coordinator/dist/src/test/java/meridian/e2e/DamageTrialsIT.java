@@ -123,6 +123,7 @@ class DamageTrialsIT {
     for (int generation = 0; generation < 3; generation++) {
       boolean isKilled = generation == 2;
       assertTrue(start(isKilled ? "99999h" : "200ms"), processes.said(SERVER));
+      processes.createCluster(SERVER, "127.0.0.1:" + port);
       try (Database db = Meridian.connect("127.0.0.1:" + port)) {
         for (int commit = generation == 0 ? 40 : 10; commit > 0; commit--) {
           commit(db, keys, random);

@@ -95,6 +95,7 @@ class DebugBundleIT {
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
     node.join(config.cluster().cluster());
+    node.createCluster().await();
   }
 
   @AfterEach

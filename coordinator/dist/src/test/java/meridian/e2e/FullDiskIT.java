@@ -81,7 +81,7 @@ class FullDiskIT {
             .formatted(port, headroom));
     Files.deleteIfExists(processes.log("n1"));
     processes.start("n1", "server", "--config", "node.yaml");
-    processes.awaitSaid("n1", "listens on");
+    processes.createCluster("n1", "127.0.0.1:" + port);
   }
 
   private Database connect(Duration timeout) {

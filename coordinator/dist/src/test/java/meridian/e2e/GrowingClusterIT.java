@@ -63,6 +63,7 @@ class GrowingClusterIT {
     try (Processes processes = new Processes(folder);
         Clients clients = new Clients(folder)) {
       begin(processes, ports);
+      processes.createCluster("n1", address(ports, 1));
       for (int node = 2; node <= BEGIN_WITH; node++) {
         join(processes, ports, node);
       }

@@ -75,6 +75,7 @@ class ScarceDiskIT {
         "data: %s\nhealth: 127.0.0.1:%d\ntuning: {disk-headroom: %s}\n"
             .formatted(data, health(), headroom));
     processes.awaitSaid("n3", "listens on");
+    processes.createCluster("n1", "127.0.0.1:" + ports.getFirst());
   }
 
   private void start(int node, String config) throws IOException {

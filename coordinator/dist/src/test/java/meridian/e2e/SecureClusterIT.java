@@ -162,6 +162,7 @@ class SecureClusterIT {
     runner.enter(
         "./meridian server --cluster spare.yaml --node 1 --data ./spare --tls certs/node1"
             + " --health 127.0.0.1:8201");
+    runner.enter("./meridian init --at 127.0.0.1:8201");
     awaitHealth(health -> health.getBoolean("fit"), 8201);
     for (String option : List.of("--every", "--list", "--table")) {
       page.skip(option, "it needs the backup service, which never ends; BackupServiceTest runs it");
@@ -210,7 +211,9 @@ class SecureClusterIT {
   private void awaitNode(String row) throws Exception {
     Predicate<String> hasRow = Pattern.compile(row).asPredicate();
     Look.await(
-        row, () -> hasRow.test(runner.attempt("./meridian admin nodes --at 127.0.0.1:8101").out()));
+        row,
+        () ->
+            hasRow.test(runner.attempt("./meridian admin nodes --at http://127.0.0.1:8101").out()));
   }
 
   private void awaitHealth(Predicate<JsonObject> condition, int... ports) throws Exception {

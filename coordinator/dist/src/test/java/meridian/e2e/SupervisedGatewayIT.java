@@ -58,6 +58,7 @@ class SupervisedGatewayIT {
           "127.0.0.1:" + http,
           "--postgres",
           "127.0.0.1:" + ports.getLast());
+      processes.createCluster("n1", "127.0.0.1:" + health);
       processes.awaitSaid("n1", "gateway listens on", 120);
       String add = "{\"key\": \"a\", \"delta\": 1, \"requestId\": \"1\"}";
       assertEquals("1", post("add", add).getString("value"));

@@ -12,6 +12,7 @@ import meridian.client.Endpoint;
 import meridian.client.Options;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
+import meridian.config.HealthToken;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.HeapWatchdog;
 import meridian.gateway.access.MessageBudget;
@@ -100,8 +101,10 @@ public final class Gateway implements AutoCloseable {
   /// Serves probes and metrics. Call it once the other ports listen.
   ///
   /// @return the address with the port that was bound
-  public HostPort listenForHealth(Vertx vertx, HostPort address) throws IOException {
-    health = Optional.of(new HealthPort(vertx, address, this::whyNotReady, this::addMetrics));
+  public HostPort listenForHealth(Vertx vertx, HostPort address, Optional<HealthToken> token)
+      throws IOException {
+    health =
+        Optional.of(new HealthPort(vertx, address, token, this::whyNotReady, this::addMetrics));
     return new HostPort(address.host(), health.orElseThrow().port());
   }
 

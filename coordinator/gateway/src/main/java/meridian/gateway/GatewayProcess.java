@@ -8,9 +8,11 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
+import meridian.config.HealthToken;
 import meridian.exit.ExitCode;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.GatewaySupervisor;
@@ -50,7 +52,7 @@ public final class GatewayProcess {
     Vertx vertx = NodeServer.vertx(config.ports().http().isPresent() ? HTTP_LOOPS : 1);
     try (var gateway =
         new Gateway(config.ports(), config.cluster(), config.region(), this::restart)) {
-      String ports = listen(gateway, vertx, config.ports());
+      String ports = listen(gateway, vertx, config.ports(), config.healthToken());
       Runtime.getRuntime().addShutdownHook(new Thread(this::stopOnSignal, "meridian-stop"));
       out.println(
           GatewaySupervisor.READY
@@ -70,7 +72,8 @@ public final class GatewayProcess {
     }
   }
 
-  private static String listen(Gateway gateway, Vertx vertx, GatewayConfig config)
+  private static String listen(
+      Gateway gateway, Vertx vertx, GatewayConfig config, Optional<HealthToken> token)
       throws IOException {
     List<String> ports = new ArrayList<>();
     if (config.postgres().isPresent()) {
@@ -80,7 +83,7 @@ public final class GatewayProcess {
       ports.add(gateway.listenForHttp(vertx, config.http().get()) + " (HTTP, gRPC)");
     }
     if (config.health().isPresent()) {
-      ports.add(gateway.listenForHealth(vertx, config.health().get()) + " (health)");
+      ports.add(gateway.listenForHealth(vertx, config.health().get(), token) + " (health)");
     }
     return String.join(", ", ports);
   }

@@ -11,14 +11,17 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.admin.Routes;
+import meridian.config.HealthToken;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.PortGuard;
 import meridian.server.host.HostedNode;
 import meridian.server.telemetry.Scrape;
 
-/// A gateway's probes and metrics. They reveal no user, key or statement, and so need no login.
+/// A gateway's probes and metrics. They reveal no user, key or statement, and so need no login. The
+/// metrics can require a token.
 final class HealthPort implements AutoCloseable {
   private final Vertx vertx;
+  private final Optional<HealthToken> token;
   private final Supplier<Optional<String>> whyNotReady;
   private final Consumer<Scrape> metrics;
   private final HttpServer server;
@@ -26,10 +29,12 @@ final class HealthPort implements AutoCloseable {
   HealthPort(
       Vertx vertx,
       HostPort address,
+      Optional<HealthToken> token,
       Supplier<Optional<String>> whyNotReady,
       Consumer<Scrape> metrics)
       throws IOException {
     this.vertx = vertx;
+    this.token = token;
     this.whyNotReady = whyNotReady;
     this.metrics = metrics;
     this.server =
@@ -60,6 +65,11 @@ final class HealthPort implements AutoCloseable {
               .ifPresentOrElse(
                   why -> response.setStatusCode(503).end(why + "\n"),
                   () -> response.end("ready\n"));
+      case String path when path.equals("/metrics") && lacksToken(request) ->
+          response
+              .setStatusCode(401)
+              .putHeader("www-authenticate", "Bearer")
+              .end("the metrics require a token: send 'Authorization: Bearer TOKEN'\n");
       case "/metrics" ->
           vertx
               .executeBlocking(this::scrape)
@@ -72,6 +82,10 @@ final class HealthPort implements AutoCloseable {
       default ->
           response.setStatusCode(404).end("unknown path: try /healthz, /readyz or /metrics\n");
     }
+  }
+
+  private boolean lacksToken(HttpServerRequest request) {
+    return token.filter(required -> !required.isPresentedBy(request)).isPresent();
   }
 
   private String scrape() {

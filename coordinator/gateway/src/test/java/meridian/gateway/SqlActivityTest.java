@@ -30,12 +30,14 @@ import java.util.logging.Logger;
 import meridian.client.Endpoint;
 import meridian.config.BadConfig;
 import meridian.config.GatewayConfig;
+import meridian.config.HealthToken;
 import meridian.gateway.access.TestServer;
 import meridian.model.Key;
 import meridian.net.HostPort;
 import meridian.rights.Grant;
 import meridian.rights.Right;
 import meridian.runtime.grpc.NodeServer;
+import meridian.server.auth.Secrets;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -264,7 +266,9 @@ class SqlActivityTest {
     var doomed = new TestServer(other);
     try (Gateway gateway = gateway(doomed.uri());
         var http = java.net.http.HttpClient.newHttpClient()) {
-      HostPort health = gateway.listenForHealth(vertx, ANY);
+      HostPort health =
+          gateway.listenForHealth(
+              vertx, ANY, Optional.of(new HealthToken(Secrets.hash("scraper"))));
       Function<String, HttpResponse<String>> get =
           path ->
               http.sendAsync(
@@ -275,7 +279,11 @@ class SqlActivityTest {
           Connection sql = connect(gateway.listenForPostgres(ANY), "any")) {
         eventually(() -> get.apply("/readyz").statusCode() == 200);
         assertEquals("42P01", run(sql, "select * from absent"));
-        String metrics = get.apply("/metrics").body();
+        assertEquals(401, get.apply("/metrics").statusCode());
+        var scrape =
+            HttpRequest.newBuilder(URI.create("http://" + health + "/metrics"))
+                .header("authorization", "Bearer scraper");
+        String metrics = http.send(scrape.build(), HttpResponse.BodyHandlers.ofString()).body();
         assertTrue(
             metrics.contains("meridian_gateway_statement_errors_total{sqlstate=\"42P01\"} 1"),
             metrics);

@@ -65,6 +65,7 @@ public record GatewayConfig(
           SLOW_STATEMENT,
           READ_COMMITTED,
           SHUTDOWN_DELAY,
+          HealthToken.KEY,
           "connect",
           "region",
           "insecure");
@@ -99,12 +100,14 @@ public record GatewayConfig(
   /// The configuration of `meridian gateway`.
   ///
   /// @param shutdownDelay how long the gateway keeps accepting connections after SIGTERM
+  /// @param healthToken the token that `/metrics` requires
   /// @param effective each value with its source, as YAML
   public record Standalone(
       GatewayConfig ports,
       List<Endpoint> cluster,
       String region,
       Duration shutdownDelay,
+      Optional<HealthToken> healthToken,
       String effective) {}
 
   /// Reads the gateway settings of a server or coordinator. Returns empty unless they specify a
@@ -137,6 +140,7 @@ public record GatewayConfig(
     String region = top.text("region", "");
     GatewayConfig ports = read(top, TlsConfig.FILES, HEALTH);
     Duration shutdownDelay = top.delay(SHUTDOWN_DELAY);
+    Optional<HealthToken> healthToken = HealthToken.read(top);
     new ListenAddresses(top)
         .add(POSTGRES, ports.postgres)
         .add(HTTP, ports.http)
@@ -152,7 +156,7 @@ public record GatewayConfig(
     }
     var effective = new StringBuilder();
     top.print("", effective);
-    return new Standalone(ports, cluster, region, shutdownDelay, effective.toString());
+    return new Standalone(ports, cluster, region, shutdownDelay, healthToken, effective.toString());
   }
 
   private static List<Endpoint> cluster(ConfigSection top) {

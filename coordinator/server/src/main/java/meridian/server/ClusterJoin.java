@@ -137,9 +137,7 @@ public record ClusterJoin(
         founder.cluster().nodes().stream().map(Cluster.Member::address).toList();
     // With `--replaces auto`, an unlisted join address does not prove that the cluster exists. It
     // may be a load balancer that all initial servers are given at the first start.
-    boolean mayBeFirstStart =
-        (founders.size() > 1 || founder.enrollment().requiresInit())
-            && JoinOptions.replaces(top) instanceof Replaces.AtAddress;
+    boolean mayBeFirstStart = JoinOptions.replaces(top) instanceof Replaces.AtAddress;
     return !mayBeFirstStart
         && !founders.containsAll(JoinOptions.servers(top))
         && DataDirectory.isUnused(founder.data().orElseThrow());
@@ -160,8 +158,7 @@ public record ClusterJoin(
   }
 
   /// Joins a server from the cluster file whose disk is empty as a new node, which replaces its old
-  /// id. With `--require-init`, it keeps that id instead if a shard needs it for its first start
-  /// (rule I7).
+  /// id. It keeps that id instead if a shard needs it for its first start (rule I7).
   public static void replaceFounder(ConfigSources told, NodeConfig config)
       throws BadConfig, IOException {
     ConfigSection top = new ConfigSection(told.merged(KEYS), new ArrayList<>());
@@ -183,8 +180,7 @@ public record ClusterJoin(
     try {
       request.join();
     } catch (IOException refused) {
-      if (!config.enrollment().requiresInit()
-          || !String.valueOf(refused.getMessage()).contains(ServerEnrollment.NEEDS_FOUNDER)) {
+      if (!String.valueOf(refused.getMessage()).contains(ServerEnrollment.NEEDS_FOUNDER)) {
         throw refused;
       }
       JoinRecord.keepNumber(request.data());

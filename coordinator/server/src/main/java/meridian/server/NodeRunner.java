@@ -17,6 +17,7 @@ import meridian.exit.ExitCode;
 import meridian.identity.NodeRejectedException;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
+import meridian.runtime.Cluster;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.ProcessHalter;
@@ -158,8 +159,10 @@ public final class NodeRunner {
                 out.println(
                     "meridian: %d shards here, data in %s"
                         .formatted(replicaCount(node.group()) - hostsDirectory(node), data)));
-    if (config.enrollment().requiresInit() && !node.server().features().isConfirmed()) {
-      out.println("meridian: its disk is empty: it waits for its cluster, or for `meridian init`");
+    if (config.data().isPresent() && !node.server().features().isConfirmed()) {
+      out.println(
+          "meridian: its disk is empty, so it waits for its cluster. To create a new cluster, start"
+              + " all servers of the cluster file and run `%s`".formatted(initCommand(node)));
     } else if (node.view().replicas().stream().anyMatch(NodeView.Replica::isNewcomer)) {
       out.println("meridian: its disk is new: it takes part once all other servers have answered");
     }
@@ -183,6 +186,18 @@ public final class NodeRunner {
                     + new HostPort(config.health().orElseThrow().host(), h.port())
                     + "/healthz"));
     out.flush();
+  }
+
+  private String initCommand(HostedNode node) {
+    String host =
+        config
+            .node()
+            .flatMap(config.cluster()::node)
+            .map(Cluster.Member::host)
+            .orElse(config.listen().host());
+    return "meridian init --at "
+        + new HostPort(host, node.server().port())
+        + (config.tls().certificates().isPresent() ? " --tls CERTIFICATE" : "");
   }
 
   private String protection() {

@@ -80,6 +80,7 @@ class ServerNodesTest {
     running.add(nodes);
     nodes.start();
     nodes.join();
+    nodes.group().first().createCluster().await();
     return nodes.group();
   }
 

@@ -1,8 +1,10 @@
 package meridian.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -17,12 +19,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.admin.Routes;
+import meridian.cert.Authority;
+import meridian.cert.Authority.Validity;
 import meridian.config.ConfigSources;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
+import meridian.runtime.Authenticator.LoginRejectedException;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.host.HostedNode;
@@ -31,6 +36,8 @@ import meridian.server.host.NodeIdentitySetup;
 import meridian.server.http.ApiRouter;
 import meridian.server.http.HttpApi;
 import meridian.storage.Feature;
+import meridian.tls.Certificates;
+import meridian.tls.TlsFiles;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,8 +62,9 @@ class StartingNodeLoginTest {
     try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       port = socket.getLocalPort();
     }
-    start(NodeConfig.server(config("node: 1, data: data")), group)
-        .addUser("ada", "first-secret", true, List.of());
+    HostedNode server = start(NodeConfig.server(config("node: 1, data: data")), group);
+    server.createCluster().await();
+    server.addUser("ada", "first-secret", true, List.of());
   }
 
   @AfterEach
@@ -96,14 +104,37 @@ class StartingNodeLoginTest {
   }
 
   @Test
+  void anEarlyPasswordIsCheckedOnceTheNodeHasHeardOfTheUsers() throws Exception {
+    HostedNode node = startCoordinator();
+    var early =
+        node.directory()
+            .logins()
+            .caller(Optional.of("Basic YWRhOmZpcnN0LXNlY3JldA=="), Optional.empty(), "here");
+    assertFalse(early.isComplete());
+    node.join(node.config().cluster().cluster());
+    // The node may know that there are users before it has read them. The client then tries again.
+    var outcome = early.transform(Future::succeededFuture).await();
+    if (outcome.succeeded()) {
+      assertEquals("ada", outcome.result().user().name());
+    } else {
+      assertFalse(outcome.cause() instanceof LoginRejectedException, outcome::toString);
+    }
+  }
+
+  @Test
   void aClientThatConnectsEarlyIsToldToRetry() throws Exception {
     HostedNode node = startCoordinator();
     var logins = node.directory().logins();
     var client = new NodeId(-7);
-    var login =
-        logins
-            .authenticate(Optional.of("Basic YWRhOmZpcnN0LXNlY3JldA=="), Optional.empty(), "here")
-            .await();
+    Authority.create(folder, "shop", Validity.ofDays(1)).signUser("ada", Validity.ofDays(1));
+    var certificate =
+        Certificates.open(TlsFiles.parse("ada", folder))
+            .current()
+            .own()
+            .orElseThrow()
+            .chain()
+            .getFirst();
+    var login = logins.authenticate(Optional.empty(), Optional.of(certificate), "here").await();
     login.begins(client);
     node.server().forceEnable(Feature.USERS).await();
     assertEquals(

@@ -68,8 +68,8 @@ public final class AdminCommand implements Runnable {
       scope = ScopeType.INHERIT,
       paramLabel = "FILES",
       description =
-          "Certificates for a health address with TLS, https://HOST:PORT: DIR/NAME as"
-              + " written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
+          "Certificates: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or"
+              + " MERIDIAN_TLS. With them, only an address that begins with http:// may lack TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 

@@ -1,24 +1,32 @@
 package meridian.cli.admin;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
 import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
+import meridian.files.DirectorySync;
+import meridian.server.ProcessFailure;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/// `meridian init`: creates a cluster from servers that were started with `--require-init`.
+/// `meridian init`: creates a cluster from servers whose disks are empty.
 @Command(
     name = "init",
     description = {
-      "Creates a new, empty cluster from servers started with --require-init.",
+      "Creates a new, empty cluster from servers whose disks are empty.",
       "It waits for all servers of the cluster file and of --join, and changes nothing if one has data.",
       "",
       "  meridian init --at localhost:7101"
@@ -71,20 +79,52 @@ public final class InitClusterCommand implements Callable<Integer> {
           "Further servers that could hold a cluster. Waits until each has asked the server of --at to join.")
   private List<String> awaited = List.of();
 
+  @Option(
+      names = "--once",
+      paramLabel = "FILE",
+      description =
+          "Do nothing if this file exists, and create it once the cluster does. For scripts that"
+              + " run at every start: keep the file apart from the servers' data.")
+  private Optional<Path> record = Optional.empty();
+
   @Override
   public Integer call() throws InterruptedException {
-    return FailureReporter.report(
-        spec,
-        () ->
-            spec.commandLine()
-                .getOut()
-                .println(new PatientRequest(spec, timeout).send(this::create)));
+    if (record.filter(Files::exists).isPresent()) {
+      spec.commandLine()
+          .getOut()
+          .println("the cluster was created earlier: to create another, delete " + record.get());
+      return ExitCode.OK;
+    }
+    Optional<Path> folder = record.map(file -> file.toAbsolutePath().getParent());
+    if (folder.filter(one -> !Files.isDirectory(one) || !Files.isWritable(one)).isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "--once: %s is not a writable directory".formatted(folder.get()));
+    }
+    int code =
+        FailureReporter.report(
+            spec,
+            () ->
+                spec.commandLine()
+                    .getOut()
+                    .println(new PatientRequest(spec, timeout).send(this::create)));
+    return code == ExitCode.OK && record.isPresent() ? remember(record.get()) : code;
+  }
+
+  private int remember(Path file) {
+    try {
+      Files.writeString(file, "", StandardOpenOption.CREATE, StandardOpenOption.SYNC);
+      DirectorySync.sync(file.toAbsolutePath().resolveSibling(""));
+      return ExitCode.OK;
+    } catch (IOException failure) {
+      return ProcessFailure.report(failure, spec.commandLine().getErr());
+    }
   }
 
   private String create() throws AdminException, InterruptedException {
-    // A new client for each attempt: only a running server shows whether its port uses TLS.
+    // A new client for each attempt, which chooses among the addresses that answer by then.
     try (AdminClient client = AdminClient.of(at, tls)) {
-      return client.send(Routes.INIT, new ClusterRequest.Init(ignoresUnreachable, awaited));
+      return client.send(
+          Routes.INIT, new ClusterRequest.Init(ignoresUnreachable, awaited), client.tokenHeaders());
     } catch (AdminException failure) {
       if (FailureReporter.needsLogin(failure)) {
         return "the cluster exists, and has users";

@@ -2,13 +2,13 @@ package meridian.cli.admin;
 
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import meridian.admin.AdminException;
 import meridian.admin.Routes;
 import meridian.admin.UserRequest;
 import meridian.admin.client.AdminClient;
 import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
 import meridian.server.auth.Secrets;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,7 +41,7 @@ public final class InitUsersCommand implements Callable<Integer> {
   @Option(
       names = "--tls",
       paramLabel = "FILES",
-      description = "Certificates for https://HOST:PORT, as for admin; or MERIDIAN_TLS.",
+      description = "Certificates, as for admin; or MERIDIAN_TLS.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -60,18 +60,20 @@ public final class InitUsersCommand implements Callable<Integer> {
             spec,
             () -> {
               try (AdminClient client = AdminClient.of(at, tls)) {
-                var headers = new TreeMap<>(client.loginHeaders());
-                if (ifAbsent) {
-                  // Without a login, a cluster with users always refuses in the same way.
-                  headers.remove("authorization");
-                }
+                // A cluster without users refuses a login, even that of the future root.
                 String answer =
                     client.send(
-                        Routes.INIT_USERS, new UserRequest.Password("root", password), headers);
+                        Routes.INIT_USERS,
+                        new UserRequest.Password("root", password),
+                        client.tokenHeaders());
                 spec.commandLine().getOut().println(file.isPresent() ? answer : password);
               } catch (AdminException failure) {
-                if (!ifAbsent || !FailureReporter.needsLogin(failure)) {
+                if (!FailureReporter.needsLogin(failure)) {
                   throw failure;
+                } else if (!ifAbsent) {
+                  throw new AdminException(
+                      ErrorReason.INVALID_ARGUMENT,
+                      "the cluster has users already: add more with `meridian admin user add`");
                 }
                 spec.commandLine().getErr().println("the cluster has users already");
               }

@@ -61,9 +61,7 @@ final class LostServerCheck {
     }
     Map<String, ServerProbe> probes = new TreeMap<>();
     for (Map.Entry<String, String> server : addresses.entrySet()) {
-      probes.put(
-          server.getKey(),
-          admin.probe(survivor.peerAddress(server.getValue()), Optional.of(server.getKey())));
+      probes.put(server.getKey(), admin.probe(server.getValue(), Optional.of(server.getKey())));
     }
     for (String address : AdminClient.addresses(at)) {
       probes.put(address, admin.probe(address, Optional.empty()));

@@ -35,9 +35,7 @@ final class StatusCollector {
       AdminClient client = admin.client(at);
       ClusterStatus view = client.send(Routes.STATUS, request);
       views.add(view);
-      view.servers()
-          .forEach(
-              server -> addresses.putIfAbsent(server.node(), client.peerAddress(server.address())));
+      view.servers().forEach(server -> addresses.putIfAbsent(server.node(), server.address()));
     }
   }
 

@@ -138,6 +138,7 @@ class AccessTest {
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     vertx = NodeServer.vertx(1);
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     at = "https://127.0.0.1:" + HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
     var context = Certificates.open(TlsFiles.parse("app", folder)).current().context();
     app = HttpClient.newBuilder().sslContext(context).build();

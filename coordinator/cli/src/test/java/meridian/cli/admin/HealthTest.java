@@ -130,6 +130,7 @@ class HealthTest {
             "listen", ANY.toString());
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.empty(), told, Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     health = HttpApi.start(vertx, ANY, node);
     awaitHealth(200);
 
@@ -156,6 +157,7 @@ class HealthTest {
         """);
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     health = HttpApi.start(vertx, ANY, node);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
     while (!ask("GET", "/metrics").body().contains("meridian_disk_full 1\n")) {

@@ -40,6 +40,7 @@ import meridian.client.Database;
 import meridian.client.Login;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
+import meridian.client.Options;
 import meridian.client.ReadOptions;
 import meridian.config.BadConfig;
 import meridian.config.ConfigSources;
@@ -137,6 +138,7 @@ class ServersComeAndGoTest {
     for (int id = 1; id <= size; id++) {
       founder(id);
     }
+    node("n1").createCluster().await();
     put("old");
     await(
         () ->
@@ -285,7 +287,7 @@ class ServersComeAndGoTest {
   void anEmptySoleFounderAsksAJoinedServerToReplaceIt() throws Exception {
     found(1);
     String founder = "cluster: cluster.yaml, node: 1, replaces: auto";
-    String same = founder + ", join: '%s'".formatted(address(2));
+    String same = "cluster: cluster.yaml, node: 1, replaces: n1, join: '%s'".formatted(address(2));
     assertFalse(ClusterJoin.isDue(told("new", founder)));
     assertFalse(ClusterJoin.isDue(told("new", founder + ", join: '%s'".formatted(address(1)))));
     assertFalse(ClusterJoin.isDue(told("n1", same)));
@@ -307,7 +309,7 @@ class ServersComeAndGoTest {
     loseDisk("n1");
     start(
         "n1",
-        "cluster: cluster.yaml, node: 1, require-init: true, replaces: auto, join: '%s', listen: '%s'"
+        "cluster: cluster.yaml, node: 1, replaces: auto, join: '%s', listen: '%s'"
             .formatted(address(2), address(3)));
     assertDismissed("n1", NodeRejectedException.Reason.EMPTY_DISK);
   }
@@ -354,6 +356,37 @@ class ServersComeAndGoTest {
   }
 
   @Test
+  void emptyDisksDoNotBecomeANewClusterWithoutInit() throws Exception {
+    found(3);
+    node("n1").addUser("ada", "first-secret", true, List.of());
+    String once = "--once " + folder.resolve("created");
+    assertEquals("the cluster exists, and has users", run(new InitClusterCommand(), once).strip());
+    for (int id = 1; id <= 3; id++) {
+      loseDisk("n" + id);
+    }
+    for (int id = 1; id <= 3; id++) {
+      founder(id);
+    }
+    assertTrue(run(new InitClusterCommand(), once).contains("was created earlier"));
+    for (HostedNode node : running.values()) {
+      await(
+          () -> HealthRoutes.report(node).toString().contains("new cluster with `meridian init`"));
+      assertFalse(HealthRoutes.report(node).healthy());
+    }
+    Options brief = Options.defaults().withTimeout(Duration.ofSeconds(1));
+    assertThrows(
+        MeridianException.class,
+        () -> {
+          try (Database db = Meridian.connect("meridian://" + address(1), brief)) {
+            db.put(KEY, Value.utf8("new"));
+          }
+        });
+
+    assertEquals(0, new CommandLine(new InitClusterCommand()).execute("--at", address(1)));
+    put("new");
+  }
+
+  @Test
   void initWaitsUntilAFurtherServerHasAskedToJoin() throws Exception {
     found(1);
     loseDisk("n1");
@@ -380,7 +413,7 @@ class ServersComeAndGoTest {
                     new Roster.Disk(1, true, 13),
                     N3,
                     new Roster.Disk(1, true, 15))));
-    String settings = "cluster: cluster.yaml, require-init: true, node: ";
+    String settings = "cluster: cluster.yaml, node: ";
     for (int id = 1; id <= 2; id++) {
       DataDirectory.writeFile(
           folder.resolve("n" + id),
@@ -402,10 +435,7 @@ class ServersComeAndGoTest {
   void initWaitsForAJoinAddress() throws Exception {
     found(1);
     loseDisk("n1");
-    start(
-        "n1",
-        "cluster: cluster.yaml, node: 1, require-init: true, replaces: auto, join: '%s'"
-            .formatted(address(2)));
+    start("n1", "cluster: cluster.yaml, node: 1, replaces: auto, join: '%s'".formatted(address(2)));
     String refusal = run(new InitClusterCommand(), "--timeout 1ms");
     assertTrue(refusal.contains(address(2) + " does not answer"), refusal);
     assertEquals(
@@ -777,6 +807,8 @@ class ServersComeAndGoTest {
     assertNotEquals(0, cluster("n2"));
     await(() -> Stream.of("n1", "n3").allMatch(name -> cluster(name) == cluster("n2")));
     loseDisk("n3");
+    JoinRecord.prepare(folder.resolve("n3"));
+    JoinRecord.keepNumber(folder.resolve("n3"));
     founder(3);
     assertValue(3, "old");
     stop("n3");

@@ -34,6 +34,7 @@ import meridian.client.PermanentException;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
 import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Value;
@@ -91,6 +92,7 @@ class UsersTest {
             "listen", ANY.toString());
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(own), told, Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     health = HttpApi.start(vertx, ANY, node);
   }
 
@@ -158,6 +160,26 @@ class UsersTest {
     } catch (PermanentException refused) {
       assertTrue(String.valueOf(refused.getMessage()).contains("user"), refused::toString);
       return false;
+    }
+  }
+
+  @Test
+  void aPasswordIsRefusedUntilThereAreUsers() throws Exception {
+    var refusal =
+        assertThrows(
+            MeridianException.class,
+            () -> {
+              try (Database db = connect(ROOT)) {
+                var _ = db.get(Key.utf8("alice"));
+              }
+            });
+    assertEquals(ErrorReason.UNAUTHENTICATED, refusal.errorReason());
+    assertTrue(refusal.getMessage().contains("has no users"), refusal::getMessage);
+    assertEquals(401, ask(Optional.of(ROOT), "GET", "/users", new JsonObject()).statusCode());
+
+    addUsers();
+    try (Database db = connect(ROOT)) {
+      assertEquals(Optional.empty(), db.get(Key.utf8("alice")));
     }
   }
 

@@ -135,6 +135,7 @@ class TelemetryTest {
     for (HostedNode each : nodes) {
       each.join(cluster);
     }
+    nodes.getFirst().createCluster().await();
     node = nodes.get(1);
     health = HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
     await(() -> nodes.stream().mapToInt(each -> each.ledReplicas().size()).sum() == 3);

@@ -131,7 +131,20 @@ public record FederatedDataDirectory(
     return KeyFile.read(data.resolve(KEY), scheme);
   }
 
-  static FederatedDataDirectory open(
+  /// Refuses a founder's first start under the first rules, with which one member can stop the
+  /// transactions of the others. The cluster file cannot default to later rules, because its
+  /// settings determine the identity of an existing federation.
+  static void refuseFoundingWithFirstRules(Path data, Configuration first) throws IOException {
+    if (first.rulesVersion() == Configuration.RULES_FIRST
+        && Files.readAllLines(data.resolve(FEDERATIONS)).isEmpty()) {
+      throw new StoreUnusable(
+          "A new federation requires `rules: %d` under `federation` in every member's cluster file. If the federation is already running, give this server a new data directory with `meridian federation rekey`."
+              .formatted(Configuration.RULES_LATEST));
+    }
+  }
+
+  /// Opens the stores of a federation, and creates them at the server's first start.
+  public static FederatedDataDirectory open(
       Path data, Hash federation, NodeId self, Optional<StorageKeys> keys) throws IOException {
     String name = HexFormat.of().formatHex(federation.bytes(), 0, NAME_BYTES);
     checkFederations(data, name);

@@ -135,6 +135,9 @@ public final class FederatedServer implements AutoCloseable {
             FederatedDataDirectory.signer(data, scheme));
     refuseKeyOfAnotherServer(own.seed(), data);
     Optional<Rekey> rekey = FederatedDataDirectory.rekey(data, identity);
+    if (rekey.isEmpty() && own.seed().equals(own.first())) {
+      FederatedDataDirectory.refuseFoundingWithFirstRules(data, own.first());
+    }
     FederatedDataDirectory stores =
         FederatedDataDirectory.open(
             data, own.first().hash(), identity.self(), config.storageKeys());
@@ -157,7 +160,7 @@ public final class FederatedServer implements AutoCloseable {
                 ? new ByzantineNode(node, new FaultFile(own.faultFile().get()))
                 : node);
     // There are no users, but a gateway's callers still need certificates.
-    users = new UserStore(() -> server().directory(), () -> false);
+    users = UserStore.withoutUsers(() -> server().directory());
     audit = new AuditLog(config.rights().audit());
     closers.push(audit::close);
     logins = new LoginService(vertx, users, audit, Optional.empty());

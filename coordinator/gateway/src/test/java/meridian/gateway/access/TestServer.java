@@ -47,6 +47,7 @@ public final class TestServer implements AutoCloseable {
     flags.put("listen", "127.0.0.1:0");
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.empty(), flags, Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
   }
 
   public HostedNode node() {

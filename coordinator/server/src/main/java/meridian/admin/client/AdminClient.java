@@ -24,7 +24,6 @@ import meridian.admin.AdminException;
 import meridian.admin.LedgerRequest;
 import meridian.admin.Request;
 import meridian.admin.Route;
-import meridian.admin.Routes;
 import meridian.client.Login;
 import meridian.config.HealthToken;
 import meridian.model.ErrorReason;
@@ -37,6 +36,7 @@ import meridian.tls.TlsFiles;
 /// A client of one node's admin API.
 public final class AdminClient implements AutoCloseable {
   public static final String HTTPS = "https://";
+  private static final String HTTP = "http://";
 
   /// The header that selects one of the nodes that share a client port.
   public static final String NODE_HEADER = "meridian-node";
@@ -76,8 +76,9 @@ public final class AdminClient implements AutoCloseable {
     return http;
   }
 
-  /// A client for the options `--at` and `--tls`, with the login from the environment. An address
-  /// without a scheme uses TLS if there are certificates and it does not answer in plain text.
+  /// A client for the options `--at` and `--tls`, with the login from the environment. With
+  /// certificates it requires TLS, unless the address begins with `http://`: whatever has taken
+  /// over an address must not obtain the login in plain text.
   ///
   /// @param at one address, or several with commas, among which [ServerProbe#best] chooses. The
   ///   client stays with that server, since a change must not be sent twice (rule C12)
@@ -88,9 +89,7 @@ public final class AdminClient implements AutoCloseable {
 
   static AdminClient of(String at, String tls, Duration timeout) {
     HostPort address = address(at);
-    boolean isSecure =
-        at.startsWith(HTTPS)
-            || (!tls.isBlank() && !at.contains("://") && usesTls(address, tls, timeout));
+    boolean isSecure = at.startsWith(HTTPS) || (!tls.isBlank() && !at.startsWith(HTTP));
     return new AdminClient(
         address,
         isSecure ? Optional.of(credentials(tls)) : Optional.empty(),
@@ -107,60 +106,12 @@ public final class AdminClient implements AutoCloseable {
     return addresses;
   }
 
-  /// Returns the value of `--at` for another server's client port. It requires TLS if this client
-  /// uses it, so that whatever has taken over that address cannot obtain the login in plain text.
-  public String peerAddress(String hostAndPort) {
-    return (certificates.isPresent() ? HTTPS : "") + hostAndPort;
-  }
-
   private static HostPort address(String at) {
     try {
       return HostPort.parse(at.replaceFirst("^https?://", ""));
     } catch (IllegalArgumentException invalid) {
       throw new IllegalArgumentException(
           "--at expects HOST:PORT: " + invalid.getMessage(), invalid);
-    }
-  }
-
-  /// Detects whether a port uses TLS. Tries TLS first, because a TLS port logs a warning for each
-  /// plaintext connection.
-  private static boolean usesTls(HostPort address, String tls, Duration timeout) {
-    return answersTls(address, tls, timeout) || refusesPlainText(address, timeout);
-  }
-
-  private static boolean answersTls(HostPort address, String tls, Duration timeout) {
-    Credentials ours;
-    try {
-      ours = credentials(tls);
-    } catch (IllegalArgumentException unusable) {
-      return false; // Bad certificates are reported later, if the port needs them.
-    }
-    try {
-      probe(address, Optional.of(ours), timeout);
-      return true;
-    } catch (IOException failure) {
-      return Handshakes.explain(failure, ours).isPresent();
-    }
-  }
-
-  private static boolean refusesPlainText(HostPort address, Duration timeout) {
-    try {
-      probe(address, Optional.empty(), timeout);
-      return false;
-    } catch (IOException unanswered) {
-      return true;
-    }
-  }
-
-  /// Sends a request without a login.
-  private static void probe(HostPort address, Optional<Credentials> certificates, Duration timeout)
-      throws IOException {
-    try (var probe = new AdminClient(address, certificates, Optional.empty(), timeout)) {
-      probe.http.send(
-          probe.request(Routes.HEALTH.path()).build(), HttpResponse.BodyHandlers.discarding());
-    } catch (InterruptedException stopped) {
-      Thread.currentThread().interrupt();
-      throw new IOException(stopped);
     }
   }
 
@@ -216,11 +167,16 @@ public final class AdminClient implements AutoCloseable {
 
   /// The headers with this client's login and health token.
   public Map<String, String> loginHeaders() {
-    Map<String, String> credentials = new TreeMap<>();
+    Map<String, String> credentials = new TreeMap<>(tokenHeaders());
     login.ifPresent(user -> credentials.put("authorization", user.authorization()));
-    Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
-        .ifPresent(token -> credentials.put(HealthToken.HEADER, token.strip()));
     return credentials;
+  }
+
+  /// The headers with the health token alone, for a cluster that has no users yet.
+  public Map<String, String> tokenHeaders() {
+    return Optional.ofNullable(System.getenv(HealthToken.VARIABLE))
+        .map(token -> Map.of(HealthToken.HEADER, token.strip()))
+        .orElse(Map.of());
   }
 
   /// Sends the request to a specific node of the server at this client port.
@@ -241,7 +197,7 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private HttpRequest.Builder request(String uri) {
-    String scheme = certificates.isPresent() ? HTTPS : "http://";
+    String scheme = certificates.isPresent() ? HTTPS : HTTP;
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(scheme + address + uri)).timeout(timeout);
     return certificates.isPresent() && uri.length() > HTTP1_URI_CHARS_MAX
@@ -258,6 +214,9 @@ public final class AdminClient implements AutoCloseable {
     } catch (ConnectException | HttpConnectTimeoutException | SSLHandshakeException unsent) {
       throw new AdminException(ErrorReason.UNAVAILABLE, explain(unsent), unsent);
     } catch (IOException lost) {
+      if (isPlainTextAnswer(lost)) {
+        throw new AdminException(ErrorReason.UNAVAILABLE, explain(lost), lost);
+      }
       AdminException unconfirmed = AdminException.unconfirmed(isChange, explain(lost));
       unconfirmed.initCause(lost);
       throw unconfirmed;
@@ -284,6 +243,12 @@ public final class AdminClient implements AutoCloseable {
     }
   }
 
+  /// Whether the handshake was answered without TLS, so that no request was sent. The JDK has no
+  /// exception of its own for that.
+  private static boolean isPlainTextAnswer(IOException failure) {
+    return String.valueOf(failure.getMessage()).startsWith("Unrecognized SSL message");
+  }
+
   private String explain(IOException failure) {
     if (failure instanceof ConnectException || failure instanceof HttpTimeoutException) {
       return "no response from " + address + ": check that a node runs there, and the network";
@@ -295,12 +260,15 @@ public final class AdminClient implements AutoCloseable {
           + " bytes; try another server";
     }
     String closed = "it closed the connection without an answer";
+    String unexplained =
+        failure instanceof SSLHandshakeException || isPlainTextAnswer(failure)
+            ? "the TLS handshake failed (%s). If this is a health address without TLS, write --at %s%s"
+                .formatted(failure.getMessage(), HTTP, address)
+            : closed + ": " + failure.getMessage();
     return address
         + ": "
         + certificates
-            .map(
-                ours ->
-                    Handshakes.explain(failure, ours).orElse(closed + ": " + failure.getMessage()))
+            .map(ours -> Handshakes.explain(failure, ours).orElse(unexplained))
             .orElse(closed + "; if it uses TLS, specify certificates with --tls");
   }
 

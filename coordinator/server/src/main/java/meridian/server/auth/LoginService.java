@@ -47,6 +47,12 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
       "this node's list of users is stale: try again, or use another node. If s0 has lost"
           + " its majority, see \"No administrator can log in\" in docs/operate/recovery.md";
 
+  private static final String UNCHECKED = "this node has not checked the login yet: try again";
+  private static final String NO_USERS =
+      "this cluster has no users, so it accepts no password. If it should have some, check the"
+          + " address, or restore its backup. Otherwise connect without a login, or run `meridian"
+          + " init-users`";
+
   private static final String BASIC = "Basic ";
   private static final String MAC = "HmacSHA256";
 
@@ -150,9 +156,7 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
           new Complaint(ErrorReason.UNAVAILABLE, stream.caller.expiry(nodeMillis).orElse("")));
     }
     if (stream != null && stream.predatesUsers()) {
-      return Optional.of(
-          new Complaint(
-              ErrorReason.UNAVAILABLE, "this node has not checked the login yet: try again"));
+      return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, UNCHECKED));
     }
     return stream == null
         ? RightsChecker.refusal(User.UNAUTHENTICATED, request)
@@ -285,10 +289,13 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
       Optional<Identity> identity,
       long issuedMillis,
       String address) {
-    if (!store.areThereUsers()) {
-      return Future.succeededFuture(Caller.of(User.UNRESTRICTED));
-    }
     Optional<Credentials> given = authorization.flatMap(LoginService::credentials);
+    if (!store.areThereUsers()) {
+      return given.isEmpty()
+          ? Future.succeededFuture(Caller.of(User.UNRESTRICTED))
+          : refuseUnlessUsersAppear(given.get().name(), address)
+              .compose(_ -> caller(authorization, certificate, identity, issuedMillis, address));
+    }
     boolean isReset = given.flatMap(said -> pendingReset(said.name())).isPresent();
     if (!isReset && (store.users().isEmpty() || isStale())) {
       return Future.failedFuture(STALE);
@@ -314,6 +321,20 @@ public final class LoginService implements Authenticator, RequestAuthorizer {
     }
     return audited(
         rejectLogin("this cluster has users: give a name and a password"), "", address, "nothing");
+  }
+
+  /// Refuses a password at a cluster without users, since its client expects another cluster or has
+  /// lost its data. Succeeds instead if this node has merely not heard of the first user yet.
+  private Future<Void> refuseUnlessUsersAppear(String name, String address) {
+    return restart
+        .confirmsNoUsers()
+        .compose(
+            hasNone ->
+                store.areThereUsers()
+                    ? Future.succeededFuture()
+                    : hasNone
+                        ? audited(rejectLogin(NO_USERS), name, address, "password").mapEmpty()
+                        : Future.failedFuture(UNCHECKED));
   }
 
   private Future<Caller> audited(Future<Caller> login, String name, String address, String means) {

@@ -73,6 +73,24 @@ public final class RestartAuthCheck implements AutoCloseable {
         .map(hasPassed -> hasPassed || store.areThereUsers());
   }
 
+  /// Returns whether the directory confirms, within a few seconds, that there are no users. A node
+  /// that has just started, or is cut off, cannot tell that by itself.
+  Future<Boolean> confirmsNoUsers() {
+    return store.canHaveUsers()
+        ? onContext(
+            CompletableFuture.supplyAsync(this::directoryLacksUsers, Thread::startVirtualThread)
+                .completeOnTimeout(false, WAIT_SECONDS, TimeUnit.SECONDS))
+        : Future.succeededFuture(true);
+  }
+
+  private boolean directoryLacksUsers() {
+    try {
+      return store.database().get(UserRows.CHANGES, ReadOptions.STRICT).isEmpty();
+    } catch (MeridianException _) {
+      return false;
+    }
+  }
+
   private Future<Boolean> onContext(CompletableFuture<Boolean> result) {
     return result.isDone()
         ? Future.succeededFuture(result.join())

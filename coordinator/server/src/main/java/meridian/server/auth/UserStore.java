@@ -23,12 +23,21 @@ public final class UserStore {
 
   private final CachedDirectoryValue<Users> rows;
   private final Supplier<Database> directory;
-  private final BooleanSupplier areThereUsers;
+  private final Optional<BooleanSupplier> areThereUsers;
   private volatile Optional<User> pendingReset = Optional.empty();
 
   /// @param directory connects to the directory's keys
   /// @param areThereUsers whether the cluster has any, as far as this node knows
   public UserStore(Supplier<Database> directory, BooleanSupplier areThereUsers) {
+    this(directory, Optional.of(areThereUsers));
+  }
+
+  /// Returns the store of a federation, which never has users.
+  public static UserStore withoutUsers(Supplier<Database> directory) {
+    return new UserStore(directory, Optional.empty());
+  }
+
+  private UserStore(Supplier<Database> directory, Optional<BooleanSupplier> areThereUsers) {
     this.rows =
         new CachedDirectoryValue<>(UserRows.CHANGES, new UserRows(), directory, System::nanoTime);
     this.directory = directory;
@@ -48,7 +57,11 @@ public final class UserStore {
 
   /// Whether the cluster has users, and therefore requires authentication.
   public boolean areThereUsers() {
-    return areThereUsers.getAsBoolean();
+    return areThereUsers.isPresent() && areThereUsers.get().getAsBoolean();
+  }
+
+  boolean canHaveUsers() {
+    return areThereUsers.isPresent();
   }
 
   /// Returns the cached users; empty until this node has read them after startup.

@@ -50,6 +50,7 @@ import meridian.storage.tables.ShardSizeScanner;
 /// A running node and its resources: either a server with its data directory, or a stand-alone
 /// coordinator, which has none. Thread-safe.
 public final class HostedNode {
+  private static final long INIT_RETRY_MILLIS = 50;
 
   private final NodeConfig config;
   private final NodeGroup group;
@@ -181,9 +182,30 @@ public final class HostedNode {
     await(server.join(cluster));
   }
 
+  /// Creates a new cluster if all servers of the cluster file are connected and empty (rule I7). It
+  /// waits a few seconds for them, and changes nothing in a cluster that exists.
+  ///
+  /// @param ignoresUnreachable whether to proceed although a `--join` address does not answer
+  /// @param empty the addresses of further servers, which must have asked to join
+  /// @return why there is no cluster yet, or empty if this server belongs to one
+  public Future<Optional<String>> initialize(boolean ignoresUnreachable, List<String> empty) {
+    probeJoinAddresses(); // The request may arrive before the server has dialled.
+    return server.askWithAll(gatekeeper -> gatekeeper.initialize(ignoresUnreachable, empty));
+  }
+
+  /// Repeats [#initialize] until the cluster exists or this node stops.
+  public Future<Void> createCluster() {
+    return initialize(false, List.of())
+        .compose(
+            obstacle ->
+                obstacle.isEmpty() || isStopped()
+                    ? Future.succeededFuture()
+                    : server.loop().owner().timer(INIT_RETRY_MILLIS).compose(_ -> createCluster()));
+  }
+
   /// Looks for an existing cluster. If all servers of the cluster file are retired, no other server
   /// dials this one (rule I7).
-  public void probeJoinAddresses() {
+  private void probeJoinAddresses() {
     List<HostPort> founders =
         config().cluster().nodes().stream().map(Cluster.Member::address).toList();
     config().enrollment().contacts().stream()

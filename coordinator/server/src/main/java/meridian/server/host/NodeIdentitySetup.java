@@ -59,15 +59,10 @@ public final class NodeIdentitySetup {
     var groups =
         config.cluster().layout().shards().stream().map(shard -> shard.replicas()).toList();
     var seat =
-        new Gatekeeper.ConfiguredRole(
-            self,
-            founders(config),
-            config.holdsSoleReplica(),
-            groups,
-            config.enrollment().requiresInit());
+        new Gatekeeper.ConfiguredRole(self, founders(config), config.holdsSoleReplica(), groups);
     var gatekeeper = new Gatekeeper(seat, memory, data.features(), store);
     gatekeeper.copies().stored(ProgressRecorder.load(where, RANDOM.nextLong() | 1));
-    if (JoinRecord.keepsNumber(where)) {
+    if (config.enrollment().mayKeepNumber() || JoinRecord.keepsNumber(where)) {
       gatekeeper.allowKeepingNumber();
     }
     if (config.cluster().ledger()) {

@@ -31,15 +31,13 @@ final class NodeRoutes {
     handlers.async(
         Routes.INIT,
         (_, request) -> {
-          node.probeJoinAddresses(); // This request may arrive before the server has dialled.
           List<String> empty =
               request.awaitEmpty().stream().map(at -> HostPort.parse(at).toString()).toList();
           String success =
               node.server().features().isConfirmed()
                   ? "the cluster exists"
                   : "the cluster is created";
-          return node.server()
-              .askWithAll(gatekeeper -> gatekeeper.initialize(request.ignoreUnreachable(), empty))
+          return node.initialize(request.ignoreUnreachable(), empty)
               .compose(error -> answer(error.map(ChangeRefusedException::temporary), success));
         });
     handlers.async(

@@ -2,6 +2,7 @@ package meridian.admin.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
@@ -18,10 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import meridian.admin.AdminException;
 import meridian.admin.ClusterRequest;
 import meridian.admin.Routes;
 import meridian.cert.Authority;
 import meridian.cert.Authority.Validity;
+import meridian.model.ErrorReason;
 import meridian.runtime.grpc.NodeServer;
 import meridian.runtime.grpc.TlsPort;
 import meridian.tls.Certificates;
@@ -49,9 +52,10 @@ class AdminClientProbeTest {
     vertx.close().await();
   }
 
-  private void probe(HttpServerOptions options) {
-    int port =
-        vertx
+  /// Starts a mock of a server, and returns its address.
+  private String listen(HttpServerOptions options) {
+    return "127.0.0.1:"
+        + vertx
             .createHttpServer(options)
             .requestHandler(
                 request -> {
@@ -61,7 +65,12 @@ class AdminClientProbeTest {
             .listen(0, "127.0.0.1")
             .await()
             .actualPort();
-    AdminClient.of("127.0.0.1:" + port, folder.resolve("node").toString()).close();
+  }
+
+  private void sendWithCertificates(String at) throws AdminException, InterruptedException {
+    try (var client = AdminClient.of(at, folder.resolve("node").toString())) {
+      client.send(Routes.PIN_LEADER, new ClusterRequest.PinLeader("s1", "n1"));
+    }
   }
 
   @Test
@@ -77,7 +86,7 @@ class AdminClientProbeTest {
   }
 
   @Test
-  void aTlsPortGetsNoPlainText() {
+  void aTlsPortGetsNoPlainText() throws Exception {
     var refusals = new AtomicInteger();
     var port =
         new TlsPort(
@@ -85,7 +94,7 @@ class AdminClientProbeTest {
             ClientAuth.REQUIRED,
             "n1",
             refusals::incrementAndGet);
-    probe(port.secured(new HttpServerOptions()));
+    sendWithCertificates(listen(port.secured(new HttpServerOptions())));
     assertEquals(0, refusals.get());
     assertEquals(List.of(true), requestsOverTls);
   }
@@ -118,8 +127,17 @@ class AdminClientProbeTest {
   }
 
   @Test
-  void aPlainPortIsStillRecognized() {
-    probe(new HttpServerOptions());
+  void aClientWithCertificatesSendsPlainTextOnlyOnRequest() throws Exception {
+    String plain = listen(new HttpServerOptions());
+    for (String at : List.of(plain, plain + "," + plain)) {
+      var refusal = assertThrows(AdminException.class, () -> sendWithCertificates(at));
+      assertEquals(ErrorReason.UNAVAILABLE, refusal.reason(), refusal::getMessage);
+      assertTrue(refusal.getMessage().contains("--at http://" + plain), refusal::getMessage);
+    }
+    // The mock takes a TLS handshake for a malformed request, and rejects it before its handler.
+    assertEquals(List.of(), requestsOverTls);
+
+    sendWithCertificates("http://" + plain);
     assertEquals(List.of(false), requestsOverTls);
   }
 }

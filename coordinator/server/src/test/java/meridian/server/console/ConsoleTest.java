@@ -62,6 +62,7 @@ class ConsoleTest {
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     node = NodeStarter.start(VERTX, config, new Wan(), List.of(), NodeDriver.HALT);
     node.join(config.cluster().cluster());
+    node.createCluster().await();
     port =
         HttpApi.start(
                 VERTX,

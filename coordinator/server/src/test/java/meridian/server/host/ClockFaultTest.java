@@ -42,6 +42,7 @@ class ClockFaultTest {
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     Vertx vertx = NodeServer.vertx(1);
     HostedNode node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     try {
       assertEquals(-7_200_000_000L, node.server().clock().wallOffsetMicros());
     } finally {

@@ -71,6 +71,9 @@ class NodeIdentityVerifierTest {
     NodeConfig config = NodeConfig.server(told);
     running.add(NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT));
     running.getLast().join(config.cluster().cluster());
+    if (config.node().equals(Optional.of(FIRST))) {
+      running.getLast().createCluster().await();
+    }
     return running.getLast();
   }
 

@@ -77,6 +77,7 @@ class ProceduresTest {
             "listen", new HostPort("127.0.0.1", 0).toString());
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.empty(), told, Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
   }
 
   @AfterEach

@@ -78,6 +78,7 @@ class HttpApiTest {
     Path file = Files.writeString(folder.resolve("node.yaml"), yaml + extra);
     NodeConfig config = NodeConfig.server(new ConfigSources(Optional.of(file), Map.of(), Map.of()));
     node = NodeStarter.start(vertx, config, new Wan(), List.of(), NodeDriver.HALT);
+    node.createCluster().await();
     return HttpApi.start(vertx, new HostPort("127.0.0.1", 0), node).port();
   }
 

@@ -122,6 +122,7 @@ public final class ServerProcesses implements TargetCluster {
       for (int node = 1; node <= file.nodes().size(); node++) {
         launcher.start(node, new ProcessBuilder(meridian), settings(node));
       }
+      launcher.createCluster(Duration.ofSeconds(START_SECONDS));
       awaitReady();
       if (variant.leaderless()) {
         makeLeaderless();
@@ -173,7 +174,9 @@ public final class ServerProcesses implements TargetCluster {
   private void addUsers() throws BenchmarkException, IOException, InterruptedException {
     String password = Secrets.generate();
     Login root = new Login("root", password);
-    post(0, root, "/users/root/init", JsonObject.of("password", password));
+    repeat(
+        request(0, "/users/root/init", JsonObject.of("password", password)).build(),
+        "root cannot be added");
     post(0, root, "/roles/writer/add", JsonObject.of("write", List.of("")));
     post(
         0,
@@ -188,13 +191,15 @@ public final class ServerProcesses implements TargetCluster {
 
   private void post(int node, Login who, String path, JsonObject body)
       throws BenchmarkException, IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(health(node, path))
-            .timeout(Duration.ofSeconds(START_SECONDS))
-            .header("authorization", who.authorization())
-            .POST(HttpRequest.BodyPublishers.ofString(body.encode()))
-            .build();
-    repeat(request, "users cannot be added");
+    repeat(
+        request(node, path, body).header("authorization", who.authorization()).build(),
+        "users cannot be added");
+  }
+
+  private HttpRequest.Builder request(int node, String path, JsonObject body) {
+    return HttpRequest.newBuilder(health(node, path))
+        .timeout(Duration.ofSeconds(START_SECONDS))
+        .POST(HttpRequest.BodyPublishers.ofString(body.encode()));
   }
 
   /// Retries a request until it succeeds. A node rejects it until it has reached the other nodes.

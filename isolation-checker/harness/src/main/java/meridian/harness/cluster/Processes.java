@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.dev.FreePorts;
 import meridian.launch.ChildProcess;
+import meridian.launch.ClusterCreation;
 import meridian.launch.ProcessGroup;
 
 /// Runs `meridian` commands as child processes. Each writes its output to a file named after it.
@@ -150,6 +151,13 @@ public final class Processes implements AutoCloseable {
   public void awaitSaid(String name, String text, long seconds)
       throws IOException, InterruptedException {
     group.get(name).awaitOutput(text, Duration.ofSeconds(seconds));
+  }
+
+  /// Creates the cluster of a server that has just started, as `meridian init` does.
+  ///
+  /// @param at the client or health address of the server `name`, without TLS
+  public void createCluster(String name, String at) throws IOException, InterruptedException {
+    ClusterCreation.await(List.of(group.get(name)), at, "", Duration.ofMinutes(2));
   }
 
   /// Waits for the end of a process.

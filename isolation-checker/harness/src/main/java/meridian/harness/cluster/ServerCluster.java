@@ -107,7 +107,7 @@ public final class ServerCluster implements AutoCloseable {
     this.links = links;
   }
 
-  /// Writes the files and starts servers.
+  /// Writes the files, starts the servers, and creates their cluster.
   ///
   /// @throws IOException if one of them does not start listening
   public static ServerCluster start(Path folder, int nodes, Extra... extras)
@@ -201,6 +201,7 @@ public final class ServerCluster implements AutoCloseable {
     }
     launcher.awaitListening(
         launcher.spec().isFederated() ? FEDERATION_START_TIMEOUT : START_TIMEOUT);
+    launcher.createCluster(address(1), "", START_TIMEOUT);
   }
 
   /// The number of initial servers, running or not.

@@ -80,6 +80,7 @@ final class SoakCluster implements AutoCloseable {
           config(headroom, settings));
     }
     launcher.awaitListening(Duration.ofSeconds(START_SECONDS_MAX));
+    launcher.createCluster(Duration.ofSeconds(START_SECONDS_MAX));
   }
 
   /// Returns a server's configuration. Retention is short, so that resource usage levels off before

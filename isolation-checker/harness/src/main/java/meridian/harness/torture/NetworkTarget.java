@@ -115,7 +115,7 @@ final class NetworkTarget implements ClusterUnderTest {
     for (int n : SERVERS) {
       String command =
           ("server --cluster cluster.yaml --node %1$d --data ./n%1$d --tls certs/node%1$d"
-                  + " --health %2$s:8101 --health-tls --require-init --replaces auto"
+                  + " --health %2$s:8101 --health-tls --replaces auto"
                   + " --http %2$s:%3$d --gateway-tls certs/gateway%1$d --gateway-health %2$s:%4$d")
               .formatted(n, Namespaces.host(n), HTTP_PORT, GATEWAY_HEALTH_PORT);
       group.start(

@@ -84,6 +84,7 @@ final class UpgradeTarget implements ClusterUnderTest {
     for (int node : NODES) {
       startServer(node, Release.EARLIER);
     }
+    launcher.createCluster(STEP_TIMEOUT);
     awaitAll(Routes.HEALTH, UpgradeTarget::hasCaughtUp);
   }
 
@@ -105,7 +106,8 @@ final class UpgradeTarget implements ClusterUnderTest {
     try (AdminClient admin = admin(1)) {
       while (ask(admin, Routes.USERS).filter(exists).isEmpty()) {
         try {
-          admin.send(route, request);
+          boolean isFirst = route.equals(Routes.INIT_USERS); // There is no login for it yet.
+          admin.send(route, request, isFirst ? Map.of() : admin.loginHeaders());
           break;
         } catch (AdminException failure) {
           if (System.nanoTime() - start > STEP_TIMEOUT.toNanos()) {

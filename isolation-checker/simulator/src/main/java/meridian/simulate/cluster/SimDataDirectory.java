@@ -80,6 +80,8 @@ public final class SimDataDirectory implements Gatekeeper.Store {
             role.self(), memory(), features, hasTakenPart, joined, chance.nextLong() | 1);
     keep(memory);
     var gatekeeper = new Gatekeeper(role, memory, features, this);
+    // Runs with fixed servers cannot replace one, and keeping the number is the harder case.
+    gatekeeper.allowKeepingNumber();
     gatekeeper
         .copies()
         .stored(DiskHistory.atStart(progressFile, chance.split("run").nextLong() | 1));

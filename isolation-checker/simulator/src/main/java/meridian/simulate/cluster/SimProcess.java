@@ -136,6 +136,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
                 .open(cluster.plan().seat(machine.id()), boot.log(), boot.chance().split("disk"))
             : Gatekeeper.ofCoordinator(machine.id(), cluster.plan().founders());
     machine.volume().setDismissal(Optional.empty());
+    SimTransport.initialize(machine.id(), gatekeeper);
     this.peer = new SimTransport(cluster.peers(), machine, gatekeeper, this);
     this.local = new LocalClusterMap(this, machine.load(firstMap()));
     if (machine.id().isServer()) {

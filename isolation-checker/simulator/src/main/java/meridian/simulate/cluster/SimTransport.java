@@ -209,7 +209,19 @@ public final class SimTransport {
     End end = ends.get(stream);
     if (end != null) {
       end.heard = Optional.of(theirs);
-      tell(gatekeeper -> gatekeeper.onGreeting(end.other.id(), theirs));
+      tell(
+          gatekeeper -> {
+            gatekeeper.onGreeting(end.other.id(), theirs);
+            initialize(id(), gatekeeper);
+          });
+    }
+  }
+
+  /// Plays an operator who repeats `meridian init` at the first server whenever its disk is empty.
+  /// That creates the cluster, and must do no harm afterwards (rule I7).
+  static void initialize(NodeId server, Gatekeeper gatekeeper) {
+    if (server.number() == 1 && !gatekeeper.greeting().identity().isConfirmed()) {
+      var _ = gatekeeper.initialize(false, List.of());
     }
   }
 
