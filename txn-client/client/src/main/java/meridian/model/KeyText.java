@@ -28,7 +28,7 @@ public final class KeyText {
       return Key.wrap(HexFormat.of().parseHex(text.substring(HEX.length())));
     } catch (IllegalArgumentException notHex) {
       throw new IllegalArgumentException(
-          "'" + text + "' is not hexadecimal: expected two digits for each byte after 0x", notHex);
+          "'" + text + "' is not a key: expected two hexadecimal digits per byte after 0x", notHex);
     }
   }
 

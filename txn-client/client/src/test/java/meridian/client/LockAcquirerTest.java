@@ -99,7 +99,7 @@ class LockAcquirerTest {
   void anEarlierCoordinatorDoesNotMakeALeaseLookEnded() {
     try (Database earlier =
         Meridian.connect(InMemoryTransport.ofTwoRegions(), Options.defaults())) {
-      earlier.put(LeaseSpace.keepAlive(lease.id()), Value.EMPTY);
+      earlier.withReservedKeys().put(LeaseSpace.keepAlive(lease.id()), Value.EMPTY);
       assertThrows(PermanentException.class, () -> earlier.leases().deadline(lease.id()));
     }
   }

@@ -643,7 +643,7 @@ class AccessTest {
         Database root = connect("root", "");
         Lease successor = root.leases().grant(hour)) {
       Key receipt = UserSpace.RECEIPTS.key("lou", "r");
-      lou.put(receipt, Value.number(1));
+      lou.withReservedKeys().put(receipt, Value.number(1));
       var _ = lou.lock(Key.utf8("job/leader"), lou.leases().grant(hour));
       var _ = lou.lock(Key.utf8("tmp/leader"), lou.leases().grant(hour));
 

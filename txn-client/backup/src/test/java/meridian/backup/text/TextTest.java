@@ -171,6 +171,13 @@ class TextTest {
     assertEquals(3, read(TextFormat.CSV, text.getBytes(StandardCharsets.UTF_16), false).size());
   }
 
+  @Test
+  void aKeyOfSqlIsABadRow() throws IOException {
+    String text = "key,value,hex\nsqlite,1,\n73716c150100,2,key\n";
+    assertEquals(1, read(TextFormat.CSV, text.getBytes(StandardCharsets.UTF_8), true).size());
+    assertTrue(said.toString().contains("belongs to SQL"), said::toString);
+  }
+
   /// The first commit is lost and sent again, so a later one would overtake it.
   @Test
   void theLastRowOfAKeyStays() {
