@@ -33,9 +33,9 @@
     <maven.compiler.release>25</maven.compiler.release>
 
     <spdx.version>2.0.5</spdx.version>
-    <vertx.version>5.0.7</vertx.version>
-    <!-- The newest release of the gRPC client and server that the build can resolve. -->
-    <vertx-grpc.version>5.0.7</vertx-grpc.version>
+    <vertx.version>5.2.5</vertx.version>
+    <!-- The gRPC client and server of ${vertx.version} do not resolve. The two differ only in compression. -->
+    <vertx-grpc.version>5.2.3</vertx-grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.37.1</protobuf.version>
     <lmdbjava.version>0.10.0</lmdbjava.version>

@@ -17,6 +17,8 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.dataformat.yaml.YAMLAnchorReplayingFactory;
+import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /// A YAML node with its source location. Scalars are kept as written; the reader converts them to
 /// the types that it expects.
@@ -72,8 +74,9 @@ public sealed interface Yaml {
   /// @param name the source's name for error messages
   /// @throws BadConfig if it is not YAML, or has a duplicate key
   static Fields parse(String text, String name, Path folder) throws BadConfig {
-    try (JsonParser parser =
-        new YAMLAnchorReplayingFactory().createParser(ObjectReadContext.empty(), text)) {
+    // The default schema would read `~` and `NULL` as text.
+    YAMLFactory yaml = YAMLAnchorReplayingFactory.builder().yamlSchema(YAMLSchema.CORE).build();
+    try (JsonParser parser = yaml.createParser(ObjectReadContext.empty(), text)) {
       TreeBuilder parsing = new TreeBuilder(parser, name, folder);
       JsonToken first = parser.nextToken();
       if (first == null) {

@@ -25,7 +25,7 @@ public final class Logging {
   /// A Vert.x logger that is silenced. It only warns "Connection evicted" after each failed
   /// connection attempt, which Meridian itself logs once and with a reason.
   private static final Logger DIALS =
-      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnectionInternal");
+      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnection");
 
   private static final AsyncLogHandler STANDARD_ERROR =
       new AsyncLogHandler(System.err, ProcessMetrics::countDroppedLogLine);

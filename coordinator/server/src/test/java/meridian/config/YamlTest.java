@@ -48,7 +48,15 @@ class YamlTest {
     List<Cluster.Member> nodes = ClusterFile.read(file).nodes();
     assertEquals("oregon", nodes.get(1).region().name());
     assertEquals("127.0.0.1", nodes.get(2).host());
-    assertEquals("f.yaml:2: not YAML: invalid alias b", complaint("a: &a 1\nb: *b\nc: *a\n"));
+    assertEquals("f.yaml:2: not YAML: invalid alias: b", complaint("a: &a 1\nb: *b\nc: *a\n"));
+  }
+
+  @Test
+  void everySpellingOfNullIsAnEmptyValue() throws Exception {
+    for (String none : List.of("", "~", "null", "Null", "NULL")) {
+      Yaml value = Yaml.parse("key: " + none, "f.yaml", Path.of("")).fields().get("key");
+      assertEquals("", ((Yaml.Text) value).text(), none);
+    }
   }
 
   @Test

@@ -8,6 +8,10 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.impl.tcp.TcpHttpServer;
+import io.vertx.core.internal.CloseableResource;
+import io.vertx.core.internal.http.HttpServerInternal;
+import io.vertx.core.net.impl.tcp.NetServerImpl;
 import java.lang.reflect.Field;
 
 /// Makes a port without TLS ignore `Upgrade: h2c`. The JDK's client sends that header by default,
@@ -22,7 +26,9 @@ public final class H2cUpgrades {
 
   /// Disables h2c upgrades on the connections that a listening server accepts from now on.
   public static void ignore(HttpServer server) {
-    var bound = (Future<?>) field(field(field(server, "tcpServer"), "actualServer"), "bindFuture");
+    var http = (TcpHttpServer) ((HttpServerInternal) server).unwrap();
+    var shared = (CloseableResource<?>) field(NetServerImpl.class, "resource", http.tcpServer());
+    var bound = (Future<?>) field(shared.get().getClass(), "bindFuture", shared.get());
     var listener = (Channel) bound.result();
     // Add the handler on the listener's event loop, and wait. Netty defers an addition from another
     // thread, so the handler could miss connections accepted after this method returns.
@@ -32,9 +38,9 @@ public final class H2cUpgrades {
         .syncUninterruptibly();
   }
 
-  private static Object field(Object owner, String name) {
+  private static Object field(Class<?> type, String name, Object owner) {
     try {
-      Field field = owner.getClass().getDeclaredField(name);
+      Field field = type.getDeclaredField(name);
       field.setAccessible(true);
       return field.get(owner);
     } catch (ReflectiveOperationException changed) {

@@ -5,6 +5,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClientRequest;
@@ -126,7 +127,7 @@ final class CoordinatorStream {
     loop.runOnContext(
         now -> {
           isClosed = true;
-          current.ifPresent(ActiveStream::disconnect);
+          current.ifPresent(ActiveStream::cancel);
           current = Optional.empty();
           List.copyOf(connecting).forEach(Dial::close);
           closed.complete();
@@ -307,6 +308,11 @@ final class CoordinatorStream {
     /// Cancels the stream and closes its connection, which may have died unnoticed and must not be
     /// reused.
     void disconnect() {
+      // Not within a handler: Vert.x throws if a response that it is still setting up has ended.
+      loop.runOnContext(_ -> cancel());
+    }
+
+    private void cancel() {
       try {
         request.cancel();
       } catch (IllegalStateException brokenAlready) {
@@ -316,6 +322,11 @@ final class CoordinatorStream {
     }
 
     private void listen(GrpcClientResponse<Buffer, Buffer> response) {
+      // A refusal has its status in the headers, and a port without gRPC may never end its body.
+      if (response.status() != null) {
+        ended(response);
+        return;
+      }
       // Use `messageHandler`, because `handler` would decompress a message without a size limit.
       response.messageHandler(
           message -> {
@@ -388,6 +399,10 @@ final class CoordinatorStream {
     }
 
     private static String reason(GrpcClientResponse<Buffer, Buffer> response) {
+      String type = response.headers().get(HttpHeaders.CONTENT_TYPE);
+      if (type == null || !type.startsWith("application/grpc")) {
+        return "this port does not speak gRPC: use a server's client port, not its health port";
+      }
       String message = response.statusMessage();
       return response.status() + (message == null || message.isEmpty() ? "" : ": " + message);
     }

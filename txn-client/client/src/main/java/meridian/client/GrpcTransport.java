@@ -6,9 +6,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.http.StreamResetException;
 import io.vertx.grpc.client.GrpcClientOptions;
-import io.vertx.grpc.common.GrpcError;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -37,20 +35,10 @@ final class GrpcTransport implements Transport {
   /// and each transaction already report with a reason. The field keeps the logger, and thus its
   /// level, from being garbage collected.
   private static final Logger DIALS =
-      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnectionInternal");
-
-  /// Vert.x cancels a response that is not gRPC, as from a health port, and logs its own
-  /// cancellation as severe. It exposes no handler for that, and the stream reports the real
-  /// reason.
-  private static final Logger RESPONSES =
-      Logger.getLogger("io.vertx.core.http.impl.HttpClientResponseImpl");
+      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnection");
 
   static {
     DIALS.setLevel(Level.SEVERE);
-    RESPONSES.setFilter(
-        entry ->
-            !(entry.getThrown() instanceof StreamResetException reset
-                && reset.getCode() == GrpcError.CANCELLED.http2ResetCode));
   }
 
   private final List<Endpoint> endpoints;

@@ -121,7 +121,7 @@ class GrpcTransportTest {
   void aPortWithoutGrpcIsReportedWithoutALogMessage() throws Exception {
     var logged = new ByteArrayOutputStream();
     var handler = new StreamHandler(logged, new SimpleFormatter());
-    Logger responses = Logger.getLogger("io.vertx.core.http.impl.HttpClientResponseImpl");
+    Logger responses = Logger.getLogger("io.vertx");
     responses.addHandler(handler);
     Vertx vertx = Vertx.vertx();
     try {
@@ -141,7 +141,7 @@ class GrpcTransportTest {
         // The event loop has finished with the first response when it gets the second.
         for (int responded = 0; responded < 2; ) {
           transport.open(0); // may time out on a busy machine
-          responded += downs.take().contains("content-type") ? 1 : 0;
+          responded += downs.take().contains("does not speak gRPC") ? 1 : 0;
         }
       }
       handler.flush();
@@ -149,6 +149,27 @@ class GrpcTransportTest {
     } finally {
       responses.removeHandler(handler);
       vertx.close().await();
+    }
+  }
+
+  @Test
+  void aRefusedConnectionIsReportedWithoutALogMessage() throws Exception {
+    var logged = new ByteArrayOutputStream();
+    var handler = new StreamHandler(logged, new SimpleFormatter());
+    Logger vertx = Logger.getLogger("io.vertx");
+    vertx.addHandler(handler);
+    try (var transport =
+        new GrpcTransport(Endpoint.parseAll("127.0.0.1:" + portOfNobody()), new RegionId(""))) {
+      var downs = new LinkedBlockingQueue<String>();
+      transport.start(-1, new Downs(downs));
+      for (int i = 0; i < 3; i++) {
+        transport.open(0);
+        downs.take();
+      }
+      handler.flush();
+      assertEquals("", logged.toString(StandardCharsets.UTF_8));
+    } finally {
+      vertx.removeHandler(handler);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.meridian.v1.PutRequest;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.Http2Settings;
 import io.vertx.core.http.HttpClientAgent;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
@@ -34,6 +35,7 @@ final class PipelineClient implements AutoCloseable {
           new HttpClientOptions()
               .setProtocolVersion(HttpVersion.HTTP_2)
               .setHttp2ClearTextUpgrade(false)
+              .setInitialSettings(new Http2Settings().setInitialWindowSize(1 << 16))
               .setHttp2ConnectionWindowSize(1 << 20));
   private final int port;
   private final HttpClientRequest request;
@@ -50,7 +52,7 @@ final class PipelineClient implements AutoCloseable {
     request = open(Rpc.PIPELINE).setChunked(true).exceptionHandler(_ -> {});
     request.headers().addAll(headers);
     request.response().onComplete(this::listen, status::completeExceptionally);
-    request.sendHead();
+    request.writeHead();
     request.response().await();
   }
 

@@ -24,6 +24,10 @@ import meridian.server.host.NodeGroup;
 
 /// Serves the [meridian.admin.Routes] on a node's health address and client port.
 public final class HttpApi {
+  /// HTTP/2's own default. With Vert.x's, each connection could queue 16 MiB before it has logged
+  /// in.
+  private static final int WINDOW_BYTES = 65_535;
+
   private final HttpServer server;
 
   private HttpApi(HttpServer server) {
@@ -65,7 +69,8 @@ public final class HttpApi {
             .certificates()
             .filter(ours -> config.health())
             .map(ours -> new TlsPort(ours, ClientAuth.REQUEST, name, () -> {}));
-    HttpServerOptions plain = new HttpServerOptions();
+    HttpServerOptions plain = new HttpServerOptions().setHttp2ConnectionWindowSize(WINDOW_BYTES);
+    plain.getInitialSettings().setInitialWindowSize(WINDOW_BYTES);
     HttpServer server =
         new PortGuard(PortGuard.Bounds.OF_HEALTH, name, () -> {})
             .server(
