@@ -95,7 +95,9 @@
     <!-- One javac argument, on one line because javac takes line breaks literally. Off: a record
          here may hold a byte[], for it copies it in and brings its own equals. The excluded fields are filled in by
          picocli and JUnit before any code of ours reads them. -->
-    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:JdkObsolete:OFF -Xep:LongDoubleConversion:OFF -Xep:SystemConsoleNull:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=meridian -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,org.junit.jupiter.api.io.TempDir</errorprone.plugin>
+    <errorprone.plugin>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:ArrayRecordComponent:OFF -Xep:MissingSummary:OFF -Xep:AddressSelection:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:JdkObsolete:OFF -Xep:LongDoubleConversion:OFF -Xep:SystemConsoleNull:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=meridian -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,org.junit.jupiter.api.io.TempDir</errorprone.plugin>
+    <!-- Further options of one module. -->
+    <errorprone.module/>
     <!-- Concurrent tests of size limits take up to 700 MB each. -->
     <meridian.test.heap>-Xms1g -Xmx3g</meridian.test.heap>
   </properties>
@@ -826,7 +828,7 @@
                 <configuration>
                   <compilerArgs combine.children="append">
                     <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-                    <arg>${errorprone.plugin}</arg>
+                    <arg>${errorprone.plugin} ${errorprone.module}</arg>
                   </compilerArgs>
                 </configuration>
               </execution>

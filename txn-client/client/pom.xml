@@ -17,6 +17,11 @@
   <name>Meridian: client library</name>
   <description>Keys, timestamps, transactions, and the public API over the wire contracts.</description>
 
+  <properties>
+    <!-- Most of this module was written before it could use unnamed variables. -->
+    <errorprone.module>-Xep:UnnamedVariable:OFF</errorprone.module>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.vertx</groupId>

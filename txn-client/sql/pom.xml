@@ -18,6 +18,8 @@
   <description>Tables over the client's transactions, and their JDBC driver.</description>
 
   <properties>
+    <!-- Most of this module was written before it could use unnamed variables. -->
+    <errorprone.module>-Xep:UnnamedVariable:OFF</errorprone.module>
     <spring-boot.version>4.2.1</spring-boot.version>
   </properties>
 

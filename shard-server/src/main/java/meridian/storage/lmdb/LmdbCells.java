@@ -145,11 +145,13 @@ final class LmdbCells implements Cells {
   /// unrelated pages. Scans use [ScanReadAhead].
   private static Env<ByteBuffer> environment(Path folder, long mapBytes) {
     NativeLibraries.load(folder);
-    return Env.create()
-        .setMapSize(mapBytes)
-        .setMaxDbs(0)
-        .setMaxReaders(READERS_MAX)
-        .open(folder.toFile(), FILE_MODE, EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD);
+    return Env.builder()
+        .mapSize(mapBytes)
+        .maxDbs(0)
+        .maxReaders(READERS_MAX)
+        .filePermissions(FILE_MODE)
+        .flags(EnvFlags.MDB_NOTLS, EnvFlags.MDB_NORDAHEAD)
+        .open(folder);
   }
 
   private LmdbCells(
@@ -166,7 +168,7 @@ final class LmdbCells implements Cells {
     this.limits = limits;
     this.env = env;
     this.mapBytes = mapBytes;
-    this.dbi = env.openDbi((byte[]) null);
+    this.dbi = env.dbiBuilder().unnamed().defaultComparator().open();
     uncleanExits.begin();
   }
 
@@ -274,7 +276,7 @@ final class LmdbCells implements Cells {
   private boolean tryUpdate(Consumer<Writer> step, int attempts) {
     long id = 0;
     try (Txn<ByteBuffer> txn = env.txnWrite()) {
-      id = txn.getId();
+      id = txn.id();
       try (LmdbCursor view = new LmdbCursor(dbi, txn, nameIn)) {
         step.accept(view);
       }
@@ -335,7 +337,7 @@ final class LmdbCells implements Cells {
   }
 
   private static int code(LmdbException failure) {
-    return failure instanceof LmdbNativeException known ? known.getResultCode() : 0;
+    return failure instanceof LmdbNativeException known ? known.resultCode() : 0;
   }
 
   private long bytesLeft() {
@@ -349,7 +351,7 @@ final class LmdbCells implements Cells {
   /// Whether a failed transaction left the environment unchanged and ready for the next.
   private boolean isUntouchedBy(long id) {
     try (Txn<ByteBuffer> probe = env.txnWrite()) {
-      return probe.getId() == id;
+      return probe.id() == id;
     } catch (LmdbException broken) {
       return false;
     }
