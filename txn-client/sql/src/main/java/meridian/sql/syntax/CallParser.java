@@ -205,7 +205,7 @@ record CallParser(Tokens in, ExpressionParser expressions, QueryParser queries) 
 
   Expr.Window window() {
     if (!in.take("(")) {
-      return new Expr.Window(Optional.of(in.name()), List.of(), List.of(), "", List.of());
+      return new Expr.Window(Optional.of(in.name()), List.of(), List.of(), "", List.of(), true);
     }
     boolean hasBase =
         in.isName() && !in.peek().isAny(Set.of("PARTITION", "ROWS", "RANGE", "GROUPS"));

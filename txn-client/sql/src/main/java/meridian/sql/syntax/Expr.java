@@ -170,12 +170,23 @@ public sealed interface Expr {
   /// A window.
   ///
   /// @param frame the frame clause, with `#` in place of each offset; may be empty
+  /// @param isReference whether it is only the name of a window, without parentheses
   record Window(
       Optional<String> base,
       List<Expr> partition,
       List<Query.Order> order,
       String frame,
-      List<Expr> offsets) {
+      List<Expr> offsets,
+      boolean isReference) {
+    public Window(
+        Optional<String> base,
+        List<Expr> partition,
+        List<Query.Order> order,
+        String frame,
+        List<Expr> offsets) {
+      this(base, partition, order, frame, offsets, false);
+    }
+
     /// Returns the parts of the frame clause.
     public WindowFrame frameParts() {
       return WindowFrame.of(frame);

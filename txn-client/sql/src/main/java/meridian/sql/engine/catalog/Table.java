@@ -7,6 +7,8 @@ import meridian.sql.engine.types.RecordType;
 
 /// A table, as the current transaction sees it.
 public interface Table {
+  String schema();
+
   /// The name of the table, and its columns.
   RecordType rowType();
 
@@ -22,17 +24,16 @@ public interface Table {
   ///
   /// All ranges are fetched together, so their number does not add round trips. They are disjoint,
   /// and in the order of the result.
-  ///
-  /// @param rowsWanted how many rows the caller expects to read; it may read on
-  Batches read(
-      Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, int rowsWanted);
+  Batches read(Index index, List<Range> ranges, boolean isReversed, List<Integer> columns);
 
   default List<Field> columns() {
     return rowType().fields().orElseThrow();
   }
 
   /// An order of the rows: by each of `columns` in turn, ascending as by [Type#compare], with NULL
-  /// first. A table without a primary key is stored in an index that has no columns.
+  /// first. A type without [Type#hasOrderedKeys] is only searched for equal values.
+  ///
+  /// A table without a primary key is stored in an index that has no columns.
   record Index(String name, List<Integer> columns, boolean isUnique) {}
 
   /// The rows whose first key columns equal `prefix`, and whose next one is within the bounds. A

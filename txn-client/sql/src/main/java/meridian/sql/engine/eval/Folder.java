@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
-import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.tree.Scalar.Local;
@@ -20,17 +19,15 @@ import meridian.sql.engine.types.Context;
 /// therefore fails the same statements, whether or not any row reaches it.
 public final class Folder {
   private final Context context;
-  private final UnaryOperator<Relation> subqueries;
 
   /// The values of the locals in scope, as far as they are known.
   private List<Scalar> locals = List.of();
 
-  /// @param subqueries rewrites the rows of each subquery that remains
-  public Folder(Context context, UnaryOperator<Relation> subqueries) {
+  public Folder(Context context) {
     this.context = context;
-    this.subqueries = subqueries;
   }
 
+  /// Folds an expression, but not the rows of its subqueries.
   public Scalar fold(Scalar scalar) {
     return switch (scalar) {
       case Constant _, Scalar.Column _, Scalar.Parameter _ -> scalar;
@@ -44,8 +41,7 @@ public final class Folder {
           loop(new Scalar.EachElement(fold(array), within(List.of(), body), type));
       case Scalar.AnyElement(boolean isAll, var operand, var array, var body) ->
           loop(new Scalar.AnyElement(isAll, fold(operand), fold(array), body));
-      case Scalar.Subquery(var use, var rows, var value, var type) ->
-          new Scalar.Subquery(use, subqueries.apply(rows), fold(value), type);
+      case Scalar.Subquery subquery -> subquery.map(this::fold);
     };
   }
 
@@ -60,6 +56,22 @@ public final class Folder {
         && call.arguments().getFirst() instanceof Scalar.Call inner
         && inner.is(Forms.NOT)) {
       return inner.arguments().getFirst();
+    }
+    if (!call.arguments().isEmpty()
+        && call.arguments().getFirst() instanceof Scalar.Call row
+        && row.is(Forms.ROW)) {
+      if (call.is(Forms.FIELD)
+          && call.arguments().getLast() instanceof Constant(_, _, Integer index)) {
+        return row.arguments().get(index);
+      }
+      if (call.is(Forms.ROW_IS_NULL) || call.is(Forms.ROW_IS_NOT_NULL)) {
+        UnaryOperator<Scalar> sign =
+            call.is(Forms.ROW_IS_NULL) ? UnaryOperator.identity() : Scalars::not;
+        return within(
+            List.of(),
+            new Scalar.Logical(
+                true, Scalar.map(row.arguments(), one -> sign.apply(Scalars.isNull(one)))));
+      }
     }
     if (!isImmutable(call) || !call.arguments().stream().allMatch(Folder::isConstant)) {
       return call;
@@ -135,9 +147,15 @@ public final class Folder {
 
   private Scalar let(Scalar.Let let) {
     List<Scalar> values = Scalar.map(let.values(), this::fold);
-    return values.stream().allMatch(Folder::isFree)
-        ? within(values, let.body())
-        : new Scalar.Let(values, within(List.of(), let.body()));
+    var known = new ArrayList<Scalar>();
+    values.forEach(
+        value ->
+            known.add(
+                isFree(value) ? value : new Local(known.size(), value.type(), value.modifier())));
+    Scalar body = within(known, let.body());
+    return values.stream().allMatch(Folder::isFree) || !body.contains(Local.class::isInstance)
+        ? body
+        : new Scalar.Let(values, body);
   }
 
   private Scalar within(List<Scalar> values, Scalar body) {

@@ -25,7 +25,16 @@ public final class FunctionTable {
           TimeFrames::declare,
           JsonFunctions::declare,
           JsonbFunctions::declare,
-          JsonBuilders::declare);
+          JsonBuilders::declare,
+          FloatFunctions::declare,
+          NumericFunctions::declare,
+          FormatFunctions::declare,
+          LikePattern::declare,
+          ArrayFunctions::declare,
+          OtherFunctions::declare,
+          AggregateFunctions::declare,
+          StatisticsFunctions::declare,
+          WindowFunctions::declare);
 
   public static final List<Overload> ROWS = declare();
 

@@ -10,7 +10,8 @@ import meridian.sql.engine.types.Type;
 /// @param isStrict whether a NULL argument makes the result NULL without a call. A strict aggregate
 ///   skips such rows, and a strict set-returning function returns no row.
 /// @param isVariadic whether the last parameter, an array or `any`, takes all remaining arguments
-/// @param parameterNames empty if the arguments cannot be passed by name
+/// @param parameterNames empty if the arguments cannot be passed by name. One extra name is that of
+///   the result's column in FROM.
 /// @param defaults the text forms of the default values of the last parameters
 public record Overload(
     Kind kind,

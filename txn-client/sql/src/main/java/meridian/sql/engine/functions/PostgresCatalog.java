@@ -18,8 +18,8 @@ import meridian.sql.engine.types.Type;
 /// The names and signatures of everything that is built into PostgreSQL 15.
 ///
 /// With them the binder can tell a feature that Meridian lacks from a user's mistake, and resolves
-/// each call to the function that PostgreSQL would choose. `SignaturesTest` derives the list from a
-/// server's catalog. It is read when a statement first needs it.
+/// each call to the function that PostgreSQL would choose. `ExpressionJudgeTest` derives the list
+/// from a server's catalog. It is read when a statement first needs it.
 public final class PostgresCatalog {
   /// The lines of the list, by their first two fields: the kind of object, and its name.
   private static final Map<String, List<String>> LINES = read();

@@ -1,6 +1,7 @@
 package meridian.sql.engine.functions;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.PseudoType.ANY;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -92,6 +93,24 @@ final class Rows {
           };
       operator(name, left, right).computes(BOOL, test).volatility = volatility;
     }
+  }
+
+  /// Declares the six comparison operators of a polymorphic type, which use the actual type.
+  void polymorphicComparisons(Type<?> type) {
+    operator("=", type, type).computes(BOOL, Rows::areEqual);
+    operator("<>", type, type).computes(BOOL, call -> !areEqual(call));
+    operator("<", type, type).computes(BOOL, call -> compare(call) < 0);
+    operator("<=", type, type).computes(BOOL, call -> compare(call) <= 0);
+    operator(">", type, type).computes(BOOL, call -> compare(call) > 0);
+    operator(">=", type, type).computes(BOOL, call -> compare(call) >= 0);
+  }
+
+  private static boolean areEqual(Call call) {
+    return call.type(0).equal(call.get(0, ANY), call.get(1, ANY));
+  }
+
+  private static int compare(Call call) {
+    return call.type(0).compare(call.get(0, ANY), call.get(1, ANY));
   }
 
   /// Declares the aggregates `min` and `max`. Of equal values, the last one is the result.

@@ -10,8 +10,8 @@ public sealed interface JoinMethod {
 
   /// Finds the right rows with equal keys in a hash table. A NULL key equals nothing.
   ///
-  /// @param isLookup whether the right side is a scan, or a filtered one, whose index begins with
-  ///   the keys. For each batch of left rows, only their keys are then read, in one round trip.
+  /// @param isLookup whether the right side is a scan whose ranges depend on the left row. The
+  ///   ranges for a whole batch of left rows are then read together, in one round trip.
   record Hash(List<Scalar> leftKeys, List<Scalar> rightKeys, boolean isLookup)
       implements JoinMethod {}
 

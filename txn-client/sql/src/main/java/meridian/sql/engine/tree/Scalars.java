@@ -6,6 +6,7 @@ import static meridian.sql.engine.types.IntegerType.INT4;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
@@ -85,6 +86,13 @@ public final class Scalars {
     }
   }
 
+  /// Whether an expression needs no columns other than these.
+  public static boolean isWithin(Scalar scalar, BitSet columns) {
+    BitSet needed = columns(scalar);
+    needed.andNot(columns);
+    return needed.isEmpty();
+  }
+
   public static BitSet ids(List<Column> columns) {
     var ids = new BitSet();
     columns.forEach(column -> ids.set(column.id()));
@@ -110,10 +118,18 @@ public final class Scalars {
     return scalar instanceof Call call && call.function().body() instanceof Body.SetReturning;
   }
 
-  /// Replaces the outermost parts of an expression that are keys of a map.
-  public static Scalar replace(
-      Scalar scalar, Map<? extends Scalar, ? extends Scalar> replacements) {
-    Scalar replacement = replacements.get(scalar);
-    return replacement != null ? replacement : scalar.map(part -> replace(part, replacements));
+  /// Replaces columns, except in the rows of subqueries.
+  public static Scalar replace(Scalar scalar, Map<Column, Scalar> values) {
+    return scalar instanceof Column column
+        ? values.getOrDefault(column, column)
+        : scalar.map(part -> replace(part, values));
+  }
+
+  /// Rewrites the rows of the outermost subqueries in an expression.
+  public static Scalar mapSubqueries(Scalar scalar, UnaryOperator<Relation> change) {
+    Scalar mapped = scalar.map(part -> mapSubqueries(part, change));
+    return mapped instanceof Subquery(var use, var rows, var value, var type)
+        ? new Subquery(use, change.apply(rows), value, type)
+        : mapped;
   }
 }

@@ -146,6 +146,11 @@ public final class ArrayType extends Type<ArrayValue> {
 
   /// A NULL element sorts first in a key, but last in [#compare].
   @Override
+  public boolean hasOrderedKeys() {
+    return false;
+  }
+
+  @Override
   public void storeKey(TupleWriter out, ArrayValue value, int modifier) {
     out.bytes(stored(value, (tuple, item) -> element.storeKey(tuple, item, NO_MODIFIER)));
   }

@@ -62,7 +62,12 @@ public final class EnumType extends Type<String> {
     return left.equals(right);
   }
 
-  /// The label is stored, so keys are not in the order of their values.
+  /// The label is stored, not its place.
+  @Override
+  public boolean hasOrderedKeys() {
+    return false;
+  }
+
   @Override
   public void store(TupleWriter out, String value, int modifier) {
     out.text(value);

@@ -1,0 +1,168 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.functions.Overload.Kind.IMPLICIT_CAST;
+import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.tree.Relation.Aggregation;
+import meridian.sql.engine.tree.Relation.Order;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Constant;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.tree.WindowSpec;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+
+/// Binds the calls of aggregates and window functions, and notes them in their query's [Level].
+record Aggregates(ScalarBinder scalars) {
+  /// GROUPING returns a bit for each argument.
+  private static final int GROUPING_ARGUMENTS_MAX = 31;
+
+  Scalar bind(Expr.Call written, Scalar.Call call) {
+    Expr.Clauses clauses = written.clauses();
+    checkClauses(written, call);
+    Scalar filter =
+        clauses
+            .filter()
+            .map(
+                one ->
+                    scalars
+                        .binder()
+                        .scalars(scalars.scope().in(Clause.FILTER))
+                        .condition(one, "FILTER"))
+            .orElse(Constant.TRUE);
+    var aggregation =
+        new Aggregation(
+            scalars.binder().newColumn(call),
+            call,
+            clauses.isDistinct(),
+            order(clauses, call),
+            filter);
+    var columns = new BitSet();
+    var _ =
+        aggregation.map(
+            part -> {
+              if (part.contains(Scalars::returnsSet)) {
+                throw SqlError.unsupported(
+                    "a set-returning function within " + written.name(),
+                    "move it to a LATERAL item of FROM");
+              }
+              columns.or(Scalars.columns(part));
+              return part;
+            });
+    Scope scope = scalars.scope();
+    if (clauses.over().isEmpty()) {
+      return Level.add(owner(columns).aggregations, aggregation);
+    }
+    if (!scope.clause().allowsWindows() || scope.level().hasWindowCallIn(columns)) {
+      throw SqlState.WINDOWING_ERROR.error(
+          "window functions are not allowed in %s",
+          scope.clause().allowsWindows() ? "their own arguments" : scope.clause());
+    }
+    WindowSpec spec = new Windows(scalars.binder(), scope).bind(clauses.over().get());
+    return Level.add(
+        scope.level().windowCalls.computeIfAbsent(spec, _ -> new ArrayList<>()), aggregation);
+  }
+
+  Scalar grouping(List<Scalar> arguments) {
+    if (arguments.size() > GROUPING_ARGUMENTS_MAX) {
+      throw SqlState.TOO_MANY_ARGUMENTS.error("GROUPING must have fewer than 32 arguments");
+    }
+    var columns = new BitSet();
+    arguments.forEach(argument -> columns.or(Scalars.columns(argument)));
+    Level level = owner(columns);
+    for (var earlier : level.groupings.entrySet()) {
+      if (earlier.getValue().equals(arguments)) {
+        return earlier.getKey();
+      }
+    }
+    Scalar.Column result = scalars.binder().newColumn(INT4, NO_MODIFIER);
+    level.groupings.put(result, arguments);
+    return result;
+  }
+
+  private Level owner(BitSet columns) {
+    Scope owner = scalars.scope().ownerOf(columns);
+    if (owner.level().hasAggregateIn(columns) || owner.level().hasWindowCallIn(columns)) {
+      throw SqlState.GROUPING_ERROR.error(
+          "aggregate function calls cannot contain aggregate or window function calls");
+    }
+    if (!owner.clause().allowsAggregates()) {
+      throw SqlState.GROUPING_ERROR.error(
+          "aggregate functions are not allowed in %s", owner.clause());
+    }
+    return owner.level();
+  }
+
+  private static void checkClauses(Expr.Call written, Scalar.Call call) {
+    Expr.Clauses clauses = written.clauses();
+    Body body = call.function().body();
+    boolean isSorted = !clauses.withinGroup().isEmpty();
+    if (isSorted && (clauses.isDistinct() || !clauses.order().isEmpty())) {
+      throw SqlState.SYNTAX_ERROR.error("cannot use DISTINCT or ORDER BY with WITHIN GROUP");
+    }
+    if (isSorted != (body instanceof Body.OrderedSet)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "%s %s WITHIN GROUP", written.name(), isSorted ? "cannot have" : "requires");
+    }
+    if (body instanceof Body.Window && clauses.over().isEmpty()) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "window function %s requires an OVER clause", written.name());
+    }
+    if (body instanceof Body.Aggregate && call.arguments().isEmpty() && !Calls.isStar(written)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "write %s(*) to call an aggregate without arguments", written.name());
+    }
+    if (clauses.over().isPresent()
+        && (isSorted
+            || clauses.isDistinct()
+            || !clauses.order().isEmpty()
+            || (body instanceof Body.Window && clauses.filter().isPresent()))) {
+      throw SqlError.unsupported(
+          "this clause in the window function " + written.name(), "use a subquery");
+    }
+  }
+
+  private List<Order> order(Expr.Clauses clauses, Scalar.Call call) {
+    List<Scalar> arguments = call.arguments();
+    if (!clauses.withinGroup().isEmpty()) {
+      if (clauses.withinGroup().size() > 1) {
+        throw SqlState.UNDEFINED_FUNCTION.error("%s takes one sort key", call.function().name());
+      }
+      BitSet inputs = scalars.scope().level().inputs;
+      if (arguments.subList(0, arguments.size() - 1).stream()
+          .anyMatch(one -> Scalars.columns(one).intersects(inputs))) {
+        throw SqlError.unsupported("a column before WITHIN GROUP", "use a constant or a parameter");
+      }
+      return List.of(Sorting.order(arguments.getLast(), clauses.withinGroup().getFirst()));
+    }
+    var order = new ArrayList<Order>();
+    for (Query.Order written : clauses.order()) {
+      Scalar key = scalars.coercions().resolved(scalars.bind(written.key()));
+      if (clauses.isDistinct()
+          && arguments.stream().noneMatch(one -> one.equals(key) || isCastOf(one, key))) {
+        throw SqlState.INVALID_COLUMN_REFERENCE.error(
+            "in an aggregate with DISTINCT, ORDER BY expressions must appear in argument list");
+      }
+      order.add(Sorting.order(key, written));
+    }
+    // DISTINCT also sorts the arguments, which shows in the result of array_agg.
+    for (Scalar argument : clauses.isDistinct() ? arguments : List.<Scalar>of()) {
+      order.add(
+          new Order(Sorting.comparable(scalars.coercions().resolved(argument)), false, false));
+    }
+    return List.copyOf(order);
+  }
+
+  private static boolean isCastOf(Scalar argument, Scalar key) {
+    return argument instanceof Scalar.Call cast
+        && cast.function().kind() == IMPLICIT_CAST
+        && cast.arguments().getFirst().equals(key);
+  }
+}

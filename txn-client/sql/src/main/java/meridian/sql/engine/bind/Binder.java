@@ -1,0 +1,131 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.functions.PostgresCatalog;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.MissingType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TypeName;
+
+/// Binds one statement, and holds what all parts of that work share.
+public final class Binder {
+  /// The deepest nesting of a bound tree. Every later stage is recursive.
+  static final int DEPTH_MAX = 1_000;
+
+  /// BETWEEN repeats its operand, so a short text can stand for a huge tree.
+  private static final int NODES_MAX = 2_000_000;
+
+  final Catalog catalog;
+  final Context context;
+  final Parameters parameters;
+  final Coercions coercions;
+  final ColumnNames names = new ColumnNames(new HashMap<>());
+
+  private int columns;
+  private int depth;
+  private int nodes;
+
+  /// A bound query, with a field for each column of its rows.
+  public record BoundQuery(Relation rows, List<Field> fields, List<Type<?>> parameterTypes) {}
+
+  /// @param parameterTypes the types that the client has declared; `unknown` leaves one open
+  public Binder(Catalog catalog, Context context, List<Type<?>> parameterTypes) {
+    this.catalog = catalog;
+    this.context = context;
+    this.parameters = new Parameters(parameterTypes);
+    this.coercions = new Coercions(context, parameters);
+  }
+
+  public BoundQuery query(Query query) {
+    Result result = new QueryBinder(this).bind(query, Scope.outermost()).resolved(this);
+    Relation rows = result.project(this);
+    return new BoundQuery(rows, result.fields(), parameters.types());
+  }
+
+  /// Binds an expression of a definition, such as a check or a generated column, and converts it as
+  /// an assignment to `target` would. The number of a column is its place among the `fields`.
+  public Scalar expression(Expr expression, List<Field> fields, Field target) {
+    List<Output> outputs =
+        fields.stream()
+            .map(one -> new Output(one.name(), newColumn(one.type(), one.modifier())))
+            .toList();
+    Scope scope = Scope.outermost().seeing(List.of(Source.unnamed(outputs))).in(Clause.DEFINITION);
+    return coercions.assign(
+        scalars(scope).bind(expression), target.type(), target.modifier(), target.name());
+  }
+
+  ScalarBinder scalars(Scope scope) {
+    return new ScalarBinder(this, scope);
+  }
+
+  Column newColumn(Type<?> type, int modifier) {
+    return new Column(columns++, type, modifier);
+  }
+
+  Column newColumn(Scalar value) {
+    return newColumn(value.type(), value.modifier());
+  }
+
+  /// Counts a node of the tree, and the levels that it adds until [#leave].
+  void enter(int levels) {
+    depth += levels;
+    if (depth > DEPTH_MAX) {
+      throw SqlError.tooComplex("nested too deeply, by more than " + DEPTH_MAX + " levels");
+    }
+    if (++nodes > NODES_MAX) {
+      throw SqlError.tooComplex("too large, with more than " + NODES_MAX + " operations");
+    }
+  }
+
+  void leave(int levels) {
+    depth -= levels;
+  }
+
+  /// Finds a type, and encodes its modifier.
+  Field type(TypeName written) {
+    List<String> parts = written.parts();
+    Type<?> element =
+        (mayBeBuiltIn(parts) ? PostgresCatalog.type(parts.getLast()) : Optional.<Type<?>>empty())
+            .or(() -> catalog.type(parts))
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_OBJECT.error(
+                        "type \"%s\" does not exist", String.join(".", parts)));
+    if ((element instanceof ArrayType array ? array.element() : element)
+        instanceof MissingType missing) {
+      throw missing.refusal();
+    }
+    int modifier =
+        written.modifiers().isEmpty() ? NO_MODIFIER : element.modifier(written.modifiers());
+    return new Field(
+        written.name(), written.dimensions() > 0 ? element.array() : element, modifier);
+  }
+
+  /// Checks the schema in a name, and returns whether the name can be that of a built-in object.
+  boolean mayBeBuiltIn(List<String> name) {
+    if (name.size() > 2) {
+      throw SqlError.unsupported("the database in " + String.join(".", name), "leave it out");
+    }
+    if (name.size() == 1 || name.getFirst().equals("pg_catalog")) {
+      return true;
+    }
+    if (!catalog.hasSchema(name.getFirst())) {
+      throw SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name.getFirst());
+    }
+    return false;
+  }
+}

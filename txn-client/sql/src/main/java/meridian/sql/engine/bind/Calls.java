@@ -1,0 +1,196 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.PseudoType.ANY;
+import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.functions.FunctionTable;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.functions.Overload.Kind;
+import meridian.sql.engine.functions.PostgresCatalog;
+import meridian.sql.engine.functions.Types;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.MissingType;
+import meridian.sql.engine.types.PseudoType;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.SqlError;
+
+/// Binds calls of functions.
+record Calls(ScalarBinder scalars) {
+  private static final int ARGUMENTS_MAX = 100;
+
+  /// The bound arguments of a call.
+  ///
+  /// @param names those of the last arguments
+  private record Arguments(List<Scalar> values, List<String> names, boolean hasVariadic) {
+    List<Type<?>> types() {
+      return Coercions.typesOf(values);
+    }
+  }
+
+  Scalar bind(Expr.Call call) {
+    Arguments arguments = arguments(call);
+    List<String> name = Relation.concat(call.qualifier(), List.of(call.name()));
+    List<Candidate> candidates = candidates(name, arguments);
+    Optional<Candidate> exact = Overloads.exact(candidates, arguments.types());
+    if (arguments.values().size() == 1
+        && arguments.names().isEmpty()
+        && call.clauses().equals(Expr.Clauses.NONE)) {
+      Scalar only = arguments.values().getFirst();
+      Optional<Scalar> other = exact.isPresent() ? Optional.empty() : asCast(name, only);
+      if (other.isEmpty() && candidates.stream().noneMatch(one -> one.accepts(arguments.types()))) {
+        other = Selections.field(only, call.name());
+      }
+      if (other.isPresent()) {
+        return other.get();
+      }
+    }
+    Candidate chosen =
+        exact.orElseGet(
+            () -> Overloads.best(Kind.FUNCTION, call.name(), candidates, arguments.types()));
+    return castFunction(chosen, arguments)
+        .orElseGet(() -> complete(call, apply(chosen, arguments)));
+  }
+
+  /// Binds `value.name` as `name(value)`, if there is such a function.
+  Optional<Scalar> asAttribute(String name, Scalar value) {
+    var arguments = new Arguments(List.of(value), List.of(), false);
+    List<Candidate> candidates = candidates(List.of(name), arguments);
+    if (candidates.stream().noneMatch(one -> one.accepts(arguments.types()))) {
+      return asCast(List.of(name), value);
+    }
+    Candidate chosen = Overloads.best(Kind.FUNCTION, name, candidates, arguments.types());
+    return Optional.of(complete(new Expr.Call(0, name, List.of()), apply(chosen, arguments)));
+  }
+
+  static boolean isStar(Expr.Call call) {
+    return call.arguments().size() == 1
+        && call.arguments().getFirst() instanceof Expr.Star star
+        && star.table().isEmpty();
+  }
+
+  private Arguments arguments(Expr.Call call) {
+    var values = new ArrayList<Scalar>();
+    var names = new ArrayList<String>();
+    boolean hasVariadic = false;
+    for (Expr written : isStar(call) ? List.<Expr>of() : call.arguments()) {
+      Expr.Argument argument =
+          written instanceof Expr.Argument marked
+              ? marked
+              : new Expr.Argument(written.at(), Optional.empty(), false, written);
+      if (argument.name().map(names::contains).orElse(!names.isEmpty())) {
+        throw SqlState.SYNTAX_ERROR.error("named arguments must come last, and each only once");
+      }
+      argument.name().ifPresent(names::add);
+      hasVariadic |= argument.isVariadic();
+      values.add(scalars.bind(argument.value()));
+    }
+    call.clauses().withinGroup().forEach(order -> values.add(scalars.bind(order.key())));
+    if (values.size() > ARGUMENTS_MAX) {
+      throw SqlState.TOO_MANY_ARGUMENTS.error(
+          "cannot pass more than %d arguments to a function", ARGUMENTS_MAX);
+    }
+    return new Arguments(values, names, hasVariadic);
+  }
+
+  private List<Candidate> candidates(List<String> name, Arguments arguments) {
+    Binder binder = scalars.binder();
+    List<Overload> builtIn =
+        binder.mayBeBuiltIn(name) ? FunctionTable.namedInPostgres(name.getLast()) : List.of();
+    return Overloads.distinct(
+        Stream.concat(builtIn.stream(), binder.catalog.functions(name).stream())
+            .filter(row -> row.kind() == Kind.FUNCTION)
+            .flatMap(
+                row ->
+                    Candidate.of(
+                        row, arguments.values().size(), arguments.names(), arguments.hasVariadic())
+                        .stream())
+            .toList());
+  }
+
+  /// Binds `type(value)` as a cast, if that needs no function.
+  private Optional<Scalar> asCast(List<String> name, Scalar value) {
+    Type<?> source = value.type().base();
+    return PostgresCatalog.type(name.getLast())
+        .or(() -> scalars.binder().catalog.type(name))
+        .filter(type -> !(type instanceof RecordType) && !(type instanceof PseudoType))
+        .filter(type -> source.equals(UNKNOWN) || needsNoFunction(source, type.base()))
+        .map(
+            type ->
+                type instanceof MissingType missing
+                    ? refuse(missing)
+                    : scalars.coercions().cast(value, type, NO_MODIFIER));
+  }
+
+  private static Scalar refuse(MissingType type) {
+    throw type.refusal();
+  }
+
+  private static boolean needsNoFunction(Type<?> source, Type<?> target) {
+    boolean isViaText =
+        (target.category() == Category.STRING && !(source instanceof RecordType))
+            || source.category() == Category.STRING;
+    return source.equals(target)
+        || Casts.row(source, target).map(row -> row.body() instanceof Body.Same).orElse(isViaText);
+  }
+
+  /// PostgreSQL has a function such as `int4(numeric)` for each cast, which is one row here.
+  private Optional<Scalar> castFunction(Candidate chosen, Arguments arguments) {
+    if (!(chosen.function().body() instanceof Body.Missing) || arguments.values().size() != 1) {
+      return Optional.empty();
+    }
+    Type<?> source = chosen.parameters().getFirst();
+    return Types.named(chosen.function().name())
+        .flatMap(target -> Casts.row(source, target))
+        .filter(row -> !(row.body() instanceof Body.Missing))
+        .map(
+            row ->
+                new Scalar.Call(
+                    row,
+                    row.result(),
+                    scalars.coercions().implicit(arguments.values().getFirst(), source)));
+  }
+
+  private Scalar.Call apply(Candidate chosen, Arguments arguments) {
+    Scalar.Call call = chosen.apply(arguments.values(), scalars.coercions());
+    Overload function = call.function();
+    if (!arguments.hasVariadic()
+        || !function.isVariadic()
+        || !function.parameters().getLast().equals(ANY)) {
+      return call;
+    }
+    if (!(call.arguments().getLast().type().base() instanceof ArrayType)) {
+      throw SqlState.DATATYPE_MISMATCH.error("VARIADIC argument must be an array");
+    }
+    return new Scalar.Call(Forms.spreading(function), call.arguments(), call.type(), NO_MODIFIER);
+  }
+
+  /// Checks and binds the clauses after the arguments.
+  private Scalar complete(Expr.Call written, Scalar.Call call) {
+    Body body = call.function().body();
+    if (body instanceof Body.Aggregate || body instanceof Body.Window) {
+      return new Aggregates(scalars).bind(written, call);
+    }
+    if (isStar(written) || !written.clauses().equals(Expr.Clauses.NONE)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "%s is not an aggregate or window function", written.name());
+    }
+    Clause clause = scalars.scope().clause();
+    if (body instanceof Body.SetReturning && !clause.allowsSets()) {
+      throw SqlError.unsupported("a set-returning function in " + clause, "move it to FROM");
+    }
+    return call;
+  }
+}

@@ -1,0 +1,265 @@
+package meridian.sql.engine.bind;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.Access;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Relation.Definition;
+import meridian.sql.engine.tree.Relation.Join;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalar.Constant;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.SqlError;
+
+/// Binds the FROM clause of one SELECT.
+record FromBinder(Binder binder, Scope scope) {
+  /// The most items in one FROM clause. Planning takes time in a power of their number.
+  private static final int SOURCES_MAX = 200;
+
+  /// Rows and the names for their columns. The last source has all columns that `*` lists.
+  record Item(Relation rows, List<Source> sources) {
+    List<Output> columns() {
+      return sources.getLast().columns();
+    }
+  }
+
+  Item bind(List<From> items) {
+    var all = new Item(Relation.Values.UNIT, List.of());
+    for (From written : items) {
+      Item next = item(written, all.sources());
+      Relation rows =
+          all.sources().isEmpty()
+              ? next.rows()
+              : new Join(Join.Kind.INNER, all.rows(), next.rows(), Constant.TRUE);
+      all = new Item(rows, together(all.sources(), next.sources()));
+    }
+    return all;
+  }
+
+  /// @param lateral the items to the left, which a function or a LATERAL subquery can see
+  private Item item(From written, List<Source> lateral) {
+    try {
+      binder.enter(1);
+      Item item = dispatch(written, lateral);
+      binder.leave(1);
+      scope.level().inputs.or(Scalars.ids(item.rows().columns()));
+      return item;
+    } catch (SqlError invalid) {
+      throw invalid.at(written.at());
+    }
+  }
+
+  private Item dispatch(From written, List<Source> lateral) {
+    return switch (written) {
+      case From.Table table -> table(table);
+      case From.Derived derived -> {
+        String name =
+            derived
+                .alias()
+                .name()
+                .orElseThrow(
+                    () -> SqlState.SYNTAX_ERROR.error("subquery in FROM must have an alias"));
+        Result result =
+            new QueryBinder(binder)
+                .bind(derived.query(), scope.seeing(derived.isLateral() ? lateral : List.of()))
+                .resolved(binder);
+        yield named(Result.of(result.project(binder), result.names()), name, derived.alias());
+      }
+      case From.Functions functions ->
+          new FunctionItems(binder.scalars(scope.seeing(lateral))).bind(functions, this);
+      case From.Join join -> join(join, lateral);
+      case From.Renamed renamed -> {
+        Item join = item(renamed.join(), lateral);
+        yield named(new Result(join.rows(), join.columns()), "", renamed.alias());
+      }
+      case From.Changed changed ->
+          throw new IllegalArgumentException("not of the exact profile: " + changed);
+    };
+  }
+
+  private Item table(From.Table written) {
+    List<String> name = written.name();
+    Optional<WithQuery> query =
+        name.size() == 1 ? scope.withQuery(name.getFirst()) : Optional.empty();
+    if (query.isPresent()) {
+      return named(query.get().use(), name.getFirst(), written.alias());
+    }
+    Table table =
+        binder
+            .catalog
+            .table(name)
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_TABLE.error(
+                        "relation \"%s\" does not exist", String.join(".", name)));
+    List<Column> columns =
+        table.columns().stream().map(one -> binder.newColumn(one.type(), one.modifier())).toList();
+    Table.Index primary = table.indexes().getFirst();
+    var scan =
+        new Relation.Scan(
+            table,
+            columns,
+            IntStream.range(0, columns.size()).boxed().toList(),
+            Access.all(primary));
+    Result result = Result.of(scan, table.columns().stream().map(Field::name).toList());
+    List<Output> outputs = renamed(result.outputs(), untyped(written.alias()), name.getLast());
+    return withWholeRow(
+        scan,
+        written.alias().name().map(List::of).orElse(List.of(table.schema(), name.getLast())),
+        outputs,
+        Constructors.row(outputs, table.rowType()),
+        primary.columns().stream().<Scalar>map(columns::get).toList());
+  }
+
+  Item named(Result result, String ownName, From.Alias alias) {
+    String name = alias.name().orElse(ownName);
+    List<Output> outputs = renamed(result.outputs(), untyped(alias), name);
+    return withWholeRow(
+        result.rows(), List.of(name), outputs, Constructors.row(outputs), List.of());
+  }
+
+  private static List<String> untyped(From.Alias alias) {
+    if (!alias.types().isEmpty()) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "a column definition list is only allowed for functions returning \"record\"");
+    }
+    return alias.columns();
+  }
+
+  /// Computes the whole row and any other expression as a column, which an outer join can then set
+  /// to NULL. The planner drops those that nothing reads.
+  Item withWholeRow(
+      Relation rows,
+      List<String> name,
+      List<Output> outputs,
+      Scalar wholeRow,
+      List<Scalar> primaryKey) {
+    var definitions = new LinkedHashMap<Column, Definition>();
+    UnaryOperator<Scalar> define =
+        value -> {
+          Column column = value instanceof Column kept ? kept : binder.newColumn(value);
+          definitions.put(column, new Definition(column, value));
+          return column;
+        };
+    List<Output> columns =
+        outputs.stream().map(one -> new Output(one.name(), define.apply(one.value()))).toList();
+    var source = new Source(name, columns, Optional.of(define.apply(wholeRow)), true, primaryKey);
+    return new Item(new Relation.Project(rows, List.copyOf(definitions.values())), List.of(source));
+  }
+
+  static List<Output> renamed(List<Output> outputs, List<String> names, String table) {
+    if (names.size() > outputs.size()) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "table \"%s\" has %d columns available but %d columns specified",
+          table, outputs.size(), names.size());
+    }
+    return IntStream.range(0, outputs.size())
+        .mapToObj(
+            i ->
+                i < names.size()
+                    ? new Output(names.get(i), outputs.get(i).value())
+                    : outputs.get(i))
+        .toList();
+  }
+
+  private Item join(From.Join join, List<Source> lateral) {
+    Item left = item(join.left(), lateral);
+    Item right = item(join.right(), Relation.concat(lateral, left.sources()));
+    boolean keepsRight = join.side() == From.Side.RIGHT || join.side() == From.Side.FULL;
+    if (keepsRight && right.rows().outerColumns().intersects(Scalars.ids(left.rows().columns()))) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "the combining JOIN type must be INNER or LEFT for a LATERAL reference");
+    }
+    List<Source> sources = together(left.sources(), right.sources());
+    ScalarBinder scalars = binder.scalars(scope.seeing(sources).in(Clause.JOIN));
+    List<String> using =
+        join.isNatural()
+            ? left.columns().stream()
+                .map(Output::name)
+                .filter(name -> right.sources().getLast().find(name).findAny().isPresent())
+                .toList()
+            : join.using();
+    if (Set.copyOf(using).size() < using.size()) {
+      throw (join.isNatural() ? SqlState.AMBIGUOUS_COLUMN : SqlState.DUPLICATE_COLUMN)
+          .error("a column name appears more than once in USING clause");
+    }
+    var conditions = new ArrayList<Scalar>();
+    var columns = new ArrayList<Output>();
+    for (String name : using) {
+      List<Scalar> pair = List.of(common(left, name), common(right, name));
+      columns.add(
+          new Output(name, merged(join.side(), binder.coercions.unify(pair, "JOIN/USING"))));
+      conditions.add(scalars.operator("=", pair));
+    }
+    join.on().ifPresent(on -> conditions.add(scalars.condition(on, "JOIN/ON")));
+    Relation.concat(left.columns(), right.columns()).stream()
+        .filter(one -> !using.contains(one.name()))
+        .forEach(columns::add);
+    Scalar condition = Scalars.and(conditions);
+    Relation rows =
+        switch (join.side()) {
+          case INNER -> new Join(Join.Kind.INNER, left.rows(), right.rows(), condition);
+          case LEFT -> new Join(Join.Kind.LEFT, left.rows(), right.rows(), condition);
+          case RIGHT -> new Join(Join.Kind.LEFT, right.rows(), left.rows(), condition);
+          case FULL -> new Join(Join.Kind.FULL, left.rows(), right.rows(), condition);
+        };
+    return new Item(
+        rows,
+        Relation.concat(
+            sources.stream().map(Source::withinJoin).toList(), List.of(Source.unnamed(columns))));
+  }
+
+  private static Scalar common(Item side, String name) {
+    return Scope.only(side.sources().getLast().find(name), name)
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_COLUMN.error(
+                    "column \"%s\" specified in USING clause does not exist", name));
+  }
+
+  /// Returns the one column that USING makes of two. An inner join prefers an unconverted one.
+  private static Scalar merged(From.Side side, Coercions.Unified pair) {
+    Scalar left = pair.values().getFirst();
+    Scalar right = pair.values().getLast();
+    Scalar value =
+        switch (side) {
+          case INNER -> !(left instanceof Column) && right instanceof Column ? right : left;
+          case LEFT -> left;
+          case RIGHT -> right;
+          case FULL -> new Scalar.Coalesce(pair.values(), pair.type(), pair.modifier());
+        };
+    return value.modifier() == pair.modifier()
+        ? value
+        : new Scalar.Call(Forms.RELABEL, pair.type(), value);
+  }
+
+  private static List<Source> together(List<Source> left, List<Source> right) {
+    if (left.size() + right.size() > SOURCES_MAX) {
+      throw SqlError.tooComplex(
+          "too large, with more than " + SOURCES_MAX + " tables and joins in one FROM clause");
+    }
+    for (Source one : right) {
+      List<String> name = one.name();
+      if (!name.isEmpty()
+          && left.stream()
+              .anyMatch(
+                  other ->
+                      other.isNamed(other.name().size() > 1 ? name : List.of(name.getLast())))) {
+        throw SqlState.DUPLICATE_ALIAS.error(
+            "table name \"%s\" specified more than once", name.getLast());
+      }
+    }
+    return Relation.concat(left, right);
+  }
+}

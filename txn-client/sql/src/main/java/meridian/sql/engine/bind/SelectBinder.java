@@ -1,0 +1,157 @@
+package meridian.sql.engine.bind;
+
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Relation.Aggregation;
+import meridian.sql.engine.tree.Relation.Order;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.WindowSpec;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
+
+/// Binds one SELECT with its ORDER BY and LIMIT.
+///
+/// The clauses are bound in PostgreSQL's order, which decides the first error and the types of
+/// parameters. Their operators are then stacked in the order in which they apply.
+final class SelectBinder {
+  private final Binder binder;
+  private final Scope scope;
+  private final List<Output> outputs = new ArrayList<>();
+  private final Sorting sorting;
+  private Relation rows;
+
+  SelectBinder(Binder binder, Scope scope, FromBinder.Item from) {
+    this.binder = binder;
+    this.scope = scope.seeing(from.sources());
+    this.sorting = new Sorting(binder, this.scope, outputs);
+    this.rows = from.rows();
+  }
+
+  Result bind(Query.Select select, Query.Ordered clauses) {
+    var windows = new Windows(binder, scope);
+    select.windows().forEach(windows::define);
+    select.items().forEach(this::addOutputs);
+    Constructors.checkWidth(outputs.size());
+    select
+        .where()
+        .ifPresent(
+            where -> rows = new Relation.Filter(rows, in(Clause.WHERE).condition(where, "WHERE")));
+    Optional<Scalar> having =
+        select.having().map(one -> in(Clause.HAVING).condition(one, "HAVING"));
+    List<Order> order = sorting.orderBy(clauses.order());
+    List<List<Scalar>> sets = groupingSets(select);
+    List<Scalar> distinct =
+        select.isDistinct() ? distinct(order) : distinctOn(select.distinctOn(), order);
+    BiFunction<Relation, List<Order>, Relation> limit = sorting.limit(clauses);
+    scope.level().namedWindows.values().forEach(windows::bind);
+
+    UnaryOperator<Scalar> grouped = UnaryOperator.identity();
+    Level level = scope.level();
+    if (!sets.isEmpty()
+        || having.isPresent()
+        || !level.aggregations.isEmpty()
+        || !level.groupings.isEmpty()) {
+      var grouping = new Grouping(binder, scope, sets.isEmpty() ? List.of(List.of()) : sets);
+      grouped = grouping::rewrite;
+      // The first pass finds the columns that depend on a primary key, which become keys too.
+      var _ = finish(rows, having, order, distinct, grouped);
+      rows = grouping.over(rows);
+    }
+    Finished finished = finish(rows, having, order, distinct, grouped);
+    Relation result =
+        finished.order.isEmpty() ? finished.rows : new Relation.Sort(finished.rows, finished.order);
+    if (select.isDistinct() || !distinct.isEmpty()) {
+      result = new Relation.Distinct(result, finished.distinct);
+    }
+    return new Result(limit.apply(result, finished.order), finished.outputs);
+  }
+
+  private ScalarBinder in(Clause clause) {
+    return binder.scalars(scope.in(clause));
+  }
+
+  private void addOutputs(Query.Item item) {
+    ScalarBinder scalars = in(Clause.OUTPUT);
+    Optional<List<Output>> all = new Selections(scalars).star(item.value());
+    if (all.isPresent()) {
+      outputs.addAll(all.get());
+    } else {
+      Scalar value = scalars.bind(item.value());
+      outputs.add(new Output(item.alias().orElseGet(() -> binder.names.of(item.value())), value));
+    }
+  }
+
+  private List<List<Scalar>> groupingSets(Query.Select select) {
+    var bound = new IdentityHashMap<Expr, Scalar>();
+    return select.groupingSets().stream()
+        .map(
+            set ->
+                set.stream()
+                    .map(key -> bound.computeIfAbsent(key, _ -> sorting.key(key, Clause.GROUP_BY)))
+                    .toList())
+        .toList();
+  }
+
+  private List<Scalar> distinct(List<Order> order) {
+    if (outputs.isEmpty()) {
+      throw SqlState.SYNTAX_ERROR.error("SELECT DISTINCT must have at least one column");
+    }
+    List<Scalar> keys = IntStream.range(0, outputs.size()).mapToObj(sorting::resolve).toList();
+    if (!order.stream().map(Order::key).allMatch(keys::contains)) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "for SELECT DISTINCT, ORDER BY expressions must appear in select list");
+    }
+    return Scalar.map(keys, Sorting::comparable);
+  }
+
+  private List<Scalar> distinctOn(List<Expr> written, List<Order> order) {
+    List<Scalar> keys =
+        written.stream().map(key -> sorting.key(key, Clause.OUTPUT)).distinct().toList();
+    if (!order.stream().map(Order::key).distinct().limit(keys.size()).allMatch(keys::contains)) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error(
+          "SELECT DISTINCT ON expressions must match initial ORDER BY expressions");
+    }
+    return keys;
+  }
+
+  /// Rows that have a column for each output and each key.
+  private record Finished(
+      Relation rows, List<Output> outputs, List<Order> order, List<Scalar> distinct) {}
+
+  /// Applies HAVING, the windows and the select list.
+  private Finished finish(
+      Relation input,
+      Optional<Scalar> having,
+      List<Order> order,
+      List<Scalar> distinct,
+      UnaryOperator<Scalar> grouped) {
+    Relation result =
+        having.isEmpty() ? input : new Relation.Filter(input, grouped.apply(having.get()));
+    for (var entry : scope.level().windowCalls.entrySet()) {
+      WindowSpec spec = entry.getKey().map(grouped);
+      List<Order> keys =
+          Relation.concat(
+              spec.partition().stream().map(key -> new Order(key, false, false)).toList(),
+              spec.order());
+      List<Aggregation> calls = entry.getValue().stream().map(call -> call.map(grouped)).toList();
+      result =
+          new Relation.Window(
+              keys.isEmpty() ? result : new Relation.Sort(result, keys), spec, calls);
+    }
+    var projection = new Projection(binder, grouped);
+    List<Output> projected =
+        outputs.stream()
+            .map(one -> new Output(one.name(), projection.addOutput(one.value())))
+            .toList();
+    List<Order> sortKeys = Relation.mapOrder(order, projection::addKey);
+    List<Scalar> distinctKeys = Scalar.map(distinct, projection::addKey);
+    return new Finished(projection.over(result), projected, sortKeys, distinctKeys);
+  }
+}

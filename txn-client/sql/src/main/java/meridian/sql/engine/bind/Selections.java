@@ -1,0 +1,167 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.TextType.NAME;
+import static meridian.sql.engine.types.TextType.TEXT;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Call;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.SqlError;
+
+/// Binds what selects a part of a value: names of columns, fields, subscripts and `*`.
+record Selections(ScalarBinder scalars) {
+  Scalar name(List<String> parts) {
+    Scope scope = scalars.scope();
+    String name = parts.getLast();
+    if (parts.size() == 1) {
+      return scope
+          .column(name)
+          .or(() -> scope.findSource(parts).flatMap(Source::wholeRow))
+          .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name));
+    }
+    Source source = scope.source(parts.subList(0, parts.size() - 1));
+    return Scope.only(source.find(name), name)
+        .or(() -> source.wholeRow().flatMap(row -> new Calls(scalars).asAttribute(name, row)))
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_COLUMN.error(
+                    "column %s does not exist", String.join(".", parts)));
+  }
+
+  Scalar member(Expr.Member member) {
+    if (member.name().equals("*")) {
+      throw SqlError.unsupported("row expansion via \"*\" in this place", "name the fields");
+    }
+    Scalar row = scalars.bind(member.operand());
+    return field(row, member.name())
+        .or(() -> new Calls(scalars).asAttribute(member.name(), row))
+        .orElseThrow(
+            () ->
+                (row.type().base() instanceof RecordType
+                        ? SqlState.UNDEFINED_COLUMN
+                        : SqlState.WRONG_OBJECT_TYPE)
+                    .error("column \"%s\" not found in data type %s", member.name(), row.type()));
+  }
+
+  static Optional<Scalar> field(Scalar row, String name) {
+    return fields(row).orElse(List.of()).stream()
+        .filter(one -> one.name().equals(name))
+        .map(Output::value)
+        .findFirst();
+  }
+
+  /// Returns the fields of a composite value, if its type knows them.
+  static Optional<List<Output>> fields(Scalar row) {
+    if (!(row.type().base() instanceof RecordType record)) {
+      return Optional.empty();
+    }
+    return record
+        .fields()
+        .map(
+            fields ->
+                IntStream.range(0, fields.size())
+                    .mapToObj(i -> field(row, fields.get(i), i))
+                    .toList());
+  }
+
+  private static Output field(Scalar row, Field field, int index) {
+    return new Output(
+        field.name(),
+        new Call(
+            Forms.FIELD, List.of(row, Scalars.integer(index)), field.type(), field.modifier()));
+  }
+
+  /// Returns the values that `*`, `t.*` or `(value).*` stands for. It is empty for all else.
+  Optional<List<Output>> star(Expr expression) {
+    return switch (expression) {
+      case Expr.Star star when star.table().isEmpty() -> {
+        List<Source> sources = scalars.scope().sources();
+        if (sources.isEmpty()) {
+          throw SqlState.SYNTAX_ERROR
+              .error("SELECT * with no tables specified is not valid")
+              .at(star.at());
+        }
+        yield Optional.of(
+            sources.stream()
+                .filter(Source::showsColumns)
+                .flatMap(one -> one.columns().stream())
+                .toList());
+      }
+      case Expr.Star star -> Optional.of(scalars.scope().source(star.table()).columns());
+      case Expr.Member member when member.name().equals("*") -> {
+        Scalar row = scalars.bind(member.operand());
+        yield Optional.of(
+            fields(row)
+                .orElseThrow(
+                    () ->
+                        SqlState.WRONG_OBJECT_TYPE.error(
+                            "type %s has no known fields", row.type())));
+      }
+      default -> Optional.empty();
+    };
+  }
+
+  Scalar subscripts(Expr.Subscripts subscripts) {
+    Scalar operand = Coercions.toBase(scalars.bind(subscripts.operand()));
+    if (operand.type().name().equals("jsonb")) {
+      return path(operand, subscripts);
+    }
+    if (operand.type().equals(NAME)) {
+      throw SqlError.unsupported("a subscript of a name", "use substr");
+    }
+    if (!(operand.type() instanceof ArrayType array)) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "cannot subscript type %s because it does not support subscripting", operand.type());
+    }
+    var arguments = new ArrayList<>(List.of(operand));
+    for (Expr.Bounds bounds : subscripts.bounds()) {
+      if (subscripts.isSlice()) {
+        arguments.add(subscript(bounds.lower(), Integer.MIN_VALUE));
+      }
+      arguments.add(subscript(bounds.upper(), Integer.MAX_VALUE));
+    }
+    ArrayValue.checkDimensions(subscripts.bounds().size());
+    return subscripts.isSlice()
+        ? new Call(Forms.SLICE, arguments, array, operand.modifier())
+        : new Call(Forms.ELEMENT, arguments, array.element(), operand.modifier());
+  }
+
+  private Scalar subscript(Optional<Expr> written, int omitted) {
+    return written
+        .map(
+            one ->
+                scalars.coercions().assign(scalars.bind(one), INT4, NO_MODIFIER, "array subscript"))
+        .orElse(Scalars.integer(omitted));
+  }
+
+  /// The subscripts of a jsonb value are the steps of a path, in which a number is a key or an
+  /// index.
+  private Scalar path(Scalar json, Expr.Subscripts subscripts) {
+    if (subscripts.isSlice()) {
+      throw SqlState.DATATYPE_MISMATCH.error("jsonb subscript does not support slices");
+    }
+    var steps = new ArrayList<Scalar>();
+    for (Expr.Bounds bounds : subscripts.bounds()) {
+      Scalar step = scalars.bind(bounds.upper().orElseThrow());
+      if (!Casts.isImplicit(step.type(), TEXT) && !Casts.isImplicit(step.type(), INT4)) {
+        throw SqlState.DATATYPE_MISMATCH.error("subscript type %s is not supported", step.type());
+      }
+      steps.add(scalars.coercions().cast(step, TEXT, NO_MODIFIER));
+    }
+    return scalars.operator(
+        "#>", List.of(json, new Call(Forms.ARRAY, steps, TEXT.array(), NO_MODIFIER)));
+  }
+}

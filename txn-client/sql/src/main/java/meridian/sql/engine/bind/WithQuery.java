@@ -1,0 +1,194 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+import static meridian.sql.engine.types.PseudoType.VOID;
+import static meridian.sql.engine.types.TextType.TEXT;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import meridian.sql.engine.tree.NamedQuery;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Relation.Join;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+
+/// A name that WITH defines. Under RECURSIVE, a query can use later ones, so each is bound when it
+/// is first needed.
+final class WithQuery {
+  private final Binder binder;
+  private final Query.Named written;
+  private final Scope scope;
+  private State state = new State.Unbound();
+
+  private sealed interface State {
+    record Unbound() implements State {}
+
+    /// A part that must not refer to the query is being bound.
+    record Starting() implements State {}
+
+    /// The term after UNION is being bound, in which the name means the previous round.
+    record Stepping(List<Field> fields, Column previous) implements State {}
+
+    record Bound(List<Field> fields, NamedQuery query) implements State {}
+  }
+
+  private WithQuery(Binder binder, Query.Named written, Scope scope) {
+    this.binder = binder;
+    this.written = written;
+    this.scope = scope;
+  }
+
+  /// Binds the queries of a WITH clause, and returns the scope that has their names.
+  static Scope define(Binder binder, List<Query.Named> all, Scope outer) {
+    if (all.stream().map(Query.Named::name).distinct().count() < all.size()) {
+      throw SqlState.DUPLICATE_ALIAS.error("a WITH query name is specified more than once");
+    }
+    var visible = new LinkedHashMap<String, WithQuery>();
+    Scope scope = outer.inner(visible);
+    binder.enter(all.size());
+    for (Query.Named written : all) {
+      var query = new WithQuery(binder, written, scope);
+      if (!written.mayRecurse()) {
+        query.bind();
+      }
+      visible.put(written.name(), query);
+    }
+    visible.values().forEach(WithQuery::bind);
+    binder.leave(all.size());
+    return scope;
+  }
+
+  /// Returns the rows for one mention of the name.
+  Result use() {
+    bind();
+    return switch (state) {
+      case State.Bound(var fields, var query) ->
+          Result.of(new Relation.Shared(columns(fields), query), names(fields));
+      case State.Stepping(var fields, var previous) ->
+          Result.of(new Relation.PreviousRound(columns(fields), previous), names(fields));
+      case State.Unbound _, State.Starting _ -> throw misplaced("outside the term after UNION");
+    };
+  }
+
+  private void bind() {
+    if (!(state instanceof State.Unbound)) {
+      return;
+    }
+    if (!(written.body() instanceof Statement.Read(Query query))) {
+      throw SqlError.unsupported("a change in WITH", "run it as a statement of its own")
+          .at(written.at());
+    }
+    state = new State.Starting();
+    Result result =
+        (written.mayRecurse()
+                ? recursive(query, scope)
+                : new QueryBinder(binder).bind(query, scope))
+            .resolved(binder);
+    state =
+        new State.Bound(
+            fields(result), new NamedQuery(result.project(binder), written.isMaterialized()));
+  }
+
+  private Result recursive(Query query, Scope outer) {
+    var queries = new QueryBinder(binder);
+    if (query instanceof Query.With with) {
+      return recursive(with.body(), define(binder, with.queries(), outer));
+    }
+    if (query instanceof Query.Ordered ordered && ordered.body() instanceof Query.SetOperation) {
+      if (recursive(ordered.body(), outer).rows() instanceof Relation.Recursion) {
+        throw SqlError.unsupported(
+            "ORDER BY, OFFSET or LIMIT in a recursive query", "apply it to the query's result");
+      }
+    }
+    if (!(query instanceof Query.SetOperation union) || !union.operator().equals("UNION")) {
+      return queries.bind(query, outer);
+    }
+    Result initial = queries.bind(union.left(), outer);
+    List<Field> fields =
+        fields(initial).stream()
+            .map(one -> one.type().equals(UNKNOWN) ? new Field(one.name(), TEXT) : one)
+            .toList();
+    Column previous = binder.newColumn(VOID, NO_MODIFIER);
+    state = new State.Stepping(fields, previous);
+    Result step = queries.bind(union.right(), outer);
+    if (!step.rows().outerColumns().get(previous.id())) {
+      return queries.combine(union, initial, step);
+    }
+    checkLinear(step.rows(), previous);
+    QueryBinder.Sides sides = queries.sides(union, initial, step);
+    for (int i = 0; i < fields.size(); i++) {
+      Column column = sides.columns().get(i);
+      if (!column.type().equals(fields.get(i).type())
+          || column.modifier() != fields.get(i).modifier()) {
+        throw SqlState.DATATYPE_MISMATCH.error(
+            "recursive query \"%s\" column %d has type %s in non-recursive term but type %s overall",
+            written.name(), i + 1, fields.get(i).type(), column.type());
+      }
+    }
+    return Result.of(
+        new Relation.Recursion(
+            sides.columns(), previous, union.isAll(), sides.left(), sides.right()),
+        initial.names());
+  }
+
+  /// Checks that more rows in the previous round can only add rows, which makes rounds meaningful.
+  private void checkLinear(Relation rows, Column previous) {
+    var users = new ArrayList<Relation>();
+    rows.forEach(
+        input -> {
+          if (input.outerColumns().get(previous.id())) {
+            users.add(input);
+          }
+        },
+        scalar -> {
+          if (Scalars.columns(scalar).get(previous.id())) {
+            throw misplaced("within a subquery");
+          }
+        });
+    if (users.size() > 1) {
+      throw misplaced("more than once");
+    }
+    for (Relation user : users) {
+      boolean isAllowed =
+          switch (rows) {
+            case Join join ->
+                join.kind() == Join.Kind.INNER
+                    || (join.kind() == Join.Kind.LEFT && user.equals(join.left()));
+            case Relation.Match match ->
+                !match.isAll() && (!match.isExcept() || user.equals(match.left()));
+            case Relation.Aggregate aggregate -> aggregate.aggregations().isEmpty();
+            default -> true;
+          };
+      if (!isAllowed) {
+        throw misplaced("within an outer join, EXCEPT, INTERSECT ALL or an aggregate");
+      }
+      checkLinear(user, previous);
+    }
+  }
+
+  private SqlError misplaced(String place) {
+    return SqlState.INVALID_RECURSION.error(
+        "recursive reference to query \"%s\" must not appear %s", written.name(), place);
+  }
+
+  private List<Field> fields(Result result) {
+    return FromBinder.renamed(result.outputs(), written.columns(), written.name()).stream()
+        .map(Output::field)
+        .toList();
+  }
+
+  private List<Column> columns(List<Field> fields) {
+    return fields.stream().map(field -> binder.newColumn(field.type(), field.modifier())).toList();
+  }
+
+  private static List<String> names(List<Field> fields) {
+    return fields.stream().map(Field::name).toList();
+  }
+}

@@ -1,0 +1,73 @@
+package meridian.sql.engine.exec;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.ScalarCompiler;
+import meridian.sql.engine.eval.Slots;
+import meridian.sql.engine.tree.NamedQuery;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Relation.Definition;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.types.Context;
+import org.jspecify.annotations.Nullable;
+
+/// Compiles the plan of one statement.
+public final class Compiler {
+  final Slots slots = new Slots();
+  private final Map<NamedQuery, Operator> shared = new HashMap<>();
+
+  public Operator compile(Relation relation) {
+    return switch (relation) {
+      case Relation.Scan scan -> new ScanOperator(this, scan);
+      case Relation.Values values -> Streaming.values(this, values);
+      case Relation.Filter(var input, var condition) ->
+          Streaming.filter(compile(input), over(input).compile(condition));
+      case Relation.Project(var input, var definitions) ->
+          Streaming.project(compile(input), over(input).compile(valuesOf(definitions)));
+      case Relation.Append append ->
+          Streaming.append(append.inputs().stream().map(this::compile).toList());
+      case Relation.Expand expand -> new ExpandOperator(this, expand);
+      case Relation.Join join -> new JoinOperator(this, join);
+      case Relation.Aggregate aggregate -> new AggregateOperator(this, aggregate);
+      case Relation.Window window -> new WindowOperator(this, window);
+      case Relation.Sort sort -> new SortOperator(this, sort);
+      case Relation.Limit limit -> new LimitOperator(this, limit);
+      case Relation.Distinct distinct -> SetOperators.distinct(this, distinct);
+      case Relation.Match match -> SetOperators.match(this, match);
+      case Relation.Recursion recursion -> WithOperators.recursion(this, recursion);
+      case Relation.PreviousRound round -> WithOperators.previousRound(this, round);
+      case Relation.Shared(_, NamedQuery query) -> shared(query);
+    };
+  }
+
+  /// Returns a frame for one run of what has been compiled.
+  public Frame newFrame(Context context, List<@Nullable Object> parameters, Memory memory) {
+    return slots.newFrame(context, parameters, memory);
+  }
+
+  private Operator shared(NamedQuery query) {
+    Operator operator = shared.get(query);
+    if (operator == null) {
+      operator = WithOperators.shared(this, query);
+      shared.put(query, operator);
+    }
+    return operator;
+  }
+
+  ScalarCompiler over(Relation input) {
+    return over(input.columns());
+  }
+
+  ScalarCompiler over(List<Column> columns) {
+    return new ScalarCompiler(
+        slots, (subquery, input) -> Subqueries.compile(this, subquery, input), columns);
+  }
+
+  static List<Scalar> valuesOf(List<Definition> definitions) {
+    return definitions.stream().map(Definition::value).toList();
+  }
+}

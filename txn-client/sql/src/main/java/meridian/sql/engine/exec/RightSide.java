@@ -1,0 +1,125 @@
+package meridian.sql.engine.exec;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowKey;
+import meridian.sql.engine.tree.JoinMethod;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalars;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the right rows of a join that may match a left row, by the join's [JoinMethod]. A loop is
+/// a hash join without keys, whose table has a single bucket.
+final class RightSide {
+  /// A right row. The same array can stand for several rows, but an entry cannot.
+  record Entry(@Nullable Object[] row) {}
+
+  private record Buckets(Map<RowKey, List<Entry>> byKey, List<Entry> all) {}
+
+  private final Operator rows;
+  private final Keys leftKeys;
+  private final Keys rightKeys;
+  private final boolean isLookup;
+  private final Correlation correlation;
+  private final Reuse<Buckets> reuse;
+  private final int account;
+
+  RightSide(Compiler compiler, Relation.Join join) {
+    JoinMethod.Hash hash =
+        join.method() instanceof JoinMethod.Hash keyed
+            ? keyed
+            : new JoinMethod.Hash(List.of(), List.of(), false);
+    BitSet outer = join.right().outerColumns();
+    this.rows = compiler.compile(join.right());
+    this.leftKeys = Keys.of(compiler.over(join.left()), hash.leftKeys());
+    this.rightKeys = Keys.of(compiler.over(join.right()), hash.rightKeys());
+    this.isLookup = hash.isLookup();
+    this.correlation = Correlation.of(compiler, join.left().columns(), outer);
+    BitSet own = Scalars.ids(join.right().columns());
+    hash.rightKeys()
+        .forEach(
+            key -> Scalars.columns(key).stream().filter(id -> !own.get(id)).forEach(outer::set));
+    this.reuse = new Reuse<>(compiler, outer);
+    this.account = compiler.slots.reserve(1);
+  }
+
+  Finder open(Frame frame) {
+    return new Finder(frame);
+  }
+
+  /// The state of one run of the join.
+  final class Finder {
+    private final Frame frame;
+    private @Nullable Buckets buckets;
+    private int batchSize;
+
+    private Finder(Frame frame) {
+      this.frame = frame;
+    }
+
+    /// Reads left rows, and prepares to find their candidates.
+    List<@Nullable Object[]> nextBatch(Batches left, int max) {
+      if (!isLookup) {
+        return left.next(max);
+      }
+      // Each batch costs a round trip, so batches grow even if the caller wants few rows at a time.
+      batchSize = Math.clamp(2L * batchSize, Math.min(max, Batches.SIZE), Batches.SIZE);
+      var batch = new ArrayList<@Nullable Object[]>();
+      for (int read = 1; read > 0 && batch.size() < batchSize; ) {
+        List<@Nullable Object[]> more = left.next(batchSize - batch.size());
+        batch.addAll(more);
+        read = more.size();
+      }
+      var scan = (ScanOperator) rows;
+      var ranges = new ArrayList<Table.Range>();
+      for (@Nullable Object[] row : batch) {
+        correlation.pass(row, frame);
+        ranges.addAll(scan.ranges(frame));
+      }
+      buckets = build(scan.read(ranges, frame), frame.account(account));
+      return batch;
+    }
+
+    List<Entry> candidates(@Nullable Object[] left) {
+      if (!isLookup && !correlation.isEmpty()) {
+        correlation.pass(left, frame);
+        buckets = build(rows.open(frame), frame.account(account));
+      }
+      Map<RowKey, List<Entry>> byKey = buckets().byKey();
+      return byKey.isEmpty() ? List.of() : byKey.getOrDefault(leftKeys.of(left, frame), List.of());
+    }
+
+    List<Entry> all() {
+      return buckets().all();
+    }
+
+    private Buckets buckets() {
+      if (buckets == null) {
+        buckets = reuse.get(frame, memory -> build(rows.open(frame), memory));
+      }
+      return buckets;
+    }
+
+    private Buckets build(Batches source, Memory.Account memory) {
+      var built = new Buckets(new HashMap<>(), new ArrayList<>());
+      source.forEach(
+          row -> {
+            memory.hold(row);
+            var entry = new Entry(row);
+            built.all().add(entry);
+            RowKey key = rightKeys.of(row, frame);
+            if (!key.hasNull()) {
+              built.byKey().computeIfAbsent(key, _ -> new ArrayList<>(1)).add(entry);
+            }
+          });
+      return built;
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package meridian.sql.engine.exec;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.eval.Evaluator;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.ScalarCompiler;
+import meridian.sql.engine.tree.Relation;
+import org.jspecify.annotations.Nullable;
+
+/// The operators that hold no rows, and the parts from which others are built.
+final class Streaming {
+  private Streaming() {}
+
+  static Operator values(Compiler compiler, Relation.Values values) {
+    ScalarCompiler scalars = compiler.over(List.of());
+    List<Evaluator[]> rows = values.rows().stream().map(scalars::compile).toList();
+    return frame -> {
+      Iterator<Evaluator[]> rest = rows.iterator();
+      return map(
+          of(Collections.nCopies(rows.size(), Frame.NO_ROW), frame),
+          none -> Evaluator.all(rest.next(), none, frame));
+    };
+  }
+
+  static Operator filter(Operator input, Evaluator condition) {
+    return frame -> filter(input.open(frame), row -> condition.holds(row, frame));
+  }
+
+  static Operator project(Operator input, Evaluator[] values) {
+    return frame -> map(input.open(frame), row -> Evaluator.all(values, row, frame));
+  }
+
+  static Operator append(List<Operator> inputs) {
+    return frame -> {
+      Iterator<Operator> rest = inputs.iterator();
+      return chain(_ -> rest.hasNext() ? Optional.of(rest.next().open(frame)) : Optional.empty());
+    };
+  }
+
+  static Batches filter(Batches input, Predicate<@Nullable Object[]> test) {
+    return max -> {
+      var kept = new ArrayList<@Nullable Object[]>();
+      while (kept.isEmpty()) {
+        List<@Nullable Object[]> batch = input.next(max);
+        if (batch.isEmpty()) {
+          break;
+        }
+        for (@Nullable Object[] row : batch) {
+          if (test.test(row)) {
+            kept.add(row);
+          }
+        }
+      }
+      return kept;
+    };
+  }
+
+  static Batches map(Batches input, UnaryOperator<@Nullable Object[]> change) {
+    return max -> {
+      List<@Nullable Object[]> batch = input.next(max);
+      var changed = new ArrayList<@Nullable Object[]>(batch.size());
+      for (@Nullable Object[] row : batch) {
+        changed.add(change.apply(row));
+      }
+      return changed;
+    };
+  }
+
+  /// Returns the rows of several streams. Each is asked for when the one before has ended, with the
+  /// number of rows that are wanted.
+  static Batches chain(IntFunction<Optional<Batches>> streams) {
+    return new Batches() {
+      private Optional<Batches> current = Optional.of(_ -> List.of());
+
+      @Override
+      public List<@Nullable Object[]> next(int max) {
+        while (current.isPresent()) {
+          List<@Nullable Object[]> batch = current.get().next(max);
+          if (!batch.isEmpty()) {
+            return batch;
+          }
+          current = streams.apply(max);
+        }
+        return List.of();
+      }
+    };
+  }
+
+  /// Starts a stream only when its first row is asked for.
+  static Batches lazily(Supplier<Batches> start) {
+    Iterator<Supplier<Batches>> once = List.of(start).iterator();
+    return chain(_ -> once.hasNext() ? Optional.of(once.next().get()) : Optional.empty());
+  }
+
+  static Batches of(List<@Nullable Object[]> rows, Frame frame) {
+    return checked(Batches.of(rows.iterator()), frame);
+  }
+
+  static Batches checked(Batches source, Frame frame) {
+    return max -> {
+      frame.context().checkCanceled();
+      return source.next(max);
+    };
+  }
+
+  static List<@Nullable Object[]> collect(Batches input, Memory.Account memory) {
+    var rows = new ArrayList<@Nullable Object[]>();
+    input.forEach(
+        row -> {
+          memory.hold(row);
+          rows.add(row);
+        });
+    return rows;
+  }
+
+  static @Nullable Object[] concat(@Nullable Object[] left, @Nullable Object[] right) {
+    @Nullable Object[] both = Arrays.copyOf(left, left.length + right.length);
+    System.arraycopy(right, 0, both, left.length, right.length);
+    return both;
+  }
+}

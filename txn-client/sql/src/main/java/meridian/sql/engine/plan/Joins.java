@@ -1,0 +1,164 @@
+package meridian.sql.engine.plan;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import meridian.sql.engine.eval.Equalities;
+import meridian.sql.engine.tree.JoinMethod;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Relation.Join;
+import meridian.sql.engine.tree.Relation.Join.Kind;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalars;
+
+/// Orders inner joins, and chooses the method of each join.
+final class Joins {
+  /// How many rows of a scan cost as much as looking up one key in a batch.
+  private static final double LOOKUP_COST = 4;
+
+  /// A condition that equates an expression over the left side with one over the right side.
+  record Equality(Scalar condition, Scalar left, Scalar right) {}
+
+  private Joins() {}
+
+  /// Starts with the smallest input, and then always adds the one that gives the fewest rows.
+  static Relation order(Join join, List<Scalar> above) {
+    var inputs = new ArrayList<Relation>();
+    var pending = new ArrayList<Scalar>();
+    flatten(join, inputs, pending);
+    pending.addAll(above);
+    Split last = Split.of(pending, Scalars::isVolatile);
+    List<Scalar> conditions = last.failed();
+    BitSet missing = Scalars.ids(join.columns());
+    var waiting = new ArrayList<Input>();
+    for (Relation input : inputs) {
+      var others = (BitSet) missing.clone();
+      others.andNot(Scalars.ids(input.columns()));
+      Split own = Split.of(conditions, one -> !Scalars.columns(one).intersects(others));
+      conditions = own.failed();
+      Relation plan = Pushdown.plan(input, own.passed());
+      waiting.add(
+          new Input(
+              plan, Scalars.ids(input.columns()), input.outerColumns(), Estimates.rows(plan)));
+    }
+    Input first = cheapest(waiting, missing, Input::rows);
+    Relation result = first.plan();
+    for (missing.andNot(first.columns()); !waiting.isEmpty(); ) {
+      Relation left = result;
+      double rows = Estimates.rows(left);
+      List<Scalar> open = conditions;
+      Input next =
+          cheapest(
+              waiting,
+              missing,
+              input ->
+                  Estimates.joined(rows, input.plan(), applicable(open, missing, input).passed()));
+      Split applicable = applicable(conditions, missing, next);
+      conditions = applicable.failed();
+      missing.andNot(next.columns());
+      result = join(Kind.INNER, left, next.plan(), applicable.passed());
+    }
+    return Pushdown.filter(result, last.passed());
+  }
+
+  private record Input(Relation plan, BitSet columns, BitSet outerColumns, double rows) {}
+
+  private static void flatten(Relation relation, List<Relation> inputs, List<Scalar> conditions) {
+    if (relation instanceof Join join && join.kind() == Kind.INNER) {
+      flatten(join.left(), inputs, conditions);
+      flatten(join.right(), inputs, conditions);
+      conditions.addAll(Scalars.conjuncts(join.condition()));
+    } else {
+      inputs.add(relation);
+    }
+  }
+
+  /// Takes the cheapest input among those that need no missing column.
+  private static Input cheapest(List<Input> waiting, BitSet missing, ToDoubleFunction<Input> cost) {
+    int best =
+        IntStream.range(0, waiting.size())
+            .filter(i -> !waiting.get(i).outerColumns().intersects(missing))
+            .boxed()
+            .min(Comparator.comparingDouble(i -> cost.applyAsDouble(waiting.get(i))))
+            .orElseThrow();
+    return waiting.remove(best);
+  }
+
+  private static Split applicable(List<Scalar> conditions, BitSet missing, Input added) {
+    var still = (BitSet) missing.clone();
+    still.andNot(added.columns());
+    return Split.of(conditions, one -> !Scalars.columns(one).intersects(still));
+  }
+
+  /// Joins two plans.
+  static Relation join(Kind kind, Relation left, Relation right, List<Scalar> conditions) {
+    List<Equality> keys = equalities(left, right, conditions);
+    if (keys.isEmpty() || right.outerColumns().intersects(Scalars.ids(left.columns()))) {
+      return new Join(kind, left, right, Scalars.and(conditions));
+    }
+    List<Scalar> rest =
+        conditions.stream()
+            .filter(one -> keys.stream().noneMatch(key -> key.condition().equals(one)))
+            .toList();
+    List<Scalar> leftKeys = keys.stream().map(Equality::left).toList();
+    List<Scalar> rightKeys = keys.stream().map(Equality::right).toList();
+    double leftRows = Estimates.rows(left);
+    List<Scalar> own =
+        right instanceof Relation.Filter filter ? Scalars.conjuncts(filter.condition()) : List.of();
+    if (kind != Kind.FULL
+        && (right instanceof Relation.Filter filter ? filter.input() : right)
+            instanceof Relation.Scan scan) {
+      List<Scalar> byKey =
+          keys.stream().map(Equality::condition).filter(one -> !Scalars.hasSubquery(one)).toList();
+      Relation.Scan lookup = Indexes.choose(scan, Relation.concat(byKey, own));
+      if (lookup.outerColumns().intersects(Scalars.ids(left.columns()))
+          && leftRows * (LOOKUP_COST + Estimates.read(lookup)) < Estimates.read(scan)) {
+        return new Join(
+            kind,
+            left,
+            lookup,
+            Scalars.and(Relation.concat(own, rest)),
+            new JoinMethod.Hash(leftKeys, rightKeys, true));
+      }
+    }
+    // The hash table holds the right side, which should be the smaller one. In a correlated query
+    // it should be the one that stays the same, because the table is then built only once.
+    boolean isLeftFixed = left.outerColumns().isEmpty();
+    boolean swaps =
+        kind == Kind.INNER
+            && (isLeftFixed == right.outerColumns().isEmpty()
+                ? leftRows < Estimates.rows(right)
+                : isLeftFixed);
+    return swaps
+        ? new Join(
+            kind, right, left, Scalars.and(rest), new JoinMethod.Hash(rightKeys, leftKeys, false))
+        : new Join(
+            kind, left, right, Scalars.and(rest), new JoinMethod.Hash(leftKeys, rightKeys, false));
+  }
+
+  static List<Equality> equalities(Relation left, Relation right, List<Scalar> conditions) {
+    BitSet ofLeft = Scalars.ids(left.columns());
+    BitSet ofRight = Scalars.ids(right.columns());
+    var found = new ArrayList<Equality>();
+    for (Scalar condition : conditions) {
+      List<Scalar> sides =
+          Equalities.keys(condition).filter(_ -> !Scalars.isVolatile(condition)).orElse(List.of());
+      for (List<Scalar> pair :
+          sides.isEmpty() ? List.<List<Scalar>>of() : List.of(sides, sides.reversed())) {
+        if (readsOnly(pair.getFirst(), ofLeft, ofRight)
+            && readsOnly(pair.getLast(), ofRight, ofLeft)) {
+          found.add(new Equality(condition, pair.getFirst(), pair.getLast()));
+        }
+      }
+    }
+    return found;
+  }
+
+  private static boolean readsOnly(Scalar key, BitSet side, BitSet other) {
+    BitSet columns = Scalars.columns(key);
+    return columns.intersects(side) && !columns.intersects(other);
+  }
+}

@@ -1,0 +1,180 @@
+package meridian.sql.engine.plan;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Relation.Join;
+import meridian.sql.engine.tree.Relation.Join.Kind;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalars;
+
+/// Plans an operator together with the conditions that its rows must pass, and moves each condition
+/// down as far as the result stays the same.
+final class Pushdown {
+  /// The largest expression that is copied into a condition, counted in nodes.
+  private static final int COPIED_NODES_MAX = 200;
+
+  private Pushdown() {}
+
+  /// The plan may have more columns than the relation, and in another order.
+  static Relation plan(Relation relation, List<Scalar> conditions) {
+    if (relation instanceof Relation.Filter(var input, var condition)) {
+      return plan(input, Relation.concat(Scalars.conjuncts(condition), conditions));
+    }
+    if (conditions.stream()
+        .anyMatch(one -> one instanceof Scalar.Constant && !one.equals(Scalar.Constant.TRUE))) {
+      return new Relation.Values(relation.columns(), List.of());
+    }
+    // A volatile condition must see each row once. A subquery is costly, and so comes last.
+    Split late = Split.of(conditions, one -> Scalars.isVolatile(one) || isLateSubquery(one));
+    return late.passed().isEmpty()
+        ? move(relation, conditions)
+        : SemiJoins.plan(relation, late.failed(), late.passed());
+  }
+
+  private static boolean isLateSubquery(Scalar condition) {
+    return condition.contains(
+        part ->
+            part instanceof Scalar.Subquery query
+                && (query.use() == Scalar.Subquery.Use.ANY || !Scalars.columns(query).isEmpty()));
+  }
+
+  private static Relation move(Relation relation, List<Scalar> conditions) {
+    return switch (relation) {
+      case Relation.Scan scan -> filter(Indexes.choose(scan, conditions), conditions);
+      case Join join when join.kind() == Kind.INNER -> Joins.order(join, conditions);
+      case Join join -> outerJoin(join, conditions);
+      case Relation.Sort(var input, var order) -> Ordering.sort(plan(input, conditions), order);
+      case Relation.Limit limit ->
+          filter(Ordering.limit((Relation.Limit) limit.mapInputs(Pushdown::alone)), conditions);
+      case Relation.Project project ->
+          through(project, Pruning.valuesOf(project.definitions()), conditions);
+      case Relation.Aggregate aggregate
+          when aggregate.sets().size() == 1 && !aggregate.keys().isEmpty() ->
+          through(aggregate, Pruning.valuesOf(aggregate.keys()), conditions);
+      case Relation.Distinct distinct -> through(distinct, kept(distinct.keys()), conditions);
+      case Relation.Window window -> through(window, kept(window.spec().partition()), conditions);
+      case Relation.Expand expand -> through(expand, kept(expand.input().columns()), conditions);
+      case Relation.Append append -> append(append, conditions);
+      default ->
+          filter(
+              relation.mapInputs(input -> Planner.exactly(alone(input), input.columns())),
+              conditions);
+    };
+  }
+
+  private static Relation alone(Relation relation) {
+    return plan(relation, List.of());
+  }
+
+  /// Moves the conditions that read only certain columns below an operator with one input.
+  ///
+  /// @param values what these columns are in terms of the input
+  private static Relation through(
+      Relation operator, Map<Column, Scalar> values, List<Scalar> conditions) {
+    if (conditions.isEmpty()) {
+      return operator.mapInputs(Pushdown::alone);
+    }
+    BitSet blocked = Scalars.ids(operator.columns());
+    values.forEach(
+        (column, value) ->
+            blocked.set(column.id(), Scalars.isVolatile(value) || Scalars.hasSubquery(value)));
+    Split movable =
+        Split.of(
+            conditions,
+            one ->
+                !Scalars.columns(one).intersects(blocked)
+                    && size(Scalars.replace(one, values)) <= size(one) + COPIED_NODES_MAX);
+    List<Scalar> moved = Scalar.map(movable.passed(), one -> Scalars.replace(one, values));
+    return filter(operator.mapInputs(input -> plan(input, moved)), movable.failed());
+  }
+
+  private static int size(Scalar scalar) {
+    return 1 + scalar.operands().stream().mapToInt(Pushdown::size).sum();
+  }
+
+  private static Map<Column, Scalar> kept(List<? extends Scalar> keys) {
+    var values = new LinkedHashMap<Column, Scalar>();
+    for (Scalar key : keys) {
+      if (key instanceof Column column) {
+        values.put(column, column);
+      }
+    }
+    return values;
+  }
+
+  private static Relation append(Relation.Append append, List<Scalar> conditions) {
+    Split movable = Split.of(conditions, one -> !Scalars.hasSubquery(one));
+    Relation planned =
+        append.mapInputs(
+            input -> {
+              var values = new HashMap<Column, Scalar>();
+              List<Column> columns = input.columns();
+              append.columns().forEach(column -> values.put(column, columns.get(values.size())));
+              return Planner.exactly(
+                  plan(input, Scalar.map(movable.passed(), one -> Scalars.replace(one, values))),
+                  columns);
+            });
+    return filter(planned, movable.failed());
+  }
+
+  private static Relation outerJoin(Join join, List<Scalar> conditions) {
+    if (join.kind() == Kind.FULL) {
+      return filter(
+          Joins.join(
+              Kind.FULL,
+              alone(join.left()),
+              alone(join.right()),
+              Scalars.conjuncts(join.condition())),
+          conditions);
+    }
+    BitSet right = Scalars.ids(join.right().columns());
+    if (conditions.stream().anyMatch(one -> rejectsNull(one, right))) {
+      return move(new Join(Kind.INNER, join.left(), join.right(), join.condition()), conditions);
+    }
+    Split ofLeft = Split.of(conditions, one -> !Scalars.columns(one).intersects(right));
+    Relation left = plan(join.left(), ofLeft.passed());
+    return filter(
+        withRight(Kind.LEFT, left, join.right(), Scalars.conjuncts(join.condition())),
+        ofLeft.failed());
+  }
+
+  /// Plans the right side of a join that is not full, with the conditions that concern it alone.
+  static Relation withRight(Kind kind, Relation left, Relation right, List<Scalar> conditions) {
+    BitSet ofLeft = Scalars.ids(left.columns());
+    Split ofRight =
+        Split.of(
+            conditions,
+            one -> !Scalars.columns(one).intersects(ofLeft) && !Scalars.isVolatile(one));
+    return Joins.join(kind, left, plan(right, ofRight.passed()), ofRight.failed());
+  }
+
+  /// Whether a condition cannot be true if all these columns are NULL.
+  private static boolean rejectsNull(Scalar condition, BitSet columns) {
+    return isNullWith(condition, columns)
+        || (condition instanceof Scalar.Call not
+            && not.is(Forms.NOT)
+            && not.arguments().getFirst() instanceof Scalar.Call test
+            && test.is(Forms.IS_NULL)
+            && isNullWith(test.arguments().getFirst(), columns));
+  }
+
+  private static boolean isNullWith(Scalar value, BitSet columns) {
+    return switch (value) {
+      case Column column -> columns.get(column.id());
+      case Scalar.Call call ->
+          call.function().isStrict()
+              && call.arguments().stream().anyMatch(one -> isNullWith(one, columns));
+      default -> false;
+    };
+  }
+
+  static Relation filter(Relation input, List<Scalar> conditions) {
+    return conditions.isEmpty() ? input : new Relation.Filter(input, Scalars.and(conditions));
+  }
+}

@@ -1,0 +1,41 @@
+package meridian.sql.engine;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import meridian.sql.engine.types.Context;
+
+/// A context whose clocks stand still.
+public record FixedContext(ZoneId zone, Instant transactionTime, RandomGenerator random)
+    implements Context {
+  private static final Map<String, String> SETTINGS = Map.of("app.audit", "on");
+
+  public FixedContext(String zone, Instant time) {
+    this(ZoneId.of(zone), time, new SplittableRandom(1));
+  }
+
+  public FixedContext() {
+    this("UTC", Instant.parse("2026-01-02T03:04:05.678901Z"));
+  }
+
+  @Override
+  public Instant statementTime() {
+    return transactionTime;
+  }
+
+  @Override
+  public Instant clockTime() {
+    return transactionTime;
+  }
+
+  @Override
+  public Optional<String> setting(String name) {
+    return Optional.ofNullable(SETTINGS.get(name));
+  }
+
+  @Override
+  public void checkCanceled() {}
+}
