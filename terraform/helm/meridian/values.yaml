@@ -33,7 +33,6 @@ server:
   storageClass: "" # default: the cluster's
   # Fixed at installation: a Secret with an entry for each zone, whose key encrypts the data of that zone's servers.
   storageKeySecret: "" # secrets.sh creates RELEASE-storage-keys
-  downgradeWith: "" # during a rollback of `image`: the newer image, which converts each server's state back
   settings: {} # further keys of each server's file: {log-format: json, tuning: {snapshots: 10m}}
   resources: # the heap is half of the memory limit
     requests: {cpu: 1, memory: 4Gi}

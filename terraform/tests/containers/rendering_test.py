@@ -61,16 +61,6 @@ class RenderingTest(unittest.TestCase):
             [container] = hook["spec"]["template"]["spec"]["containers"]
             self.assertEqual([argument], pods.command("hook", container)[0])
 
-    def test_a_server_converts_its_state_before_the_previous_release_starts(self):
-        self.assertNotIn("initContainers", server_sets(render())[0]["template"]["spec"])
-        for each in server_sets(render(image={"tag": "old"}, server={"downgradeWith": "meridian:new"})):
-            pod = each["template"]["spec"]
-            [first], [server] = pod["initContainers"], pod["containers"]
-            self.assertEqual(("meridian:new", "meridian:old"), (first["image"], server["image"]))
-            self.assertEqual(["offline", "downgrade"], first["args"][:2])
-            self.assertIn(first["args"][2], server["args"])
-            self.assertIn(first["volumeMounts"][-1], server["volumeMounts"])
-
     def test_a_stopping_gateway_has_time_to_leave_its_service_and_to_drain(self):
         for delay, pod in (5, gateway_pod()), (40, gateway_pod(shutdownDelaySeconds=40)):
             self.assertIn(f"--shutdown-delay={delay}s", pod["containers"][0]["args"])

@@ -77,14 +77,6 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels: {{- include "meridian.labels" (list $ "server") | nindent 14 }}
-      {{- with $.Values.server.downgradeWith }}
-      # The previous release cannot read the state, and its image cannot convert it.
-      initContainers:
-        - name: downgrade
-          {{- include "meridian.container" (list $ . $.Values.server.resources) | nindent 10 }}
-            - {name: data, mountPath: /var/lib/meridian}
-          args: [offline, downgrade, --data=/var/lib/meridian/data]
-      {{- end }}
       containers:
         - name: server
           {{- include "meridian.container" (list $ $.Values.server.resources) | nindent 10 }}

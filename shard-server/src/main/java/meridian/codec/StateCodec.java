@@ -5,21 +5,15 @@ import static meridian.wire.ModelCodec.unknownCase;
 
 import meridian.entry.SurvivorVotes;
 import meridian.ledger.format.ChainExtent;
-import meridian.model.ShardId;
 import meridian.state.StateMessage;
 import meridian.state.StateMessage.Committed;
 import meridian.state.StateMessage.Cursor;
 import meridian.state.StateMessage.Holding;
 import meridian.state.StateMessage.Inspect;
 import meridian.state.StateMessage.Inspection;
-import meridian.state.StateMessage.OutcomeFetch;
-import meridian.state.StateMessage.OutcomeRepair;
-import meridian.state.StateMessage.RepairFetch;
-import meridian.state.StateMessage.RepairRow;
 import meridian.state.StateMessage.SnapshotChunk;
 import meridian.state.StateMessage.SnapshotFetch;
 import meridian.state.StateMessage.SnapshotOffer;
-import meridian.storage.SnapshotRow;
 import meridian.storage.StateGap;
 import meridian.wire.BadMessage;
 import meridian.wire.ModelCodec;
@@ -35,10 +29,6 @@ final class StateCodec {
       case SnapshotOffer offer -> out.message(24, offer, StateCodec::snapshotOffer);
       case SnapshotFetch fetch -> out.message(25, fetch, StateCodec::snapshotFetch);
       case SnapshotChunk chunk -> out.message(26, chunk, StateCodec::snapshotChunk);
-      case RepairFetch fetch -> out.message(29, fetch, StateCodec::repairFetch);
-      case RepairRow row -> out.message(30, row, StateCodec::repairRow);
-      case OutcomeFetch fetch -> out.message(34, fetch, StateCodec::outcomeFetch);
-      case OutcomeRepair repair -> out.message(35, repair, StateCodec::outcomeRepair);
       case Holding holding -> out.message(38, holding, StateCodec::holding);
       case Inspect inspect -> out.message(110, inspect, StateCodec::inspect);
       case Inspection inspection -> out.message(111, inspection, StateCodec::inspection);
@@ -50,10 +40,6 @@ final class StateCodec {
       case 24 -> in.message(24, StateCodec::snapshotOffer);
       case 25 -> in.message(25, StateCodec::snapshotFetch);
       case 26 -> in.message(26, StateCodec::snapshotChunk);
-      case 29 -> in.message(29, StateCodec::repairFetch);
-      case 30 -> in.message(30, StateCodec::repairRow);
-      case 34 -> in.message(34, StateCodec::outcomeFetch);
-      case 35 -> in.message(35, StateCodec::outcomeRepair);
       case 38 -> in.message(38, StateCodec::holding);
       case 110 -> in.message(110, StateCodec::inspect);
       case 111 -> in.message(111, StateCodec::inspection);
@@ -188,60 +174,6 @@ final class StateCodec {
       case 2 -> new Cursor.Outcomes(in.message(2, ModelCodec::txnId));
       default -> throw unknownCase(in);
     };
-  }
-
-  private static void repairFetch(WireWriter out, RepairFetch fetch) {
-    shard(out, 1, fetch.shard());
-    out.bytes(2, fetch.key().unsafeBytes());
-    ModelCodec.ts(out, 3, fetch.version());
-  }
-
-  private static RepairFetch repairFetch(WireReader in) throws BadMessage {
-    return new RepairFetch(shard(in, 1), ModelCodec.key(in, 2), ModelCodec.ts(in, 3));
-  }
-
-  private static void repairRow(WireWriter out, RepairRow row) {
-    shard(out, 1, row.shard());
-    out.number(2, row.slot());
-    out.message(3, row.row(), RecordCodec::row);
-    ModelCodec.ts(out, 4, row.horizon());
-    out.optional(5, row.configuration(), RecordCodec::configuration);
-  }
-
-  private static RepairRow repairRow(WireReader in) throws BadMessage {
-    ShardId shard = shard(in, 1);
-    long slot = in.natural(2);
-    SnapshotRow row = in.message(3, RecordCodec::row);
-    return new RepairRow(
-        shard, slot, row, ModelCodec.ts(in, 4), in.optional(5, RecordCodec::configuration));
-  }
-
-  private static void outcomeFetch(WireWriter out, OutcomeFetch fetch) {
-    shard(out, 1, fetch.shard());
-    out.message(2, fetch.txn(), ModelCodec::txnId);
-  }
-
-  private static OutcomeFetch outcomeFetch(WireReader in) throws BadMessage {
-    return new OutcomeFetch(shard(in, 1), in.message(2, ModelCodec::txnId));
-  }
-
-  private static void outcomeRepair(WireWriter out, OutcomeRepair repair) {
-    shard(out, 1, repair.shard());
-    out.message(2, repair.txn(), ModelCodec::txnId);
-    out.optional(3, repair.outcome(), RecordCodec::txnRecord);
-    ModelCodec.ts(out, 4, repair.watermark());
-    out.number(5, repair.slot());
-    out.optional(6, repair.configuration(), RecordCodec::configuration);
-  }
-
-  private static OutcomeRepair outcomeRepair(WireReader in) throws BadMessage {
-    return new OutcomeRepair(
-        shard(in, 1),
-        in.message(2, ModelCodec::txnId),
-        in.optional(3, RecordCodec::txnRecord),
-        ModelCodec.ts(in, 4),
-        in.natural(5),
-        in.optional(6, RecordCodec::configuration));
   }
 
   private static void inspect(WireWriter out, Inspect m) {

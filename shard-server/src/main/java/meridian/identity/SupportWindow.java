@@ -7,7 +7,7 @@ import meridian.storage.Feature;
 /// Decides which releases may run beside this one: only the previous release, after its upgrade has
 /// been finished (rule I11).
 public final class SupportWindow {
-  public static final String PREVIOUS_RELEASE = "0.4.0";
+  public static final String PREVIOUS_RELEASE = "0.5.0";
 
   private static final String REMEDIES =
       "Either stop all servers and coordinators, and then start them with this release; or upgrade one release at a time, and run `meridian admin upgrade finish` after each.";

@@ -51,7 +51,6 @@ import meridian.paxos.PaxosMessage;
 import meridian.state.ProgramInputPruner;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 
 /// One replica's side of two-phase commit. Every replica applies the log to the shard state, and
 /// reports the votes that it has accepted. The leader also votes, logs decisions, and recovers
@@ -342,8 +341,7 @@ public final class Participant implements LeaderlessParticipant.RequestHandler {
   private boolean needsReport(LogEntry entry, Ballot ballot) {
     return !entry.origin().leader().equals(ballot.leader())
         || ballot.leader().equals(group.self())
-        || leadersOwnCommit(entry).isEmpty()
-        || !group.isInUse(Feature.VERSION_5);
+        || leadersOwnCommit(entry).isEmpty();
   }
 
   /// Returns an entry's one-phase commit, if the leader that logged it also coordinates it.

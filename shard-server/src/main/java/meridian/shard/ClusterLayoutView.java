@@ -64,6 +64,10 @@ final class ClusterLayoutView {
     return host.isInUse(feature);
   }
 
+  boolean allowsParcels() {
+    return host.allowsParcels();
+  }
+
   ProtectedTimestamps protectedTimestamps() {
     return host.protectedTimestamps();
   }

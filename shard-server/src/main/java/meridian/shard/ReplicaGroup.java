@@ -56,6 +56,11 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
+  public boolean allowsParcels() {
+    return layout.allowsParcels();
+  }
+
+  @Override
   public Optional<Boolean> hasLeaderlessPolicy() {
     return layout.hasLeaderlessPolicy(here.id());
   }

@@ -477,9 +477,7 @@ public final class ShardNode implements Node {
     scans.tick(now, out);
     layout.settlements().tick(now, out);
     reachability.tick(layout::holders, now);
-    if (layout.isInUse(Feature.VERSION_5)) {
-      layout.partitions().tick(layout.holders(), now, out);
-    }
+    layout.partitions().tick(layout.holders(), now, out);
     gathering.tick(replicas.values(), now, out);
     activeLedger().ifPresent(active -> active.tick(now, out));
     buffer.count(replicas.values(), now).ifPresent(largest -> largest.flusher().flush(now, out));

@@ -36,7 +36,6 @@ import meridian.paxos.Replica;
 import meridian.paxos.ServerMessage;
 import meridian.paxos.StateMachine;
 import meridian.shard.transfer.LogReconciler;
-import meridian.shard.transfer.RecordSender;
 import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.SnapshotSender;
 import meridian.shard.transfer.StateRepairer;
@@ -44,7 +43,6 @@ import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.RecoveredLog;
 import meridian.storage.ShardMetadata;
@@ -117,21 +115,13 @@ public final class ShardReplica implements StateMachine {
     this.random = random;
     this.group = new ReplicaGroup(this, layout, buffer, scanPermit);
     long chunkBytes = SnapshotSender.pieceBytes(tuning.flushBytes());
-    this.receiver =
-        new SnapshotReceiver(owned.id(), this::nearest, () -> layout.isInUse(Feature.VERSION_5));
+    this.receiver = new SnapshotReceiver(owned.id(), this::nearest);
     this.sender = new SnapshotSender(owned.id(), state, chunkBytes);
     this.repairer =
         new StateRepairer(owned.id(), this::repairers, state, () -> shardState().attachedSlot());
     ShardMetadata stored = state.tables(owned.id()).orElse(ShardMetadata.empty());
     this.flusher = new StateFlusher(this, layout, tuning, buffer, chains, sender, receiver, stored);
-    this.synchronizer =
-        new StateSynchronizer(
-            this,
-            flusher,
-            sender,
-            receiver,
-            repairer,
-            new RecordSender(owned.id(), state, chunkBytes));
+    this.synchronizer = new StateSynchronizer(this, flusher, sender, receiver, repairer);
     this.parcels = new ParcelHandler(this, state, receiver, repairer);
     this.tentatives = new TentativeVotes(owned.id(), recovered.tentatives());
     this.participant = newParticipant(new VersionStore(owned.id(), state), stored);

@@ -13,7 +13,6 @@ import meridian.node.Now;
 import meridian.paxos.Replica;
 import meridian.shard.StateFlusher.FlushKind;
 import meridian.shard.transfer.PreRebuildFilter;
-import meridian.shard.transfer.RecordSender;
 import meridian.shard.transfer.SnapshotReceiver;
 import meridian.shard.transfer.SnapshotSender;
 import meridian.shard.transfer.StateRepairer;
@@ -35,7 +34,6 @@ final class StateSynchronizer {
   private final SnapshotSender sender;
   private final SnapshotReceiver receiver;
   private final StateRepairer repairer;
-  private final RecordSender records;
 
   /// The peers' requests for repairs that wait for a flush of this replica.
   private final SortedMap<NodeId, StateMessage.SnapshotFetch> deferred = new TreeMap<>();
@@ -55,9 +53,7 @@ final class StateSynchronizer {
       StateFlusher flusher,
       SnapshotSender sender,
       SnapshotReceiver receiver,
-      StateRepairer repairer,
-      RecordSender records) {
-    this.records = records;
+      StateRepairer repairer) {
     this.owner = owner;
     this.flusher = flusher;
     this.sender = sender;
@@ -87,16 +83,8 @@ final class StateSynchronizer {
       case StateMessage.SnapshotFetch m -> onFetch(m, from, now, out);
       case StateMessage.SnapshotChunk m when receiver.isLateRefusal(m, from) -> {}
       case StateMessage.SnapshotChunk m -> runOrRepair(() -> onChunk(m, now, out));
-      case StateMessage.RepairFetch m ->
-          runOrRepair(() -> records.onRepairFetch(m, from, owner.group().configuration(), out));
       case StateMessage.Inspect m -> {} // The node answers it.
       case StateMessage.Holding _, StateMessage.Inspection _ -> {} // Meant for the control plane.
-      case StateMessage.RepairRow _, StateMessage.OutcomeRepair _ -> {} // Meant for release 0.4.0.
-      case StateMessage.OutcomeFetch m ->
-          runOrRepair(
-              () ->
-                  records.onOutcomeFetch(
-                      m, from, owner.group().configuration(), shardState(), out));
     }
   }
 

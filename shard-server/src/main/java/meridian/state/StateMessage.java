@@ -26,18 +26,13 @@ import meridian.storage.Version;
 
 /// The messages by which replicas transfer and repair state. The whole state is transferred when
 /// the log no longer has the entries that a follower needs. A repair fetches only the damaged
-/// chunks. Release 0.4.0 fetches single records instead.
+/// chunks.
 ///
 /// ```
 /// leader               follower
 ///    |---- SnapshotOffer ->|      the needed entries are truncated
 ///    |<--- SnapshotFetch --|
 ///    |---- SnapshotChunk ->|
-/// any replica          others
-///    |---- RepairFetch --->|      a stored version is damaged
-///    |<--- RepairRow ------|
-///    |---- OutcomeFetch -->|      a stored outcome is damaged
-///    |<--- OutcomeRepair --|
 /// ```
 public sealed interface StateMessage extends Message {
   ShardId shard();
@@ -81,8 +76,9 @@ public sealed interface StateMessage extends Message {
   /// Requests the rows after a cursor, from the snapshot as of a slot.
   ///
   /// @param piecesAhead how many further chunks may be sent without a request
-  /// @param acceptsGaps whether the receiver knows [SnapshotChunk#gap]. Any other would take the
-  ///   missing rows for deleted. A repair gets no gap, but may get the offer of a snapshot
+  /// @param acceptsGaps whether the sender may pass its damage with a [SnapshotChunk#gap]. A
+  ///   receiver allows only the leader to. A repair gets no gap, but may get the offer of a
+  ///   snapshot
   record SnapshotFetch(
       ShardId shard, Ballot ballot, long slot, Cursor after, int piecesAhead, boolean acceptsGaps)
       implements StateMessage {
@@ -116,7 +112,7 @@ public sealed interface StateMessage extends Message {
   /// @param next the cursor of the next chunk, or empty if this is the last. In a refusal, the end
   ///   of the sender's damage
   /// @param horizon the horizon of the sender's stored state: the rows may lack versions that were
-  ///   overwritten before it. Zero from a release that does not send it
+  ///   overwritten before it
   /// @param gap present if the chunk lies in a gap of the sender's state, and so lacks rows
   record SnapshotChunk(
       ShardId shard,
@@ -349,57 +345,6 @@ public sealed interface StateMessage extends Message {
     WHOLE
   }
 
-  /// Asks a peer for an intact copy of a damaged version.
-  ///
-  /// @param version the damaged version's timestamp; zero if the sender runs an earlier release
-  record RepairFetch(ShardId shard, Key key, Timestamp version) implements StateMessage {
-    public RepairFetch(ShardId shard, Key key) {
-      this(shard, key, Timestamp.ZERO);
-    }
-  }
-
-  /// Answers [RepairFetch] with a peer's stored versions of the key, as of a slot.
-  ///
-  /// @param horizon the row has every version that is visible at or after this timestamp
-  /// @param configuration the sender's newest, so that answers from before a rebuild can be ignored
-  ///   (rule N13); earlier releases omit it
-  record RepairRow(
-      ShardId shard,
-      long slot,
-      SnapshotRow row,
-      Timestamp horizon,
-      Optional<Configuration> configuration)
-      implements StateMessage {
-    public RepairRow(ShardId shard, long slot, SnapshotRow row, Timestamp horizon) {
-      this(shard, slot, row, horizon, Optional.empty());
-    }
-  }
-
-  /// Asks a peer for an intact copy of a transaction's damaged outcome.
-  record OutcomeFetch(ShardId shard, TxnId txn) implements StateMessage {}
-
-  /// Answers [OutcomeFetch] with the peer's record of the transaction.
-  ///
-  /// @param outcome empty if the peer does not know the outcome, or has forgotten it
-  /// @param watermark an unknown transaction that began at or before this time counts as forgotten
-  /// @param slot the last slot that the peer has applied; 0 if its state is partial, and from a
-  ///   release that does not send it
-  /// @param configuration the sender's newest, so that answers from before a rebuild can be ignored
-  ///   (rule N13); earlier releases omit it
-  record OutcomeRepair(
-      ShardId shard,
-      TxnId txn,
-      Optional<TxnRecord> outcome,
-      Timestamp watermark,
-      long slot,
-      Optional<Configuration> configuration)
-      implements StateMessage {
-    public OutcomeRepair(
-        ShardId shard, TxnId txn, Optional<TxnRecord> outcome, Timestamp watermark, long slot) {
-      this(shard, txn, outcome, watermark, slot, Optional.empty());
-    }
-  }
-
   /// Asks what a replica would contribute to a recovery (rule N27).
   ///
   /// @param after if present, requests a page of the multi-shard commits that follow this id
@@ -424,7 +369,7 @@ public sealed interface StateMessage extends Message {
   /// @param missing the wanted transactions for which it has no YES
   /// @param isPartial whether a damaged record has hidden some outcomes
   /// @param watermark it may have forgotten the outcomes of transactions that began before this
-  /// @param votes its leaderless votes, if they were requested; release 0.4.0 sends none
+  /// @param votes its leaderless votes, if they were requested
   record Inspection(
       ShardId shard,
       long id,

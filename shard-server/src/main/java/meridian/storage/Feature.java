@@ -55,8 +55,8 @@ public enum Feature {
   /// The journal of a federated server.
   RECORD_JOURNAL("record-journal"),
 
-  /// The cluster version of release 0.4.0, which has a label for each of its parts.
-  VERSION_4(
+  /// The cluster version of release 0.5.0. Its servers expect a label for each of its parts.
+  VERSION_5(
       "programs",
       "bounded-batches",
       "handing-on",
@@ -79,20 +79,17 @@ public enum Feature {
       "turns",
       "large-clusters",
       "authors",
-      "leaderless-dependencies"),
+      "leaderless-dependencies",
+      "version-5"),
 
-  /// The messages and log entries that release 0.4.0 cannot read.
-  VERSION_5("version-5");
+  /// The messages and log entries that release 0.5.0 cannot read.
+  VERSION_6("version-6");
 
   /// The cluster version of the previous release. It is always in force, so no code tests for it.
-  public static final Feature OLDEST_VERSION = VERSION_4;
+  public static final Feature OLDEST_VERSION = VERSION_5;
 
   /// The cluster version of a new cluster, and of one whose upgrade is finished.
-  public static final Feature NEWEST_VERSION = VERSION_5;
-
-  /// Ends the error message of a request that needs [#NEWEST_VERSION] before that is in force.
-  public static final String ONLY_ONCE_ENABLED =
-      " only once all initial servers have started and any upgrade is finished: see `meridian admin upgrade finish`";
+  public static final Feature NEWEST_VERSION = VERSION_6;
 
   private final String label;
 

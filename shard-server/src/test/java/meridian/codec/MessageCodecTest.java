@@ -28,7 +28,7 @@ import meridian.model.TxnId;
 import meridian.node.DiskSpaceLevel;
 import meridian.paxos.PaxosMessage;
 import meridian.paxos.ServerMessage;
-import meridian.state.StateMessage.RepairFetch;
+import meridian.state.StateMessage;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import meridian.wire.BadMessage;
@@ -134,11 +134,17 @@ class MessageCodecTest {
 
   @Test
   void aKeyOverTheLimitIsRefusedAndTheLimitNamed() throws BadMessage {
-    var longest = new RepairFetch(new ShardId(1), Key.wrap(new byte[Limits.KEY_BYTES_MAX]).next());
+    var longest = fetchFrom(Key.wrap(new byte[Limits.KEY_BYTES_MAX]).next());
     assertEquals(longest, MessageCodec.decode(MessageCodec.encode(longest)));
 
-    var over = new RepairFetch(new ShardId(1), Key.wrap(new byte[Limits.KEY_BYTES_MAX + 2]));
-    assertRefused(MessageCodec.encode(over), "field 29.2: a key of 4098 bytes, the limit is 4097");
+    var over = fetchFrom(Key.wrap(new byte[Limits.KEY_BYTES_MAX + 2]));
+    assertRefused(
+        MessageCodec.encode(over), "field 25.4.1: a key of 4098 bytes, the limit is 4097");
+  }
+
+  private static StateMessage fetchFrom(Key key) {
+    return StateMessage.SnapshotFetch.ofRepair(
+        new ShardId(1), Ballot.ZERO, 1, new StateMessage.Cursor.Keys(key));
   }
 
   @Test

@@ -114,7 +114,7 @@ class FeaturesTest {
     Run second = world.start(2, Volume.released());
     world.meet(first, second);
     assertEquals(AdmissionVerdict.ADMIT, first.greetedBy(N3, released(N3)));
-    assertTrue(first.gate().finishUpgrade().orElseThrow().contains("n3 does not know 'version-5'"));
+    assertTrue(first.gate().finishUpgrade().orElseThrow().contains("n3 does not know 'version-6'"));
     world.meet(first, second, world.start(3, Volume.released()));
     assertFalse(usesNewestVersion(first));
     assertEquals(Optional.empty(), first.gate().finishUpgrade());
@@ -197,7 +197,7 @@ class FeaturesTest {
     assertEquals(
         Optional.empty(), world.start(1, Volume.released()).gate().joinRefusal(released(N2)));
     String why = world.found().getFirst().gate().joinRefusal(released(N2)).orElseThrow();
-    assertTrue(why.startsWith("the new server runs a release that does not know [version-5]"), why);
+    assertTrue(why.startsWith("the new server runs a release that does not know [version-6]"), why);
   }
 
   @Test

@@ -1,4 +1,5 @@
 package meridian.participant;
+import java.util.stream.LongStream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -57,7 +58,6 @@ import meridian.simulate.kernel.DurableLog;
 import meridian.simulate.kernel.DurableLogs;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.StateExtent;
 import meridian.storage.StateStore;
@@ -272,10 +272,6 @@ public final class LeaderFixture {
   public LedgerArchive useLedger() {
     host.features = any -> true;
     return node.ledger();
-  }
-
-  public void useFeaturesExcept(Feature... unused) {
-    host.features = feature -> feature != Feature.LEDGER && !List.of(unused).contains(feature);
   }
 
   public void tick() {
@@ -543,5 +539,14 @@ public final class LeaderFixture {
   public TxnStatus preparedStatus(TxnId txn, Inputs inputs) {
     return new TxnStatus.Prepared(
         ts(txn), inputs, new Participants(List.of(SHARD, ELSEWHERE), true));
+  }
+
+  /// Returns the ranges whose keys the log discards.
+  public List<KeyRange> trimmed() {
+    return LongStream.rangeClosed(log().slotFirst(), log().slotLast())
+        .mapToObj(slot -> log().get(slot).command())
+        .filter(Command.Trim.class::isInstance)
+        .map(trim -> ((Command.Trim) trim).keys())
+        .toList();
   }
 }

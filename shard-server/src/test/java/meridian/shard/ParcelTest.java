@@ -39,12 +39,9 @@ import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture.Letter;
 import meridian.simulate.kernel.Machine;
 import meridian.state.StateMessage;
-import meridian.storage.Feature;
 import meridian.storage.StateStore;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// Rules H16 to H18: migrations by reference, on three nodes.
 class ParcelTest {
@@ -469,16 +466,9 @@ class ParcelTest {
     assertValue("x", 1, A, B, C);
   }
 
-  @ParameterizedTest
-  @EnumSource(names = {"LEDGER", "VERSION_5"})
-  void aLedgerOrAnUnfinishedUpgradeNeedsACopy(Feature differing) {
-    fixture
-        .machines
-        .values()
-        .forEach(
-            machine ->
-                machine.host.features =
-                    feature -> (feature == Feature.LEDGER) == (feature == differing));
+  @Test
+  void aLedgerNeedsACopy() {
+    fixture.machines.values().forEach(machine -> machine.host.features = _ -> true);
     start();
 
     announce(SPLIT);

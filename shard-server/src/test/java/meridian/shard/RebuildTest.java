@@ -22,7 +22,6 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
-import meridian.model.TxnId;
 import meridian.model.Value;
 import meridian.model.Write;
 import meridian.node.Effects;
@@ -314,26 +313,6 @@ class RebuildTest {
     assertEquals(
         Optional.empty(),
         fixture.machines.get(B).state.version(SHARD, Key.utf8("new"), Timestamp.MAX));
-  }
-
-  /// The requests of release 0.4.0 name no ballot.
-  @Test
-  void onlyAMemberGetsSingleRecordsAfterARebuild() {
-    rebuildWithoutB();
-    assertEquals(0, recordsSentToB());
-    addB();
-    assertEquals(2, recordsSentToB());
-  }
-
-  private long recordsSentToB() {
-    fixture.letters.clear();
-    for (Message request :
-        List.of(
-            new StateMessage.RepairFetch(SHARD, Key.utf8("new")),
-            new StateMessage.OutcomeFetch(SHARD, new TxnId(Timestamp.ZERO, 1, 1, 0)))) {
-      fixture.step(C, new Input.Deliver(B, Timestamp.ZERO, request));
-    }
-    return fixture.letters.stream().filter(sent -> sent.message() instanceof StateMessage).count();
   }
 
   /// A and B go on with the lost history, and only B's requests for state reach the survivor.

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 import meridian.commit.ParticipantMessage;
 import meridian.model.Key;
@@ -21,7 +20,6 @@ import meridian.node.Input;
 import meridian.shard.TransferFixture.Letter;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
-import meridian.storage.Feature;
 import meridian.storage.Version;
 import org.junit.jupiter.api.Test;
 
@@ -39,12 +37,7 @@ class RepeatedCopyTest {
 
   @Test
   void aLatePieceBringsNoDeletedKeyBackAfterATransfer() {
-    // Keys are copied until an upgrade has finished.
-    Set<Feature> unused = Set.of(Feature.LEDGER, Feature.VERSION_5);
-    fixture
-        .machines
-        .values()
-        .forEach(machine -> machine.host.features = any -> !unused.contains(any));
+    fixture.machines.values().forEach(machine -> machine.host.allowsParcels = false);
     fixture.run(1_000_000, A, B, C);
     for (int i = 0; i < 100; i++) {
       fixture.write(A, "n" + i, 100, A, B, C);

@@ -12,12 +12,18 @@ public final class TestHost extends StaticShardHost {
   Predicate<NodeId> replacedDisks = _ -> false;
   boolean hasLostStores;
   boolean allowsDormancy;
+  boolean allowsParcels = true;
   public IdleShards.Policy idlePolicy = super.idlePolicy();
   GatheringHost gathering = super.gathering();
 
   @Override
   public boolean isInUse(Feature feature) {
     return features.test(feature);
+  }
+
+  @Override
+  public boolean allowsParcels() {
+    return allowsParcels;
   }
 
   @Override

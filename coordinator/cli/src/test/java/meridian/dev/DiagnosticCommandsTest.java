@@ -115,7 +115,7 @@ class DiagnosticCommandsTest {
     assertTrue(table.contains("n3: no response") && !table.contains("matches"), table);
     String status = admin(0, "upgrade", "status");
     assertTrue(
-        status.matches("(?s).*n2 +oregon +up .*n3 +oregon +down +after 0.4.0.*nothing to finish.*"),
+        status.matches("(?s).*n2 +oregon +up .*n3 +oregon +down +after 0.5.0.*nothing to finish.*"),
         status);
     assertEquals("the upgrade is finished", admin(0, "upgrade", "finish").strip());
     String bundle = folder.resolve("debug.zip").toString();

@@ -13,7 +13,6 @@ import meridian.node.Node;
 import meridian.node.Now;
 import meridian.node.Reachability;
 import meridian.shard.placement.PartialPartitions;
-import meridian.storage.Feature;
 
 /// A standalone coordinator that runs beside an application. It has no shards and no disk state,
 /// and its clock follows the servers' clocks.
@@ -75,7 +74,7 @@ public final class CoordinatorNode implements Node {
       case Input.Tick _ -> {
         reachability.tick(coordinator.router()::servers, now);
         coordinator.setUnreachable(reachability.unreachable(), now, out);
-        if (isPartlyCutOff() && !host.isFederated() && host.isInUse().test(Feature.VERSION_5)) {
+        if (isPartlyCutOff() && !host.isFederated()) {
           partitions.tick(coordinator.router().servers(), now, out);
         }
       }

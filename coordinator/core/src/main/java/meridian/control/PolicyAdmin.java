@@ -27,7 +27,7 @@ public final class PolicyAdmin {
   /// enables no feature.
   public void set(PolicyChange change, boolean isDry) throws ChangeRefusedException {
     Policy expected = change.policyIn(local.map());
-    checkSupported(expected);
+    checkCommitMode(expected);
     // Check placement only if it is new or changed, so that the commit mode can change while
     // servers are down.
     if (change.placement().isPresent()
@@ -97,16 +97,7 @@ public final class PolicyAdmin {
         .isPresent();
   }
 
-  /// Refuses a new or restored policy whose commit mode or leader region this cluster cannot have.
-  public void checkSupported(Policy policy) throws ChangeRefusedException {
-    checkCommitMode(policy);
-    if (policy.leaderRegion().isPresent() && !host.isInUse(Feature.VERSION_5)) {
-      // A server of the previous release would drop the field when it rewrites the policy.
-      throw new ChangeRefusedException(
-          "a policy can name a leader region" + Feature.ONLY_ONCE_ENABLED);
-    }
-  }
-
+  /// Refuses a new or restored policy whose commit mode this cluster cannot have.
   public void checkCommitMode(Policy policy) throws ChangeRefusedException {
     checkCommitMode(policy, local.map());
   }

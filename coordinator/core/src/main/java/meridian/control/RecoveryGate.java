@@ -31,7 +31,7 @@ public final class RecoveryGate implements RequestAuthorizer {
   private static final Complaint UNFENCED_CATALOG =
       new Complaint(
           ErrorReason.INVALID_ARGUMENT,
-          "this schema change could reuse table versions that a recovery has lost: create the first table with a driver or shell newer than 0.3.0, or, if the tables were imported, run `meridian admin recover --apply`");
+          "this schema change could reuse table versions that a recovery has lost: if the tables were imported, run `meridian admin recover --apply`");
 
   private record Parsed(long changes, RebuildHistory history) {}
 
@@ -131,7 +131,6 @@ public final class RecoveryGate implements RequestAuthorizer {
     }
     ClusterMap known = map.get();
     if (history(known).isAfter(at)) {
-      // Released backup tools match the words "is gone".
       return Optional.of(
           new Complaint(
               ErrorReason.SNAPSHOT_TOO_OLD,

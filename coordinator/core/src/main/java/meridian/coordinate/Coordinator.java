@@ -274,10 +274,8 @@ public final class Coordinator implements Node {
         : send;
   }
 
-  /// Behind a coordinator of release 0.4.0, a waiter would not recognize its own alias, and so miss
-  /// a deadlock.
   private boolean hidesHolders(NodeId client) {
-    return isInUse.test(Feature.VERSION_5) && !gate.userName(client).isEmpty();
+    return !gate.userName(client).isEmpty();
   }
 
   /// Withholds a snapshot from before a rebuild, even that of an intact shard. The reader may have
@@ -450,12 +448,6 @@ public final class Coordinator implements Node {
                   region,
                   router.map().epoch(),
                   !client.equals(NodeId.DIRECTORY_CLIENT),
-                  true,
-                  true,
-                  true,
-                  true,
-                  true,
-                  true,
                   gate.userName(client),
                   false,
                   hints.map(source -> source.hints(router.map(), gate.mayReadAll(client))),

@@ -14,7 +14,6 @@ import meridian.model.NodeId;
 import meridian.model.Outcome;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
-import meridian.storage.Feature;
 import meridian.txn.ClientMessage;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
@@ -46,14 +45,6 @@ class HolderAliasTest {
 
     var seenByHolder = HolderAlias.of(/* other= */ own, /* own= */ HOLDER);
     assertEquals(List.of(ALIAS, own), shownTo(own, HOLDER, seenByHolder));
-  }
-
-  @Test
-  void idsStayVisibleUntilTheUpgradeIsFinished() {
-    fixture.logins.put(CoordinatorFixture.CLIENT, "ada");
-    fixture.unused.add(Feature.VERSION_5);
-
-    assertEquals(List.of(HOLDER), shownTo(fixture.txn(), HOLDER));
   }
 
   @Test

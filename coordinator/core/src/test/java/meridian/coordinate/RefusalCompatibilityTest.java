@@ -27,8 +27,8 @@ import meridian.wire.ClientCodec;
 import meridian.wire.WireWriter;
 import org.junit.jupiter.api.Test;
 
-/// Released clients recognize some refusals by their text. Do not change the expected words: those
-/// clients would misreport the error.
+/// The SQL driver of release 0.5.0 finds the table of a missing right in the refusal's text, so
+/// that text must stay. Other refusals need only their reason.
 class RefusalCompatibilityTest {
   private static final User ADA = new User("ada", "", false, new TreeSet<>());
   private static final Key ROW = SqlSpace.ROOT.next();
@@ -58,7 +58,7 @@ class RefusalCompatibilityTest {
   }
 
   @Test
-  void backupMatchesASnapshotThatIsTooOld() {
+  void aSnapshotThatIsTooOldHasItsReason() {
     fixture.from(new NodeId(1L << 40), read());
     var asked = fixture.takeOne(ParticipantMessage.ReadRequest.class);
     var tooOld = new CoordinatorMessage.ReadTooOld(asked.shard(), asked.id(), fixture.clock());
@@ -66,41 +66,21 @@ class RefusalCompatibilityTest {
     fixture.from(new NodeId(2), tooOld);
     Refused refused = fixture.takeOne(Refused.class);
     assertEquals(ErrorReason.SNAPSHOT_TOO_OLD, refused.reason());
-    assertTrue(refused.message().contains(" is gone: "), refused.message());
   }
 
   @Test
-  void clientsMatchAnUnconfirmedChange() {
-    Refused refused = Refused.unconfirmed(1, "slow");
-    assertEquals(Code.INVALID_ARGUMENT, refused.code());
-    assertTrue(
-        refused.message().startsWith("the directory has not confirmed the change: do it again"));
-  }
-
-  @Test
-  void schemaChangesMatchAReadOfTooManyKeys() {
+  void aReadOfTooManyKeysHasItsReason() {
     var ranges = Collections.nCopies(Limits.TXN_KEYS_MAX + 1, Reading.Range.point(ROW));
     fixture.from(new NodeId(1L << 40), new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 1));
     Refused refused = fixture.takeOne(Refused.class);
     assertEquals(ErrorReason.LIMIT_EXCEEDED, refused.reason());
-    assertTrue(refused.message().startsWith("the transaction "), refused.message());
   }
 
   @Test
-  void anAbsentOrUnknownReasonIsInferred() throws BadMessage {
+  void theCodeDecidesIfTheReasonIsUnknown() throws BadMessage {
     for (long number : new long[] {0, 99, -1}) {
-      assertEquals(
-          ErrorReason.OUTCOME_UNKNOWN,
-          decoded("the directory has not confirmed the change", number));
-      assertEquals(ErrorReason.PERMISSION_DENIED, decoded("user ada may not read a", number));
-      assertEquals(
-          ErrorReason.UNAUTHENTICATED, decoded("this cluster has users: log in again", number));
-      assertEquals(ErrorReason.NOT_FOUND, decoded("there is no procedure 'f'", number));
-      assertEquals(
-          ErrorReason.LIMIT_EXCEEDED, decoded("the key has 5000 bytes, the limit is 4096", number));
-      assertEquals(ErrorReason.INVALID_ARGUMENT, decoded("the limit is -1", number));
+      assertEquals(ErrorReason.INVALID_ARGUMENT, decoded("user ada may not read a", number));
     }
-    assertEquals(ErrorReason.INVALID_ARGUMENT, decoded("user ada may not read a", 1));
   }
 
   private static ErrorReason decoded(String message, long reason) throws BadMessage {

@@ -82,7 +82,6 @@ class SecureClusterIT {
     page("sizing").skip("simulate --large", "LargeSimulationTest runs that profile");
     page("alerts").skip("federation evidence", "it needs a federation; FederationPageIT runs it");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
-    page("upgrades").skip("offline downgrade", "`torture --upgrade-from` runs it");
     page("etcd-import").skip("--prefix", "it needs an etcd; EtcdImportTest runs it");
     page("etcd-import").skip("--from-etcd", "it only names the command");
     revoke(page("certificates"));

@@ -31,7 +31,7 @@ public final class AdminException extends Exception {
         : new AdminException(ErrorReason.UNAVAILABLE, message);
   }
 
-  /// Decodes an error response. Proxies and 0.1.0 servers send no reason, so the status decides.
+  /// Decodes an error response. Proxies send no reason, so the status decides.
   public static AdminException ofResponse(
       int status, Optional<String> header, String body, boolean isChange) {
     String message = body.isBlank() ? "HTTP " + status : body.strip();
@@ -56,7 +56,7 @@ public final class AdminException extends Exception {
     return reason;
   }
 
-  /// Returns the HTTP status. Release 0.1.0 commands treat only 503 as an unknown outcome.
+  /// Returns the HTTP status.
   public int status() {
     return switch (reason) {
       case INVALID_ARGUMENT, LIMIT_EXCEEDED -> 400;

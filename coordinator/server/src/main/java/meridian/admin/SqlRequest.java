@@ -50,10 +50,8 @@ public sealed interface SqlRequest extends Request {
       this(user, statements, cancel, Optional.empty());
     }
 
-    /// A gateway of release 0.4.0 ignores the key, and finds no session, since no user has an empty
-    /// name.
     public static Question ofCancelKey(long key) {
-      return new Question(Optional.of(""), false, Optional.empty(), Optional.of(key));
+      return new Question(Optional.empty(), false, Optional.empty(), Optional.of(key));
     }
   }
 }

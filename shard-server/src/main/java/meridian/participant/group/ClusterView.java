@@ -15,6 +15,9 @@ public interface ClusterView {
   /// Whether all servers support a feature, as far as this one knows.
   boolean isInUse(Feature feature);
 
+  /// Whether this node can store parcels (rule H16).
+  boolean allowsParcels();
+
   /// Whether a policy asks for leaderless commits. Empty until this node has read the policies.
   Optional<Boolean> hasLeaderlessPolicy();
 

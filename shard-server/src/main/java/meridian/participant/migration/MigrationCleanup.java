@@ -16,7 +16,6 @@ import meridian.participant.vote.Voter;
 import meridian.state.ShardState;
 import meridian.state.VersionStore;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.Version;
 
 /// Deletes a shard's copies of keys that it has handed off, or that it received for a withdrawn
@@ -67,7 +66,7 @@ final class MigrationCleanup {
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
 
-    if (group.isInUse(Feature.VERSION_5) && !needsLedgerRecords()) {
+    if (!needsLedgerRecords()) {
       trim(voter, out);
       return;
     }

@@ -24,7 +24,6 @@ import meridian.participant.vote.Voter;
 import meridian.state.RangeMaxima;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 import meridian.validation.LatestReadResult;
@@ -396,9 +395,7 @@ public final class ReadHandler {
       damage = Optional.of(damaged);
       // Other replicas answer a read at the nearest one for themselves.
       boolean isFinal =
-          request.mode() != Reading.Mode.NEAREST
-              && group.isInUse(Feature.VERSION_5)
-              && group.isUnrepairable(damaged.extent());
+          request.mode() != Reading.Mode.NEAREST && group.isUnrepairable(damaged.extent());
       refuse(
           request,
           from,

@@ -145,7 +145,7 @@ public final class TurnQueues {
       return List.of();
     }
     Claimant own = claimants.get(part.txn().firstAttempt());
-    // A client of an earlier release never claims, and would starve beside those that do.
+    // A transaction that makes no claims would starve beside those that do.
     if (own == null && part.txn().hasTriedOften()) {
       return List.of();
     }

@@ -16,7 +16,6 @@ import meridian.model.Write;
 import meridian.model.WriteBlock;
 import meridian.node.Effects;
 import meridian.participant.group.Group;
-import meridian.storage.Feature;
 import meridian.validation.LockTable;
 
 /// Logs the commit decisions that reach a leader in one turn of the driver as one entry (rule G7).
@@ -54,7 +53,6 @@ public final class DecisionBatcher {
     Optional<Voter> leading = leadership.active();
     return leading.isPresent()
         && Command.CommitBatch.mayContain(m.decision())
-        && group.isInUse(Feature.VERSION_5)
         && !group.configuration().isAfterRebuild()
         && !leading.get().claims().areRequired()
         && leading.get().tail().undecided(m.txn()).filter(DecisionBatcher::isPlain).isPresent();
@@ -78,15 +76,15 @@ public final class DecisionBatcher {
     }
     Voter leading = leadership.voter().get();
     LockTable locks = leading.tail().locks();
-    if (message instanceof ParticipantMessage.Decided m) {
-      return held.containsKey(m.txn()) || held.size() >= COMMITS_MAX;
-    } else if (message instanceof ParticipantMessage.PrepareTxn m) {
-      return leading.waiters() > 0
-          || !Collections.disjoint(held.keySet(), locks.conflicts(m.part()).keySet());
-    } else if (message instanceof ParticipantMessage.ReadRequest m) {
-      return Loops.any(m.ranges(), range -> locks.writesIn(range.keys()));
-    }
-    return true;
+    return switch (message) {
+      case ParticipantMessage.Decided m -> held.containsKey(m.txn()) || held.size() >= COMMITS_MAX;
+      case ParticipantMessage.PrepareTxn m ->
+          leading.waiters() > 0
+              || !Collections.disjoint(held.keySet(), locks.conflicts(m.part()).keySet());
+      case ParticipantMessage.ReadRequest m ->
+          Loops.any(m.ranges(), range -> locks.writesIn(range.keys()));
+      default -> true;
+    };
   }
 
   /// Logs the held decisions.
@@ -110,6 +108,6 @@ public final class DecisionBatcher {
       Command command = commits.size() == 1 ? commits.getFirst() : new Command.CommitBatch(commits);
       leadership.active().orElseThrow().append(command, out);
     }
-    return left;
+    return List.copyOf(left);
   }
 }

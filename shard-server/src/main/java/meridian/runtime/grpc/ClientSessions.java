@@ -20,12 +20,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.regex.Pattern;
+import meridian.client.Version;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Timestamp;
 import meridian.node.ClockStamp;
 import meridian.runtime.Authenticator;
-import meridian.runtime.ExpiryCompatibilityGuard;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.tls.Certificates;
@@ -70,7 +70,13 @@ final class ClientSessions {
   /// The retry delay for a request whose reply did not fit in the queue.
   private static final long RETRY_MICROS = 400_000;
 
-  /// The release names that are safe to show to an operator.
+  /// The release names that are safe to show to an operator. Clients have named their release since
+  /// 0.5.0 (rule X16).
+  private static final String OUTDATED_CLIENT =
+      "this client's release is older than 0.5.0, which the cluster no longer supports: upgrade the"
+          + " client library, JDBC driver, gateway or `meridian` command to release "
+          + Version.CURRENT;
+
   private static final Pattern RELEASE = Pattern.compile("[\\w.+-]{1,40}");
 
   private final NodeId self;
@@ -178,8 +184,7 @@ final class ClientSessions {
     if (session == null) {
       return false;
     }
-    session.add(
-        session.knowsExpiry ? message : ExpiryCompatibilityGuard.forEarlierClient(message), notes);
+    session.add(message, notes);
     return true;
   }
 
@@ -230,7 +235,6 @@ final class ClientSessions {
     private final Authenticator.Login login;
     private final WireWriter frame = new WireWriter();
     private int messages;
-    private boolean knowsExpiry;
     private String release = "";
     private Optional<NodeId> client = Optional.empty();
 
@@ -296,13 +300,15 @@ final class ClientSessions {
                     .formatted(ClientFrame.PROTOCOL, hello.protocol())
                 + "client library of the same release");
       }
+      if (hello.release().isEmpty()) {
+        return Optional.of(OUTDATED_CLIENT);
+      }
       if (Long.compareUnsigned(hello.client().number(), NodeId.REAPER_CLIENT.number()) <= 0) {
         return Optional.of(
             "a client's number must be random and above " + NodeId.REAPER_CLIENT.number());
       }
       client = Optional.of(hello.client());
-      knowsExpiry = hello.knowsExpiry();
-      release = RELEASE.matcher(hello.release()).matches() ? hello.release() : "0.4.0 or earlier";
+      release = RELEASE.matcher(hello.release()).matches() ? hello.release() : "unknown";
       login.begins(hello.client());
       Session before = sessions.put(hello.client(), this);
       if (before != null) {

@@ -23,13 +23,10 @@ public final class PreRebuildFilter {
     return switch (message) {
       case StateMessage.SnapshotOffer offer -> !isPeer || isLost(offer.ballot(), newest);
       case StateMessage.SnapshotChunk chunk -> !isPeer || isLost(chunk.ballot(), newest);
-      case StateMessage.RepairRow _, StateMessage.OutcomeRepair _ -> false;
       // The asker may not know of the rebuild, and would add the answer to its lost history. A
       // survivor waits too: an answer could make its state partial, and it would then ignore the
       // rebuild.
       case StateMessage.SnapshotFetch fetch -> isLost(fetch.ballot(), newest);
-      // These name no ballot. A left-out replica is erased before it becomes a member again.
-      case StateMessage.RepairFetch _, StateMessage.OutcomeFetch _ -> !isPeer;
       case StateMessage.Holding _, StateMessage.Inspect _, StateMessage.Inspection _ -> false;
     };
   }

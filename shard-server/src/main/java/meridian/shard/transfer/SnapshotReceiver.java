@@ -5,7 +5,6 @@ import static meridian.shard.transfer.SnapshotSender.UNAVAILABLE_SLOT;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.entry.Ballot;
 import meridian.model.Key;
@@ -87,17 +86,13 @@ public final class SnapshotReceiver {
 
   private final ShardId shard;
   private final Supplier<Optional<NodeId>> nearest;
-  private final BooleanSupplier acceptsGaps;
 
   private Optional<Incoming> incoming = Optional.empty();
 
   /// Creates the snapshot receiver of one replica.
   ///
   /// @param nearest supplies the nearest other replica, if one is known
-  /// @param acceptsGaps whether the cluster version permits gaps
-  public SnapshotReceiver(
-      ShardId shard, Supplier<Optional<NodeId>> nearest, BooleanSupplier acceptsGaps) {
-    this.acceptsGaps = acceptsGaps;
+  public SnapshotReceiver(ShardId shard, Supplier<Optional<NodeId>> nearest) {
     this.shard = shard;
     this.nearest = nearest;
   }
@@ -168,7 +163,7 @@ public final class SnapshotReceiver {
             from,
             CHUNKS_AHEAD,
             // The leader may have the rows that a nearby replica lacks (rule M32).
-            acceptsGaps.getAsBoolean() && running.source.equals(running.offeredBy)));
+            running.source.equals(running.offeredBy)));
   }
 
   /// Postpones the retry while a large message from the source is arriving. It may be the awaited

@@ -31,6 +31,11 @@ public class StaticShardHost implements ShardHost {
   }
 
   @Override
+  public boolean allowsParcels() {
+    return true;
+  }
+
+  @Override
   public NodeId serverOf(NodeId node) {
     return node;
   }

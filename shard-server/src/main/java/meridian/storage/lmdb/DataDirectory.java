@@ -320,12 +320,6 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  void removeLabel(String label) {
-    if (features.remove(label) != null) {
-      writeFormat();
-    }
-  }
-
   private static String formatText(SortedMap<String, String> labels) {
     StringBuilder text =
         new StringBuilder(labels.isEmpty() ? FORMAT : FORMAT_WITH_FEATURES).append('\n');

@@ -6,17 +6,12 @@ import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import meridian.client.Version;
 import meridian.files.FileTrees;
-import meridian.storage.CorruptRecord;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
@@ -25,20 +20,16 @@ import meridian.storage.tables.TableOptions;
 import meridian.storage.upgrade.Conversion;
 
 /// The folder of a node's state, or of a federated server's records: the catalog, the tables, and
-/// the conversion from and to the single LMDB file of release 0.4.0 and earlier.
+/// the conversion from the single LMDB file of release 0.4.0 and earlier.
 ///
 /// While that file exists, it is the state, and any tables are an unfinished copy. Deleting it
-/// commits an upgrade, and renaming it into place commits a downgrade (rule M30).
+/// commits the conversion (rule M30).
 public final class StateFolder {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
 
   /// The label in `FORMAT` that makes earlier releases refuse the directory. It describes only this
   /// node's files, so it is no [Feature].
   static final String LABEL = "table-state";
-
-  /// Earlier releases print this text in their refusal, as the release to start.
-  private static final String LABEL_RELEASE =
-      Version.CURRENT + " (whose `meridian offline downgrade` permits a rollback)";
 
   private static final long FIRST_MAP_BYTES = 64 * 1024;
   private static final long BATCH_BYTES = 12 << 20;
@@ -51,9 +42,6 @@ public final class StateFolder {
 
   /// Names the commit of the earlier format that the tables are a copy of.
   private final Path converting;
-
-  /// The folder in which a downgrade writes its file.
-  private final Path downgrading;
 
   private final Conversion conversion;
 
@@ -72,7 +60,6 @@ public final class StateFolder {
     this.tables = folder.resolve("tables");
     this.legacy = new LmdbFile(folder);
     this.converting = folder.resolve("CONVERTING");
-    this.downgrading = folder.resolve("downgrade");
   }
 
   /// Creates an empty store, in place of what an interrupted attempt has left.
@@ -122,7 +109,7 @@ public final class StateFolder {
       }
       DiskTableStore store = openTables(limits, directory.cipher(), cacheBytes);
       try {
-        directory.addLabel(LABEL, LABEL_RELEASE);
+        directory.addLabel(LABEL, Version.CURRENT);
         deleteLeftovers();
         return store;
       } catch (IOException | RuntimeException failure) {
@@ -162,7 +149,7 @@ public final class StateFolder {
     Files.deleteIfExists(converting);
     Files.deleteIfExists(folder.resolve("lock.mdb"));
     Files.deleteIfExists(folder.resolve(UncleanExitCounter.FILE));
-    FileTrees.delete(downgrading);
+    FileTrees.delete(folder.resolve("downgrade")); // of an interrupted command of release 0.5.0
   }
 
   private void upgrade(DataDirectory directory, MapLimits limits) throws IOException {
@@ -187,24 +174,13 @@ public final class StateFolder {
       }
       deleteTables();
       throw new StoreUnusable(
-          "The disk has too little free space to convert the state in %s, which is unchanged. That needs up to %d MiB, and %d MiB are free. Enlarge the disk, or %s."
-              .formatted(
-                  folder,
-                  (bytes >> 20) + 1,
-                  DataDirectory.freeBytes(folder) >> 20,
-                  wayBack(directory)),
+          "The disk has too little free space to convert the state in %s, which is unchanged. That needs up to %d MiB, and %d MiB are free. Enlarge the disk, and start the server again."
+              .formatted(folder, (bytes >> 20) + 1, DataDirectory.freeBytes(folder) >> 20),
           failure);
     }
-    directory.addLabel(LABEL, LABEL_RELEASE);
+    directory.addLabel(LABEL, Version.CURRENT);
     legacy.delete();
     DataDirectory.sync(folder);
-  }
-
-  /// A federated server has two stores, and the conversion of the first excludes earlier releases.
-  static String wayBack(DataDirectory directory) {
-    return directory.lists(LABEL)
-        ? "run `meridian offline downgrade` before you start the previous release, since other data of this server is converted already"
-        : "start the previous release";
   }
 
   private boolean canResume(String commit, MapLimits limits, StorageCipher cipher) {
@@ -223,81 +199,6 @@ public final class StateFolder {
     Files.deleteIfExists(converting);
     FileTrees.delete(catalog);
     FileTrees.delete(tables);
-  }
-
-  /// Converts the state back to the format of release 0.4.0. An interrupted run can be repeated.
-  ///
-  /// @param records the folder of a federated server's records, which are converted too
-  /// @param report receives lines of progress
-  /// @throws StoreUnusable if the upgrade is finished, the state is damaged or the disk is too
-  ///   full; this release can then still open the directory
-  public static void downgrade(
-      DataDirectory directory, Optional<Path> records, Consumer<String> report) throws IOException {
-    requireDowngradable(directory);
-    List<StateFolder> stores = new ArrayList<>(List.of(new StateFolder(directory.state())));
-    records.map(StateFolder::ofRecords).ifPresent(stores::add);
-    for (StateFolder store : stores) {
-      if (!store.legacy.exists()) {
-        store.writeLegacyFile(report, stores.stream().anyMatch(other -> other.legacy.exists()));
-      }
-    }
-    directory.removeLabel(LABEL);
-    for (StateFolder store : stores) {
-      store.deleteTables();
-      FileTrees.delete(store.downgrading);
-    }
-  }
-
-  /// @throws StoreUnusable if the previous release can no longer run the directory's cluster
-  public static void requireDowngradable(DataDirectory directory) {
-    if (directory.lists(DataKey.LABEL)) {
-      throw new StoreUnusable(
-          "%s is encrypted, which the previous release does not support. Replace this server by one with an empty data directory."
-              .formatted(directory.state()));
-    }
-    if (directory.uses(Feature.NEWEST_VERSION)) {
-      throw new StoreUnusable(
-          "The cluster of %s has finished its upgrade, or was created by this release, so the previous release cannot run it. Restore a backup into a new cluster instead."
-              .formatted(directory.state()));
-    }
-  }
-
-  /// @param isPartlyDone whether the directory's other store has the earlier format
-  private void writeLegacyFile(Consumer<String> report, boolean isPartlyDone) throws IOException {
-    String state =
-        isPartlyDone
-            ? "The downgrade is incomplete, so only this release can start: "
-            : "Nothing was changed: ";
-    deleteLeftovers();
-    LmdbCells.create(downgrading, FIRST_MAP_BYTES);
-    try (DiskTableStore source = openTables(MapLimits.DEFAULT, StorageCipher.NONE, BATCH_BYTES);
-        LmdbCells target = LmdbCells.open(downgrading, MapLimits.DEFAULT)) {
-      conversion.downgrade(source, target, progress(report));
-    } catch (StoreUnusable failure) {
-      FileTrees.delete(downgrading);
-      throw failure.isDamage()
-          ? new StoreUnusable(
-              (isPartlyDone ? state : "Cannot downgrade: ")
-                  + failure.damage()
-                  + ". Replace this server's disk.",
-              failure)
-          : failure;
-    } catch (CorruptRecord | LogStore.NoSpace failure) {
-      FileTrees.delete(downgrading);
-      String remedy =
-          failure instanceof CorruptRecord
-              ? ". Start the server until it has repaired them, or replace its disk."
-              : " A downgrade needs about twice the uncompressed size of the data.";
-      throw new StoreUnusable(state + failure.getMessage() + remedy, failure);
-    }
-    var written = new LmdbFile(downgrading);
-    written.checkPages();
-    written.sync();
-    Files.move(
-        downgrading.resolve(LmdbFile.NAME),
-        folder.resolve(LmdbFile.NAME),
-        StandardCopyOption.ATOMIC_MOVE);
-    DataDirectory.sync(folder);
   }
 
   private LongConsumer progress(Consumer<String> report) {

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.entry.Parcel;
 import meridian.ledger.format.ArchivedBlock;
@@ -349,31 +348,6 @@ public class TableReader implements StateReader {
             .toList();
       }
     };
-  }
-
-  /// Visits the intact blocks of a shard's ledger archive.
-  public void forEachBlock(ShardId shard, Consumer<ArchivedBlock> visitor) {
-    RowSpan rest = RowSpan.ALL;
-    while (!rest.isEmpty()) {
-      List<Run> all = catalog.view(shard).rows(Space.ARCHIVE).runs();
-      Optional<Row> row;
-      try {
-        row =
-            upToDamage(
-                rest,
-                false,
-                span -> runs.newestRows(all, span, false).next(),
-                found -> Optional.of(found).filter(Optional::isPresent));
-      } catch (DamagedBlock damage) {
-        rest = new RowSpan(RowSpan.of(damage.span().keys()).to(), rest.to());
-        continue;
-      }
-      row.ifPresent(found -> visitor.accept(Decoder.decode(found.payload(), ArchivedBlock::read)));
-      rest =
-          new RowSpan(
-              row.map(found -> RowPosition.before(found.key().next())).orElse(RowPosition.END),
-              rest.to());
-    }
   }
 
   /// Returns the shards that have a state or a ledger archive.

@@ -82,25 +82,4 @@ record RecordConversion(long batchBytes) implements Conversion {
       throw StoreUnusable.damaged("The records in " + source.location() + " are damaged");
     }
   }
-
-  @Override
-  public void downgrade(TableStore source, Cells target, LongConsumer progress) {
-    var records = new TableRecordStore(source);
-    Optional<Key> next = records.ceiling(Key.EMPTY);
-    while (next.isPresent()) {
-      List<LogWrite.Put> batch = new ArrayList<>();
-      long bytes = 0;
-      for (; next.isPresent() && bytes < batchBytes; next = records.ceiling(next.get().next())) {
-        batch.add(new LogWrite.Put(next.get(), records.get(next.get())));
-        bytes += batch.getLast().sizeBytes();
-      }
-      target.update(writer -> batch.forEach(put -> write(put, writer)));
-      progress.accept(bytes);
-    }
-  }
-
-  private static void write(LogWrite.Put put, Cells.Writer writer) {
-    byte[] name = put.name().unsafeBytes();
-    put.content().ifPresent(content -> writer.put(name, CellChecksums.seal(name, content)));
-  }
 }

@@ -42,12 +42,6 @@ final class VersionContent {
     return CellChecksums.seal(name, head.put(EXPIRING_VALUE).array(), body.toByteArray());
   }
 
-  /// Returns the content of a cell that links two layers of the key trie. It has only checksums,
-  /// which protect the cell's name. Releases without these checksums never read a link's content.
-  static byte[] encodeLink(byte[] name) {
-    return CellChecksums.seal(name, new byte[HEAD_BYTES], new byte[0]);
-  }
-
   /// Returns whether a version's head, pointers and body match their checksums.
   ///
   /// @param start the bytes before the body

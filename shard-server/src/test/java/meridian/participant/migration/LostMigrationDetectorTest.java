@@ -39,7 +39,6 @@ import meridian.model.TxnId;
 import meridian.model.TxnPart;
 import meridian.participant.LeaderFixture;
 import meridian.paxos.PaxosMessage;
-import meridian.storage.Feature;
 import meridian.txn.Reading;
 import org.junit.jupiter.api.Test;
 
@@ -298,8 +297,8 @@ class LostMigrationDetectorTest {
   /// and its node lacks the map that shows the migration.
   @Test
   void aLeaderReportsNoOutcomeBeforeItsBarrier() {
-    fixture.useFeaturesExcept(Feature.VERSION_5); // Discarding the keys would flush the decision.
-    TxnPart part = fixture.part(fixture.txn(), List.of(), put("h", "1"));
+    // The key stays in this shard, since discarding it would flush the decision.
+    TxnPart part = fixture.part(fixture.txn(), List.of(), put("a", "1"));
     fixture.prepare(part);
     fixture.decide(part.txn(), new Decision.Commit(part.ts()));
     rebuild();
@@ -443,19 +442,17 @@ class LostMigrationDetectorTest {
 
   @Test
   void cededKeysAreDeletedOnlyAfterTheirLastDecision() {
-    fixture.useFeaturesExcept(Feature.VERSION_5);
-    Timestamp written = fixture.written("h", "1");
+    fixture.written("h", "1");
     TxnPart part = fixture.prepared(fixture.txn(), List.of(), put("h", "2"));
     Timestamp voted = fixture.ts(part.txn());
-    assertEquals(written.next(), voted, "the timestamp that a deletion would take");
     rebuild();
     record(PLANNED.ceded(fixture.clock()), 5);
     fixture.pass(3 * STEP);
     fixture.tick();
+    assertEquals(List.of(), fixture.trimmed());
     fixture.commit(part.txn(), voted);
     fixture.pass(3 * STEP);
-    assertEquals(
-        Optional.empty(), fixture.shardState().latest(Key.utf8("h")).orElseThrow().value());
+    assertEquals(1, fixture.trimmed().size());
   }
 
   @Test

@@ -54,7 +54,6 @@ import meridian.paxos.Log;
 import meridian.program.Inputs;
 import meridian.program.Program;
 import meridian.program.ProgramCall;
-import meridian.storage.Feature;
 import meridian.txn.Reading;
 import meridian.wire.ProgramCodec;
 import org.junit.jupiter.api.Test;
@@ -527,19 +526,16 @@ class MigrationTest {
 
   @Test
   void cededKeysAreDeletedAndNoOthers() {
-    fixture.useFeaturesExcept(Feature.VERSION_5);
     fixture.written("f", "1");
     fixture.written("g", "1");
     cede(PLANNED);
     fixture.chooseAll();
-    assertTrue(fixture.shardState().latest(Key.utf8("f")).orElseThrow().value().isPresent());
-    assertTrue(fixture.shardState().latest(Key.utf8("g")).orElseThrow().value().isEmpty());
+    assertEquals(List.of(KeyRange.from(Key.utf8("g"))), fixture.trimmed());
   }
 
   /// M7: deleting the migrated keys also takes memory, so it waits while flushes are behind.
   @Test
   void cededKeysAreNotDeletedWhileTheLeaderLacksMemory() {
-    fixture.useFeaturesExcept(Feature.VERSION_5);
     fixture.written("g", "1");
     begin(PLANNED);
     copy();
@@ -553,11 +549,10 @@ class MigrationTest {
     fixture.choose(ceded);
     fixture.tick();
     fixture.chooseAll();
-    assertTrue(fixture.shardState().latest(Key.utf8("g")).orElseThrow().value().isPresent());
+    assertEquals(List.of(), fixture.trimmed());
 
     fixture.tick();
-    fixture.chooseAll();
-    assertTrue(fixture.shardState().latest(Key.utf8("g")).orElseThrow().value().isEmpty());
+    assertEquals(1, fixture.trimmed().size());
   }
 
   @Test

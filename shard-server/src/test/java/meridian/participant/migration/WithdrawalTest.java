@@ -33,7 +33,6 @@ import meridian.participant.LeaderFixture;
 import meridian.participant.vote.Voter;
 import meridian.paxos.PaxosMessage;
 import meridian.state.KeyOwnership;
-import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
 /// A shard gives up a planned split or merge (rules H10, H11).
@@ -218,12 +217,6 @@ class WithdrawalTest {
               return true;
             });
     return values.stream().distinct().toList();
-  }
-
-  @Test
-  void aTargetThatDeletesCopiesOneByOneKeepsItsOwnKeys() {
-    fixture.useFeaturesExcept(Feature.VERSION_5);
-    checkThatOnlyCopiesAreDeleted();
   }
 
   @Test

@@ -32,7 +32,6 @@ import meridian.model.Write;
 import meridian.participant.LeaderFixture;
 import meridian.paxos.PaxosMessage;
 import meridian.shard.Tuning;
-import meridian.storage.Feature;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,9 +41,7 @@ final class DecisionBatcherTest {
   private final LeaderFixture fixture = new LeaderFixture();
 
   @BeforeEach
-  void finishUpgrade() {
-    fixture.useFeaturesExcept();
-  }
+  void finishUpgrade() {}
 
   /// Prepares a write, and returns its commit decision.
   private Decided prepared(Write write) {
@@ -95,12 +92,6 @@ final class DecisionBatcherTest {
   void aLoneDecisionIsLoggedInItsOwnTurn() {
     assertEquals(List.of(1), turn(prepared("a")));
     assertInstanceOf(Command.Decide.class, fixture.log().get(fixture.log().slotLast()).command());
-  }
-
-  @Test
-  void nothingIsBatchedBesideThePreviousRelease() {
-    fixture.useFeaturesExcept(Feature.VERSION_5);
-    assertEquals(List.of(1, 1), turn(prepared("a"), prepared("b")));
   }
 
   @Test

@@ -21,7 +21,6 @@ import meridian.model.NodeId;
 import meridian.model.TxnPart;
 import meridian.participant.LeaderFixture;
 import meridian.paxos.PaxosMessage;
-import meridian.storage.Feature;
 import org.junit.jupiter.api.Test;
 
 /// A leader that coordinates a one-phase commit needs no vote messages (rule L20).
@@ -84,15 +83,8 @@ final class OwnCommitTest {
 
   @Test
   void aFollowerReportsOnlyToOtherCoordinators() {
-    fixture.useFeaturesExcept();
     assertEquals(0, votesAsFollower(PEER));
     assertEquals(1, votesAsFollower(OTHER_PEER));
     assertEquals(1, votesAsFollower(COORDINATOR));
-  }
-
-  @Test
-  void aFollowerReportsToALeaderOfThePreviousRelease() {
-    fixture.useFeaturesExcept(Feature.VERSION_5);
-    assertEquals(1, votesAsFollower(PEER));
   }
 }

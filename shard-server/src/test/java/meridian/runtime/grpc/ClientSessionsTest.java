@@ -13,11 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPOutputStream;
-import meridian.client.Version;
-import meridian.model.Lifetime;
 import meridian.model.NodeId;
+import meridian.model.RegionId;
 import meridian.model.Timestamp;
-import meridian.runtime.ExpiryCompatibilityGuardTest;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeDriver;
 import meridian.txn.ClientMessage;
@@ -60,32 +58,23 @@ class ClientSessionsTest {
   }
 
   @Test
-  void onlyAClientThatAnnouncesExpiryReadsAKeyWithADeadline() throws Exception {
+  void aClientBeforeThePreviousReleaseIsToldToUpgrade() throws Exception {
     var server = nodes.start(SERVER, probe);
-    ClientMessage done = ExpiryCompatibilityGuardTest.done(new Lifetime.Deadline(new Timestamp(9)));
-    assertEquals(done, received(RawStream.session(nodes.vertx, server.port(), CLIENT), done));
-    assertEquals(List.of(Version.CURRENT), server.clientReleases());
+    String refusal = sessionOf(server.port(), "").reasonOfEnd();
+    assertTrue(refusal.matches(".*older than 0.5.0.*upgrade the client library.*"), refusal);
+    assertEquals(List.of(), server.clientReleases());
 
-    var released = RawStream.open(nodes.vertx, server.port(), RawStream.STORE);
-    var hello = new WireWriter();
-    hello.message(
-        1,
-        CLIENT,
-        (out, client) -> {
-          out.number(1, ClientFrame.PROTOCOL);
-          out.number(2, client.number());
-          out.text(3, "here");
-        });
-    released.send(hello.toByteArray());
-    assertEquals(Refused.class, received(released, done).getClass());
-    assertEquals(List.of("0.4.0 or earlier"), server.clientReleases());
+    sessionOf(server.port(), "0.5.0").send(new Hello(1));
+    probe.hears(CLIENT, new Hello(1));
+    assertEquals(List.of("0.5.0"), server.clientReleases());
   }
 
-  private ClientMessage received(RawStream client, ClientMessage answer) throws Exception {
-    client.send(new Hello(1));
-    probe.hears(CLIENT, new Hello(1));
-    probe.say(CLIENT, answer);
-    return ClientFrame.decode(client.nextFrame()).messages().getFirst();
+  private RawStream sessionOf(int port, String release) throws Exception {
+    var stream = RawStream.open(nodes.vertx, port, RawStream.STORE);
+    var hello = new WireWriter();
+    ClientFrame.addHello(hello, CLIENT, new RegionId("here"), release);
+    stream.send(hello.toByteArray());
+    return stream;
   }
 
   @Test

@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import meridian.commit.ParticipantMessage.MapRequest;
+import meridian.entry.Ballot;
 import meridian.identity.Gatekeeper;
 import meridian.identity.GatekeeperState;
 import meridian.identity.Greeting;
@@ -36,7 +37,7 @@ import meridian.runtime.Cluster;
 import meridian.runtime.Meter;
 import meridian.runtime.NodeCertificateBinding;
 import meridian.runtime.NodeDriver;
-import meridian.state.StateMessage.RepairRow;
+import meridian.state.StateMessage;
 import meridian.storage.Feature;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StoreUnusable;
@@ -414,7 +415,16 @@ class NodeServerTest {
     var value = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
     var version = new Version(Probe.CLOCK, 1, Optional.of(value));
     var versions = Collections.nCopies(mebibytes, version);
-    return new RepairRow(new ShardId(1), 1, new SnapshotRow(Key.utf8("k"), versions), Probe.CLOCK);
+    return new StateMessage.SnapshotChunk(
+        new ShardId(1),
+        Ballot.ZERO,
+        1,
+        new StateMessage.Cursor.Keys(Key.EMPTY),
+        1,
+        List.of(new SnapshotRow(Key.utf8("k"), versions)),
+        List.of(),
+        Optional.empty(),
+        Probe.CLOCK);
   }
 
   /// C25: a link that drops large packets must not pass a greeting, or pings beside a stalled

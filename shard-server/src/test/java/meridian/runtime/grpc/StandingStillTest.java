@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import meridian.commit.ParticipantMessage.MapRequest;
+import meridian.entry.Ballot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
@@ -21,7 +22,7 @@ import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meter;
-import meridian.state.StateMessage.RepairRow;
+import meridian.state.StateMessage;
 import meridian.storage.SnapshotRow;
 import meridian.storage.Version;
 import meridian.txn.ClientMessage;
@@ -254,7 +255,16 @@ class StandingStillTest {
     var value = Value.wrap(new byte[Limits.VALUE_BYTES_MAX]);
     var version = new Version(Probe.CLOCK, 1, Optional.of(value));
     var versions = Collections.nCopies(mebibytes, version);
-    return new RepairRow(new ShardId(1), 1, new SnapshotRow(Key.utf8("k"), versions), Probe.CLOCK);
+    return new StateMessage.SnapshotChunk(
+        new ShardId(1),
+        Ballot.ZERO,
+        1,
+        new StateMessage.Cursor.Keys(Key.EMPTY),
+        1,
+        List.of(new SnapshotRow(Key.utf8("k"), versions)),
+        List.of(),
+        Optional.empty(),
+        Probe.CLOCK);
   }
 
   /// Returns the number of HTTP/2 frames queued for receivers that do not read.

@@ -5,7 +5,6 @@ import static meridian.shard.TransferFixture.B;
 import static meridian.shard.TransferFixture.C;
 import static meridian.shard.TransferFixture.SHARD;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,13 +37,14 @@ import meridian.paxos.PaxosMessage;
 import meridian.shard.TransferFixture;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.Version;
 import meridian.storage.memory.MemoryDisk;
 import meridian.txn.Reading;
 import meridian.wire.BadMessage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests damage that no reachable replica can repair (rules M32, M33). A leads and is damaged, C
 /// lags behind the log, and B has the only intact copy but is down.
@@ -318,6 +318,33 @@ class GapTest {
     assertEquals(List.of(), a.state.gaps(SHARD));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAFetchThatAcceptsGapsGetsOne(boolean acceptsGaps) {
+    damage(7);
+    continueWithoutB();
+    var a = fixture.machines.get(A);
+    var fetch =
+        new StateMessage.SnapshotFetch(
+            SHARD,
+            a.replica().replica().ballot(),
+            a.state.tables(SHARD).orElseThrow().slot(),
+            new StateMessage.Cursor.Keys(key(7)),
+            3,
+            acceptsGaps);
+    fixture.letters.clear();
+
+    fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, fetch));
+
+    assertEquals(
+        acceptsGaps,
+        fixture.letters.stream()
+            .anyMatch(
+                letter ->
+                    letter.message() instanceof StateMessage.SnapshotChunk chunk
+                        && chunk.gap().isPresent()));
+  }
+
   private ShardMap mapWithSplit() {
     var plan = new Migrations.Plan(SHARD, new ShardId(2), KeyRange.from(key(3)), List.of(A, B, C));
     return fixture.machines.get(A).replica().group().map().planning(plan);
@@ -327,30 +354,6 @@ class GapTest {
     ShardMap map = mapWithSplit();
     var mapped = new Input.Mapped(map, List.of(A), Optional.empty(), Optional.empty(), Map.of());
     List.of(A, C).forEach(node -> fixture.step(node, mapped));
-  }
-
-  @Test
-  void aServerOfThePreviousReleaseGetsNoGap() {
-    fixture.machines.get(C).host.features =
-        feature -> feature != Feature.LEDGER && feature != Feature.VERSION_5;
-    damage(7);
-    fixture.run(20_000_000, A, C);
-    assertEquals(List.of(), fixture.machines.get(A).state.gaps(SHARD));
-    assertFalse(fixture.machines.get(C).replica().shardState().isComplete());
-
-    fixture.machines.get(B).host.features = fixture.machines.get(C).host.features;
-    fixture.machines.get(C).host.features = feature -> feature != Feature.LEDGER;
-    continueWithoutB();
-    fixture.delivered.clear();
-    fixture.run(10_000_000, A, B, C);
-    var chunks =
-        fixture.delivered.stream()
-            .map(TransferFixture.Letter::message)
-            .filter(StateMessage.SnapshotChunk.class::isInstance)
-            .map(StateMessage.SnapshotChunk.class::cast)
-            .toList();
-    assertFalse(chunks.isEmpty());
-    assertTrue(chunks.stream().allMatch(chunk -> chunk.gap().isEmpty()));
   }
 
   @Test

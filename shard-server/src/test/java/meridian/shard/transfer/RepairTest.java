@@ -206,24 +206,6 @@ public class RepairTest {
     assertTrue(fixture.machines.get(C).replica().damage().repairsStored() > 0);
   }
 
-  @Test
-  void aServerOfThePreviousReleaseGetsSingleRecords() {
-    fixture.leaveBehind();
-    var state = fixture.machines.get(A).state;
-    Key key = Key.utf8("k007");
-    TxnRecord outcome = state.outcomesAfter(SHARD, Optional.empty(), 1, 1).getFirst();
-
-    fixture.step(A, new Input.Deliver(B, Timestamp.ZERO, new StateMessage.RepairFetch(SHARD, key)));
-    var row = (StateMessage.RepairRow) fixture.letters.getLast().message();
-    fixture.step(
-        A,
-        new Input.Deliver(B, Timestamp.ZERO, new StateMessage.OutcomeFetch(SHARD, outcome.txn())));
-    var found = (StateMessage.OutcomeRepair) fixture.letters.getLast().message();
-
-    assertEquals(StoredRows.of(state, SHARD, KeyRange.point(key), false, 1), List.of(row.row()));
-    assertEquals(Optional.of(outcome), found.outcome());
-  }
-
   private boolean isWhole(NodeId node, Key key) {
     try {
       return StoredRows.of(fixture.machines.get(node).state, SHARD, KeyRange.point(key), false, 1)

@@ -297,7 +297,7 @@ class SnapshotReceiverTest {
     var tables = source.state.tables(SHARD).orElseThrow();
     var offer = new StateMessage.SnapshotOffer(SHARD, new Ballot(1, A), tables);
     var sending = new SnapshotSender(SHARD, source.state, PIECE_BYTES);
-    var receiving = new SnapshotReceiver(SHARD, Optional::empty, () -> true);
+    var receiving = new SnapshotReceiver(SHARD, Optional::empty);
     Effects asked = new Effects();
     receiving.onOffer(offer, A, 0, fixture.now(), asked);
     var fetch = (StateMessage.SnapshotFetch) asked.sendsAhead().getFirst().message();
@@ -548,7 +548,7 @@ class SnapshotReceiverTest {
     ShardMetadata tables = fixture.machines.get(A).state.tables(SHARD).orElseThrow();
     ShardState shardState = fixture.machines.get(C).replica().shardState();
     var ballot = new Ballot(1, A);
-    var receiving = new SnapshotReceiver(SHARD, Optional::empty, () -> true);
+    var receiving = new SnapshotReceiver(SHARD, Optional::empty);
     receiving.onOffer(
         new StateMessage.SnapshotOffer(SHARD, ballot, tables), A, 0, fixture.now(), new Effects());
     Key from = Key.EMPTY;

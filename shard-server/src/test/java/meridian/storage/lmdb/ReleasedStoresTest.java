@@ -164,11 +164,6 @@ class ReleasedStoresTest {
         crash(data, "after the label", label);
         crash(data, "after the deletion", label.andThen(image -> delete(image, LmdbFile.NAME)));
       }
-
-      @Override
-      public void downgrade(TableStore source, Cells target, LongConsumer progress) {
-        real.downgrade(source, target, progress);
-      }
     };
   }
 

@@ -28,7 +28,6 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Value;
 import meridian.storage.CorruptRecord;
-import meridian.storage.Feature;
 import meridian.storage.LogWrite;
 import meridian.storage.ShardMetadata;
 import meridian.storage.SnapshotRow;
@@ -39,7 +38,6 @@ import meridian.storage.StoredRows;
 import meridian.storage.Version;
 import meridian.storage.cells.Cells;
 import meridian.storage.memory.MemoryDisk;
-import meridian.storage.records.RecordStore;
 import meridian.storage.tables.TableOptions;
 import meridian.storage.upgrade.StateUpgrade;
 import org.junit.jupiter.api.AfterEach;
@@ -140,37 +138,11 @@ class StateFolderTest {
   }
 
   @Test
-  void theStateConvertsInBothDirections() throws IOException {
+  void theStateIsConvertedOnce() throws IOException {
     assertEquals(CONTENTS, contents());
     assertTrue(isLabelled());
     assertFalse(Files.exists(legacyFile()));
 
-    StateFolder.downgrade(directory, Optional.empty(), _ -> {});
-    StateFolder.downgrade(directory, Optional.empty(), _ -> {});
-
-    assertFalse(isLabelled());
-    assertTrue(Files.exists(legacyFile()));
-    assertEquals(CONTENTS, contents());
-  }
-
-  @Test
-  void messagesAdmitThatOneOfTwoStoresIsConverted() throws IOException {
-    assertEquals("start the previous release", StateFolder.wayBack(directory));
-    Path records = folder.resolve("records");
-    LmdbRecords.create(records);
-    try (RecordStore store = LmdbRecords.open(records, directory)) {
-      store.commit(List.of(new LogWrite.Put(Key.utf8("name"), Optional.of(new byte[1]))));
-    }
-    assertTrue(StateFolder.wayBack(directory).contains("offline downgrade"));
-
-    assertEquals(CONTENTS, contents());
-    FileTrees.delete(records.resolve("tables"));
-    StoreUnusable refusal =
-        assertThrows(
-            StoreUnusable.class,
-            () -> StateFolder.downgrade(directory, Optional.of(records), _ -> {}));
-    assertTrue(
-        refusal.getMessage().startsWith("The downgrade is incomplete"), refusal.getMessage());
     assertEquals(CONTENTS, contents());
   }
 
@@ -183,16 +155,6 @@ class StateFolderTest {
     assertEquals(2 << 20, Files.size(folder.resolve("RESERVE")));
     reserve.shrink(0);
     assertEquals(0, Files.size(folder.resolve("RESERVE")));
-  }
-
-  @Test
-  void aFinishedUpgradeIsNotDowngraded() {
-    assertEquals(CONTENTS, contents());
-    directory.use(Feature.NEWEST_VERSION, "0.5.0");
-
-    assertThrows(
-        StoreUnusable.class, () -> StateFolder.downgrade(directory, Optional.empty(), _ -> {}));
-    assertFalse(Files.exists(legacyFile()));
   }
 
   @Test
@@ -255,10 +217,6 @@ class StateFolderTest {
       assertThrows(CorruptRecord.class, () -> digest(store));
       assertFalse(store.damage(SHARDS.getFirst()).isEmpty());
     }
-    StoreUnusable refusal =
-        assertThrows(
-            StoreUnusable.class, () -> StateFolder.downgrade(directory, Optional.empty(), _ -> {}));
-    assertTrue(refusal.getMessage().startsWith("Nothing was changed"), refusal.getMessage());
     assertFalse(Files.exists(legacyFile()));
   }
 

@@ -204,17 +204,6 @@ class StorageEncryptionTest {
   }
 
   @Test
-  void anEncryptedDirectoryIsNotDowngraded() throws IOException {
-    fill(keys(FIRST));
-
-    try (DataDirectory directory = DataDirectory.openExisting(data(), Optional.empty())) {
-      assertThrows(
-          StoreUnusable.class, () -> StateFolder.downgrade(directory, Optional.empty(), _ -> {}));
-    }
-    assertEquals(List.of(), foldersWithMarker());
-  }
-
-  @Test
   void equalRecordsDifferAndEveryChangeIsDetected() {
     byte[] secret = AesGcmCipher.newSecret();
     var cipher = new AesGcmCipher(secret);

@@ -109,12 +109,24 @@ class TableRecordStoreTest {
     assertEquals(1_000, store.get(name).orElseThrow().length);
   }
 
+  /// Returns the records as release 0.4.0 stored them.
+  private Cells modelAsCells() {
+    Cells cells = new MemoryCells().new Handle(true);
+    cells.update(
+        writer ->
+            model.forEach(
+                (name, content) ->
+                    writer.put(
+                        name.unsafeBytes(),
+                        CellChecksums.seal(name.unsafeBytes(), content.unsafeBytes()))));
+    return cells;
+  }
+
   @Test
-  void theRecordsConvertInBothDirectionsUnlessDamaged() {
+  void theRecordsAreConvertedUnlessDamaged() {
     fill();
     Conversion conversion = Conversion.ofRecords(500);
-    Cells cells = new MemoryCells().new Handle(true);
-    conversion.downgrade(disk.openState(), cells, _ -> {});
+    Cells cells = modelAsCells();
     TableStore target = disk.openState();
     new TableRecordStore(target)
         .commit(List.of(new LogWrite.Put(RecordTable.name(NAMES), Optional.of(new byte[1]))));
@@ -132,8 +144,7 @@ class TableRecordStoreTest {
   void aRecordWithADamagedContentConvertsAndIsRefusedUntilItIsReplaced() {
     fill();
     Conversion conversion = Conversion.ofRecords(500);
-    Cells cells = new MemoryCells().new Handle(true);
-    conversion.downgrade(disk.openState(), cells, _ -> {});
+    Cells cells = modelAsCells();
     Key name = model.firstKey();
     byte[] cell = CellChecksums.seal(name.unsafeBytes(), new byte[9]);
     cell[cell.length - 1] ^= 1;

@@ -123,7 +123,6 @@ public final class ClusterRowScanner implements RowIterator {
       switch (take()) {
         case Next.Page(List<EntryWithLifetime> rows) -> {
           page = rows.iterator();
-          warnOfMissingLifetimes(rows);
           progress.add(rows.size(), bytes(rows));
         }
         case Next.End() -> isAtEnd = true;
@@ -138,16 +137,6 @@ public final class ClusterRowScanner implements RowIterator {
     Entry entry = row.entry();
     last = Optional.of(entry);
     return Optional.of(Row.of(entry.key(), Optional.of(entry.value()), row.lifetime()));
-  }
-
-  /// Warns if the coordinator runs a release without key expiry. This is not an error: the servers
-  /// may be equally old, and such a cluster needs a backup before its upgrade.
-  private void warnOfMissingLifetimes(List<EntryWithLifetime> rows) {
-    if (rows.stream().anyMatch(EntryWithLifetime::mayLackLifetime)) {
-      progress.warnOnce(
-          "the coordinator runs a release without expiry, so all keys are read as permanent:"
-              + " if the cluster has keys with a deadline or lease, repeat this through an upgraded server");
-    }
   }
 
   private Next take() {

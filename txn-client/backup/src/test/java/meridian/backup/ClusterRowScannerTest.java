@@ -4,14 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
-import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -119,25 +116,5 @@ class ClusterRowScannerTest {
 
   private static Optional<Value> backedUp(Key key) {
     return Row.of(key, Optional.of(Value.EMPTY), Lifetime.none()).value();
-  }
-
-  @Test
-  void aCoordinatorThatDropsLifetimesCausesOneWarning() {
-    assertEquals(1, warnings(InMemoryTransport.ofTwoRegions()));
-    assertEquals(0, warnings(InMemoryTransport.ofTwoRegions().acceptingLifetimes()));
-  }
-
-  private static long warnings(InMemoryTransport transport) {
-    var said = new StringWriter();
-    var progress = new ProgressReporter(new PrintWriter(said), "read");
-    try (Database database = Meridian.connect(transport, Options.defaults())) {
-      Stores.put(database, Stores.random(1, 10));
-      try (var rows =
-          new ClusterRowScanner(
-              database, KeyRange.ALL, ReadOptions.STRICT, ReadThrottle.unlimited(), progress)) {
-        assertEquals(10, Stream.generate(rows::next).takeWhile(Optional::isPresent).count());
-      }
-    }
-    return said.toString().lines().filter(line -> line.contains("without expiry")).count();
   }
 }

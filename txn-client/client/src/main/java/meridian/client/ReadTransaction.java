@@ -61,10 +61,10 @@ public abstract sealed class ReadTransaction permits Transaction {
   /// Returns the lifetime of a key, or empty if the key is absent. This sends no request if the
   /// transaction has read or scanned the key.
   ///
-  /// @throws PermanentException if the coordinator runs a release without expiry
+  /// @throws PermanentException if a learner has answered, which knows no lifetimes
   public Optional<Lifetime> lifetime(Key key) {
     Optional<Entry> found = getEntry(key);
-    driver.runInSession(session -> attempt.requireLifetimes());
+    driver.runInSession(session -> attempt.refuseLifetimesOfLearner());
     return found.map(entry -> withLifetime(entry).lifetime());
   }
 
@@ -75,11 +75,7 @@ public abstract sealed class ReadTransaction permits Transaction {
   List<EntryWithLifetime> withLifetimes(List<Entry> entries) {
     return driver.query(
         session ->
-            Loops.map(
-                entries,
-                read ->
-                    new EntryWithLifetime(
-                        read, attempt.lifetime(read.key()), attempt.mayLackLifetimes())));
+            Loops.map(entries, read -> new EntryWithLifetime(read, attempt.lifetime(read.key()))));
   }
 
   /// Returns the values of the given keys in the order given, omitting absent keys. The keys are

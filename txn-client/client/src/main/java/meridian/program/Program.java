@@ -41,12 +41,12 @@ public record Program(int version, List<Step> steps) {
     return new ProgramAnalysis(this).returned();
   }
 
-  /// Returns whether this program contains a [Datum.Tuple], which release 0.1.0 cannot read.
+  /// Returns whether this program contains a [Datum.Tuple].
   public boolean computesTuples() {
     return new ProgramAnalysis(this).computesTuples();
   }
 
-  /// Returns whether this program contains a [Step.Expire], which earlier releases cannot read.
+  /// Returns whether this program contains a [Step.Expire].
   public boolean expiresKeys() {
     return new ProgramAnalysis(this).expiresKeys();
   }

@@ -62,8 +62,6 @@ public final class Attempt {
   /// An error that prevents the commit, even if the body has caught it.
   private Optional<RuntimeException> veto = Optional.empty();
 
-  private boolean mayLackLifetimes;
-
   /// The bytes of rows charged to the [ReadBudget].
   private long heldBytes;
 
@@ -306,9 +304,6 @@ public final class Attempt {
   /// @throws InvalidRequest if the key, value, lifetime or transaction exceeds its limit
   public void put(Key key, Value value, Lifetime lifetime) {
     requireRunning();
-    if (!lifetime.isNone() && run.lacksExpiry()) {
-      throw new InvalidRequest(EndpointSelector.NO_EXPIRY);
-    }
     buffer.put(key, value, lifetime);
   }
 
@@ -335,19 +330,6 @@ public final class Attempt {
   /// Makes the commit fail with an error.
   public void veto(RuntimeException why) {
     veto = Optional.of(why);
-  }
-
-  /// Whether a coordinator of an earlier release, which drops lifetimes, has answered a read.
-  public boolean mayLackLifetimes() {
-    return mayLackLifetimes;
-  }
-
-  /// Throws if the reads [may lack lifetimes][#mayLackLifetimes()].
-  public void requireLifetimes() {
-    refuseLifetimesOfLearner();
-    if (mayLackLifetimes) {
-      throw new InvalidRequest(EndpointSelector.NO_EXPIRY);
-    }
   }
 
   /// Rejects an operation if the isolation level does not validate reads at commit. Operations on
@@ -461,7 +443,7 @@ public final class Attempt {
     return reads > 0;
   }
 
-  private void refuseLifetimesOfLearner() {
+  public void refuseLifetimesOfLearner() {
     if (hasReadFromLearner) {
       throw new InvalidRequest(
           "a learner does not know the lifetimes of keys: connect to the cluster");
@@ -692,7 +674,6 @@ public final class Attempt {
       reads++;
       revealed = done.revealed();
       isStrong &= done.strong();
-      mayLackLifetimes |= !run.knowsExpiry(endpoint);
       hasReadFromLearner |= run.isLearner(endpoint);
       snapshotEpochId = snapshotEpochId.or(() -> run.epochIdOf(endpoint, done));
       run.onRead(endpoint, done);

@@ -295,26 +295,13 @@ public sealed interface ClientMessage extends Message {
     }
   }
 
-  /// A request about stored procedures. Requires a coordinator whose [Welcome] announces support.
+  /// A request about stored procedures.
   sealed interface OfProcedures extends OfDirectory {}
 
   /// Fetches a stored procedure.
   ///
   /// @param version 0 for the newest
-  /// @param knowsTuples whether the client can read programs with computed tuples
-  /// @param knowsExpiry whether it can read programs that expire keys
-  record FindProcedure(long id, String name, int version, boolean knowsTuples, boolean knowsExpiry)
-      implements OfProcedures {
-    /// Creates the request of a client without support for expiry.
-    public FindProcedure(long id, String name, int version, boolean knowsTuples) {
-      this(id, name, version, knowsTuples, false);
-    }
-
-    /// Creates the request of a client of this release.
-    public FindProcedure(long id, String name, int version) {
-      this(id, name, version, true, true);
-    }
-  }
+  record FindProcedure(long id, String name, int version) implements OfProcedures {}
 
   /// Lists the stored procedures.
   record ListProcedures(long id) implements OfProcedures {}
@@ -342,28 +329,17 @@ public sealed interface ClientMessage extends Message {
   /// @param clock the coordinator's hybrid logical clock, from which the client creates transaction
   ///   IDs
   /// @param runsPrograms whether it accepts programs
-  /// @param knowsProcedures whether it supports stored procedures
-  /// @param knowsAccess whether it supports ChangeAccess
-  /// @param knowsMetadata whether it backs up and restores metadata
-  /// @param knowsTuples whether it can read programs with computed tuples
-  /// @param knowsExpiry whether it can read lifetimes, range deletions and programs that expire
-  ///   keys
   /// @param user the stream's authenticated user; empty in a cluster without users
   /// @param isLearner whether it serves only snapshot reads
   /// @param organization in a federation, the organization that transaction IDs must carry;
   ///   otherwise 0
+  /// @param knowsTurns whether it lets this client wait in line for keys
   record Welcome(
       long id,
       Timestamp clock,
       RegionId region,
       long mapEpoch,
       boolean runsPrograms,
-      boolean knowsProcedures,
-      boolean knowsAccess,
-      boolean knowsMetadata,
-      boolean knowsTuples,
-      boolean knowsWatches,
-      boolean knowsExpiry,
       String user,
       boolean isLearner,
       Optional<LeaderHints> hints,
@@ -375,211 +351,39 @@ public sealed interface ClientMessage extends Message {
     /// The region that a learner reports.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
 
-    /// Creates the reply of a coordinator that is not cut off.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures,
-        boolean knowsAccess,
-        boolean knowsMetadata,
-        boolean knowsTuples,
-        boolean knowsWatches,
-        boolean knowsExpiry,
-        String user,
-        boolean isLearner,
-        Optional<LeaderHints> hints,
-        int organization,
-        boolean knowsTurns,
-        ClusterEpoch epoch) {
+    /// Creates a reply without a user, leader hints, turns or an epoch.
+    public Welcome(long id, Timestamp clock, RegionId region, long mapEpoch, boolean runsPrograms) {
       this(
           id,
           clock,
           region,
           mapEpoch,
           runsPrograms,
-          knowsProcedures,
-          knowsAccess,
-          knowsMetadata,
-          knowsTuples,
-          knowsWatches,
-          knowsExpiry,
-          user,
-          isLearner,
-          hints,
-          organization,
-          knowsTurns,
-          epoch,
+          "",
+          false,
+          Optional.empty(),
+          0,
+          false,
+          ClusterEpoch.UNKNOWN,
           false);
     }
 
-    /// Creates the reply of a coordinator without support for turns.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures,
-        boolean knowsAccess,
-        boolean knowsMetadata,
-        boolean knowsTuples,
-        boolean knowsWatches,
-        boolean knowsExpiry,
-        String user,
-        boolean isLearner,
-        Optional<LeaderHints> hints,
-        int organization) {
-      this(
-          id,
-          clock,
-          region,
-          mapEpoch,
-          runsPrograms,
-          knowsProcedures,
-          knowsAccess,
-          knowsMetadata,
-          knowsTuples,
-          knowsWatches,
-          knowsExpiry,
-          user,
-          isLearner,
-          hints,
-          organization,
-          false,
-          ClusterEpoch.UNKNOWN);
-    }
-
-    /// Creates a reply without leader hints.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures,
-        boolean knowsAccess,
-        boolean knowsMetadata,
-        boolean knowsTuples,
-        boolean knowsWatches,
-        boolean knowsExpiry,
-        String user,
-        boolean isLearner) {
-      this(
-          id,
-          clock,
-          region,
-          mapEpoch,
-          runsPrograms,
-          knowsProcedures,
-          knowsAccess,
-          knowsMetadata,
-          knowsTuples,
-          knowsWatches,
-          knowsExpiry,
-          user,
-          isLearner,
-          Optional.empty(),
-          0);
-    }
-
-    /// Returns a learner's reply. It announces all capabilities, because a learner decodes every
-    /// request in order to explain a refusal.
+    /// Returns a learner's reply. It announces programs, because a learner decodes every request in
+    /// order to explain a refusal.
     public static Welcome ofLearner(long id, Timestamp clock) {
       return new Welcome(
-          id, clock, LEARNER_REGION, 0, true, true, true, true, true, true, true, "", true);
-    }
-
-    /// Creates the reply of a coordinator without support for lifetimes.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures,
-        boolean knowsAccess,
-        boolean knowsMetadata,
-        boolean knowsTuples,
-        boolean knowsWatches) {
-      this(
           id,
           clock,
-          region,
-          mapEpoch,
-          runsPrograms,
-          knowsProcedures,
-          knowsAccess,
-          knowsMetadata,
-          knowsTuples,
-          knowsWatches,
-          false,
+          LEARNER_REGION,
+          0,
+          true,
           "",
+          true,
+          Optional.empty(),
+          0,
+          false,
+          ClusterEpoch.UNKNOWN,
           false);
-    }
-
-    /// Creates the reply of a coordinator without support for watches.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures,
-        boolean knowsAccess,
-        boolean knowsMetadata,
-        boolean knowsTuples) {
-      this(
-          id,
-          clock,
-          region,
-          mapEpoch,
-          runsPrograms,
-          knowsProcedures,
-          knowsAccess,
-          knowsMetadata,
-          knowsTuples,
-          false);
-    }
-
-    /// Creates the reply of a coordinator without support for computed tuples.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures,
-        boolean knowsAccess,
-        boolean knowsMetadata) {
-      this(
-          id,
-          clock,
-          region,
-          mapEpoch,
-          runsPrograms,
-          knowsProcedures,
-          knowsAccess,
-          knowsMetadata,
-          false);
-    }
-
-    /// Creates the reply of a coordinator that supports neither ChangeAccess nor metadata.
-    public Welcome(
-        long id,
-        Timestamp clock,
-        RegionId region,
-        long mapEpoch,
-        boolean runsPrograms,
-        boolean knowsProcedures) {
-      this(id, clock, region, mapEpoch, runsPrograms, knowsProcedures, false, false);
-    }
-
-    /// Creates the reply of a coordinator that supports neither programs nor procedures.
-    public Welcome(long id, Timestamp clock, RegionId region, long mapEpoch) {
-      this(id, clock, region, mapEpoch, false, false);
     }
   }
 
@@ -810,8 +614,7 @@ public sealed interface ClientMessage extends Message {
       return new Refused(id, code, why.message(), retryAfterMicros, clock, why.reason());
     }
 
-    /// Returns the reply for a directory change that may or may not have taken effect. Do not
-    /// reword the message: clients of earlier releases recognize this case by its text.
+    /// Returns the reply for a directory change that may or may not have taken effect.
     public static Refused unconfirmed(long id, String cause) {
       String message = "the directory has not confirmed the change: do it again (" + cause + ")";
       return of(id, new Complaint(ErrorReason.OUTCOME_UNKNOWN, message), 0, Timestamp.ZERO);
@@ -822,8 +625,8 @@ public sealed interface ClientMessage extends Message {
     }
   }
 
-  /// Why a request was refused. Do not add codes, because clients of earlier releases reject codes
-  /// that they do not know. Add an [ErrorReason] instead.
+  /// Why a request was refused. Do not add codes, because released clients reject codes that they
+  /// do not know. Add an [ErrorReason] instead.
   enum Code {
     /// The request is invalid, for example because it exceeds a limit or has an inverted range.
     INVALID_ARGUMENT,
@@ -839,7 +642,7 @@ public sealed interface ClientMessage extends Message {
     TOO_OLD;
 
     /// Returns the error reason for a refusal that carries only this code.
-    ErrorReason defaultReason() {
+    public ErrorReason defaultReason() {
       return switch (this) {
         case INVALID_ARGUMENT -> ErrorReason.INVALID_ARGUMENT;
         case RESOURCE_EXHAUSTED -> ErrorReason.RESOURCE_EXHAUSTED;

@@ -15,14 +15,10 @@ import meridian.txn.ClientMessage.Reply;
 final class DirectoryRequester {
   private final Session session;
   private final RequestRegistry requests;
-  private final String lack;
 
-  /// @param lack the end of the error message for a coordinator whose release does not support the
-  ///   request, such as "has no change feeds"
-  DirectoryRequester(Session session, RequestRegistry requests, String lack) {
+  DirectoryRequester(Session session, RequestRegistry requests) {
     this.session = session;
     this.requests = requests;
-    this.lack = lack;
   }
 
   /// The callbacks of one request.
@@ -56,17 +52,7 @@ final class DirectoryRequester {
     long deadlineMicros = requests.timers().nowMicros() + timeoutMicros;
     session.connect(
         deadlineMicros,
-        () -> {
-          if (requests
-              .endpoints()
-              .lacksSupportFor(request.apply(0), requests.timers().nowMicros())) {
-            asked.fail(
-                new InvalidRequest(
-                    "the coordinator runs a release that " + lack + ": upgrade all servers"));
-          } else {
-            requests.ask(new DirectoryCall<>(request, asked), deadlineMicros, deadlineMicros);
-          }
-        },
+        () -> requests.ask(new DirectoryCall<>(request, asked), deadlineMicros, deadlineMicros),
         () -> asked.fail(late("no coordinator could be reached in time")));
   }
 

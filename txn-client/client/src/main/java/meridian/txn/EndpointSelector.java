@@ -11,8 +11,6 @@ import meridian.model.Digest;
 import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
-import meridian.model.Write;
-import meridian.program.Program;
 
 /// Tracks the connection state and health of a session's coordinators, and chooses one for each
 /// request.
@@ -22,8 +20,6 @@ import meridian.program.Program;
 /// connected but silent is *suspect*, and is used only if there is no other. So is one that reports
 /// being cut off from its cluster, until it reports otherwise (rule C22).
 final class EndpointSelector {
-  static final String NO_EXPIRY =
-      "the coordinator runs a release without expiry and leases: upgrade it";
 
   /// The state of one endpoint.
   private static final class Endpoint {
@@ -75,12 +71,6 @@ final class EndpointSelector {
 
     private Optional<RegionId> region = Optional.empty();
     private boolean runsPrograms;
-    private boolean knowsProcedures;
-    private boolean knowsAccess;
-    private boolean knowsMetadata;
-    private boolean knowsTuples;
-    private boolean knowsExpiry;
-    private boolean knowsWatches;
     private boolean knowsTurns;
     private boolean isLearner;
     private Optional<LeaderHints> hints = Optional.empty();
@@ -202,12 +192,6 @@ final class EndpointSelector {
     Endpoint endpoint = endpoints.get(index);
     endpoint.region = Optional.of(welcome.region());
     endpoint.runsPrograms = welcome.runsPrograms();
-    endpoint.knowsProcedures = welcome.knowsProcedures();
-    endpoint.knowsAccess = welcome.knowsAccess();
-    endpoint.knowsMetadata = welcome.knowsMetadata();
-    endpoint.knowsTuples = welcome.knowsTuples();
-    endpoint.knowsExpiry = welcome.knowsExpiry();
-    endpoint.knowsWatches = welcome.knowsWatches();
     endpoint.knowsTurns = welcome.knowsTurns();
     endpoint.isLearner = welcome.isLearner();
     endpoint.hints = welcome.hints();
@@ -428,50 +412,12 @@ final class EndpointSelector {
         : endpoints.stream().anyMatch(endpoint -> endpoint.runsPrograms);
   }
 
-  /// Whether there is a preferred endpoint and it does not support the request.
-  boolean lacksSupportFor(ClientMessage.Request request, long nowMicros) {
-    OptionalInt chosen = choose(nowMicros);
-    return chosen.isPresent() && !supports(chosen.getAsInt(), request);
-  }
-
-  /// Whether an endpoint supports the request.
+  /// Whether an endpoint accepts the request from this client.
   boolean supports(int index, ClientMessage.Request request) {
-    return switch (request) {
-      case ClientMessage.Execute execute ->
-          endpoints.get(index).runsPrograms
-              && canRead(index, execute.call().program())
-              && canExpire(index, execute.call().program());
-      case ClientMessage.CreateProcedure create ->
-          endpoints.get(index).knowsProcedures
-              && canRead(index, create.procedure().program())
-              && canExpire(index, create.procedure().program());
-      case ClientMessage.OfProcedures any -> endpoints.get(index).knowsProcedures;
-      case ClientMessage.ChangeAccess change -> endpoints.get(index).knowsAccess;
-      case ClientMessage.FeedRequest feed -> endpoints.get(index).knowsWatches;
-      case ClientMessage.OfMetadata any -> endpoints.get(index).knowsMetadata;
-      case ClientMessage.Poll poll -> endpoints.get(index).knowsWatches;
-      case ClientMessage.Hello hello -> true;
-      case ClientMessage.Read read -> true;
-      case ClientMessage.Commit commit ->
-          endpoints.get(index).knowsExpiry
-              || (commit.writes().stream().noneMatch(Write::setsLifetime)
-                  && Write.deletedRanges(commit.writes()).isEmpty());
-      case ClientMessage.Resolve resolve -> true;
-      case ClientMessage.KeepSnapshot keep -> true;
-      case ClientMessage.KeepTurns keep -> endpoints.get(index).knowsTurns;
-    };
-  }
-
-  /// Whether there is a preferred endpoint and it cannot decode the program.
-  boolean cannotRead(Program program, long nowMicros) {
-    return program.computesTuples()
-        && choose(nowMicros).stream().anyMatch(index -> !canRead(index, program));
-  }
-
-  /// Whether an endpoint can decode the program's computed tuples, if it has any. An earlier
-  /// release closes the stream on an instruction that it does not know (rule Q16).
-  private boolean canRead(int index, Program program) {
-    return endpoints.get(index).knowsTuples || !program.computesTuples();
+    Endpoint endpoint = endpoints.get(index);
+    return request instanceof ClientMessage.Execute
+        ? endpoint.runsPrograms
+        : endpoint.knowsTurns || !(request instanceof ClientMessage.KeepTurns);
   }
 
   /// Whether any coordinator has announced turns. The others ignore a claim.
@@ -498,19 +444,6 @@ final class EndpointSelector {
   /// not silently make strict reads stale (rule T20).
   boolean isLoneLearner() {
     return endpoints.size() == 1 && isLearner(0) && !hasMetServer;
-  }
-
-  boolean knowsExpiry(int index) {
-    return endpoints.get(index).knowsExpiry;
-  }
-
-  private boolean canExpire(int index, Program program) {
-    return endpoints.get(index).knowsExpiry || !program.expiresKeys();
-  }
-
-  /// Whether there is a preferred endpoint and it does not support lifetimes.
-  boolean lackExpiry(long nowMicros) {
-    return choose(nowMicros).stream().anyMatch(index -> !endpoints.get(index).knowsExpiry);
   }
 
   Optional<RegionId> region(int index) {

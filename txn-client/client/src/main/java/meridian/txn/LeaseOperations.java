@@ -245,7 +245,7 @@ public final class LeaseOperations {
             done,
             isAll -> {
               for (Entry row : rows) {
-                attempt.requireLifetimes();
+                attempt.refuseLifetimesOfLearner();
                 Optional<Key> key = keyOf(row);
                 if (key.flatMap(buffer::missing).isEmpty()) {
                   key.filter(read -> buffer.lifetime(read).equals(new Lifetime.Leased(lease)))

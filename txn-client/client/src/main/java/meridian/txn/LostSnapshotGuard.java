@@ -17,7 +17,7 @@ final class LostSnapshotGuard {
   /// epoch can arrive after those of the current one.
   private final Map<Long, Timestamp> readThrough = new TreeMap<>();
 
-  /// The endpoints whose id 0 means the first epoch. Learners and release 0.3.0 always send 0.
+  /// The endpoints whose id 0 means the first epoch. Learners always send 0.
   private final Set<Integer> reportingEpochs = new TreeSet<>();
 
   private long lastEpochId;

@@ -62,12 +62,6 @@ final class ProgramRetryLoop implements OperationHandle {
           }
           if (!session.requests().endpoints().runPrograms(nowMicros())) {
             runLocally();
-          } else if (session.requests().endpoints().cannotRead(call.program(), nowMicros())) {
-            String why = "the coordinator runs a release without computed tuples: upgrade it";
-            finish(new TxnEnd.Aborted(AbortReason.of(Kind.INVALID, why)));
-          } else if (session.requests().endpoints().lackExpiry(nowMicros())
-              && call.program().expiresKeys()) {
-            finish(new TxnEnd.Aborted(AbortReason.of(Kind.INVALID, EndpointSelector.NO_EXPIRY)));
           } else if (call.mayStray()) {
             discoverKeys();
           } else {

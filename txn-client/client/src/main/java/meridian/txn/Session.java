@@ -177,8 +177,8 @@ public final class Session {
         if (organization == 0) {
           organization = welcome.organization();
         }
-        // Learners, and releases without leases, do not report the authenticated user.
-        if (welcome.knowsExpiry() && !welcome.isLearner()) {
+        // Learners do not report the authenticated user.
+        if (!welcome.isLearner()) {
           user = welcome.user();
         }
         onWelcome(endpoint, welcome);
@@ -266,7 +266,7 @@ public final class Session {
       List<AccessChange> changes,
       long timeoutMicros,
       Consumer<CallbackResult<List<Access>>> done) {
-    new DirectoryRequester(this, requests, "does not accept grants from clients")
+    new DirectoryRequester(this, requests)
         .ask(
             id -> new ClientMessage.ChangeAccess(id, name, changes),
             timeoutMicros,
@@ -304,7 +304,7 @@ public final class Session {
       LongFunction<ClientMessage.OfMetadata> request,
       long timeoutMicros,
       Consumer<CallbackResult<List<MetadataRow>>> done) {
-    new DirectoryRequester(this, requests, "backs up and restores only keys")
+    new DirectoryRequester(this, requests)
         .ask(
             request,
             timeoutMicros,
@@ -320,7 +320,7 @@ public final class Session {
   /// Asks a coordinator for the cluster's current epoch. A learner does not know it, so the request
   /// fails after a failover to one.
   public void askEpoch(long timeoutMicros, Consumer<CallbackResult<ClusterEpoch>> done) {
-    new DirectoryRequester(this, requests, "has no epochs")
+    new DirectoryRequester(this, requests)
         .ask(
             ClientMessage.Hello::new,
             timeoutMicros,
@@ -348,7 +348,7 @@ public final class Session {
       LongFunction<ClientMessage.OfDirectory> request,
       long timeoutMicros,
       Consumer<CallbackResult<ClientMessage.FeedReply>> done) {
-    new DirectoryRequester(this, requests, "has no change feeds")
+    new DirectoryRequester(this, requests)
         .ask(
             request,
             timeoutMicros,

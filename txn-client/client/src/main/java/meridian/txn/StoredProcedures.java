@@ -21,18 +21,13 @@ public final class StoredProcedures {
   private record Known(Procedure procedure, long askedMicros) {}
 
   private final DirectoryRequester questions;
-  private final DirectoryRequester questionsWithTuples;
-  private final DirectoryRequester questionsWithExpiry;
   private final RequestRegistry requests;
 
   /// Cached lookups, keyed by `name@version`. Version 0 means the latest.
   private final Map<String, Known> known = new TreeMap<>();
 
   StoredProcedures(Session session, RequestRegistry requests) {
-    this.questions =
-        new DirectoryRequester(session, requests, "does not support stored procedures");
-    this.questionsWithTuples = new DirectoryRequester(session, requests, "has no computed tuples");
-    this.questionsWithExpiry = new DirectoryRequester(session, requests, "has no expiry");
+    this.questions = new DirectoryRequester(session, requests);
     this.requests = requests;
   }
 
@@ -61,12 +56,7 @@ public final class StoredProcedures {
   /// Stores a procedure. Storing the same one again has no effect.
   public void create(
       Procedure procedure, long timeoutMicros, Consumer<CallbackResult<Procedure>> done) {
-    DirectoryRequester asking =
-        procedure.program().computesTuples() ? questionsWithTuples : questions;
-    if (procedure.program().expiresKeys()) {
-      asking = questionsWithExpiry;
-    }
-    asking.ask(
+    questions.ask(
         id -> new ClientMessage.CreateProcedure(id, procedure),
         timeoutMicros,
         new ReplyCallbacks<>(StoredProcedures::found, created -> known.clear(), done));

@@ -35,13 +35,7 @@ public record TxnOptions(
     SNAPSHOT,
     /// A snapshot at the current time, which is strictly serializable if the cluster has a clock
     /// bound. While clocks exceed that bound, this falls back to [#STRICT].
-    NOW;
-
-    /// The former name of [#STRICT].
-    @Deprecated public static final Reads STRONG = STRICT;
-
-    /// The former name of [#NOW].
-    @Deprecated public static final Reads PRESENT = NOW;
+    NOW
   }
 
   private static final long MICROS_MAX = Limits.TXN_MILLIS_MAX * 1_000;

@@ -214,10 +214,6 @@ final class TxnRetryLoop implements OperationHandle {
         && Loops.any(pages, page -> session.recent().isMissingFrom(page, session.now()));
   }
 
-  boolean knowsExpiry(int endpoint) {
-    return requests.endpoints().knowsExpiry(endpoint);
-  }
-
   Optional<Long> epochIdOf(int endpoint, ClientMessage.ReadDone done) {
     return session.lostSnapshots().epochIdOf(endpoint, done);
   }
@@ -228,10 +224,6 @@ final class TxnRetryLoop implements OperationHandle {
 
   boolean isOnLearner() {
     return session.isOnLearner();
-  }
-
-  boolean lacksExpiry() {
-    return requests.endpoints().lackExpiry(nowMicros());
   }
 
   Isolation isolation() {
@@ -390,14 +382,6 @@ final class TxnRetryLoop implements OperationHandle {
       end(
           attempt,
           error.<TxnEnd>map(TxnEnd.Failed::new).orElse(new TxnEnd.Committed(Optional.empty())));
-    } else if (!Write.deletedRanges(writes).isEmpty()
-        && requests.endpoints().lackExpiry(nowMicros())) {
-      // A coordinator without expiry also lacks range deletion: both were added in the same
-      // release.
-      end(
-          attempt,
-          aborted(
-              Kind.INVALID, "the coordinator runs a release without range deletion: upgrade it"));
     } else if (nowMicros() >= deadlineMicros) {
       end(attempt, aborted(Kind.DEADLINE, "timed out before the commit" + skewNote()));
     } else {

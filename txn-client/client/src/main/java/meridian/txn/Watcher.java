@@ -91,20 +91,7 @@ public final class Watcher implements OperationHandle {
     startDeadlineMicros = deadlineMicros;
     starting = Optional.of(started);
     session.watchers().add(this);
-    session.connect(deadlineMicros, this::open, () -> retry("no coordinator could be reached"));
-  }
-
-  private void open() {
-    if (session
-        .requests()
-        .endpoints()
-        .lacksSupportFor(new Polling().request(0, 0), timers.nowMicros())) {
-      fail(
-          new InvalidRequest(
-              "the coordinator runs a release without watches: upgrade all servers"));
-    } else {
-      fetch();
-    }
+    session.connect(deadlineMicros, this::fetch, () -> retry("no coordinator could be reached"));
   }
 
   /// The position before the first event.

@@ -1,5 +1,7 @@
 package meridian.wire;
+import meridian.model.Timestamp;
 
+import java.util.List;
 import java.util.Optional;
 import meridian.model.ClusterEpoch;
 import meridian.model.Limits;
@@ -33,11 +35,13 @@ import meridian.txn.ClientMessage.RestoreMetadata;
 import meridian.txn.ClientMessage.ShardRead;
 import meridian.txn.ClientMessage.Welcome;
 import meridian.txn.Crossing;
-import meridian.txn.LegacyErrorMessages;
 
 /// Encodes and decodes the messages of `client.proto`.
 public final class ClientCodec {
   private static final Code[] CODES = Code.values();
+
+  /// The flags of a Welcome without which a client of release 0.5.0 withholds some requests.
+  private static final List<Integer> CAPABILITIES = List.of(6, 7, 8, 9, 12, 13);
 
   private ClientCodec() {}
 
@@ -243,12 +247,7 @@ public final class ClientCodec {
     out.text(3, welcome.region().name());
     out.number(4, welcome.mapEpoch());
     out.flag(5, welcome.runsPrograms());
-    out.flag(6, welcome.knowsProcedures());
-    out.flag(7, welcome.knowsAccess());
-    out.flag(8, welcome.knowsMetadata());
-    out.flag(9, welcome.knowsTuples());
-    out.flag(12, welcome.knowsWatches());
-    out.flag(13, welcome.knowsExpiry());
+    CAPABILITIES.forEach(field -> out.flag(field, true));
     out.text(14, welcome.user());
     out.flag(15, welcome.isLearner());
     out.optional(20, welcome.hints(), HintsCodec::write);
@@ -261,18 +260,19 @@ public final class ClientCodec {
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
+    long id = in.number(1);
+    Timestamp clock = ModelCodec.ts(in, 2);
+    var region = new RegionId(in.text(3));
+    long mapEpoch = in.natural(4);
+    boolean runsPrograms = in.flag(5);
+    for (int field : CAPABILITIES) {
+      if (!in.flag(field)) {
+        throw new BadMessage(
+            "the server's release is too old for this client: upgrade the cluster first");
+      }
+    }
     return new Welcome(
-        in.number(1),
-        ModelCodec.ts(in, 2),
-        new RegionId(in.text(3)),
-        in.natural(4),
-        in.flag(5),
-        in.flag(6),
-        in.flag(7),
-        in.flag(8),
-        in.flag(9),
-        in.flag(12),
-        in.flag(13),
+        id, clock, region, mapEpoch, runsPrograms,
         in.text(14),
         in.flag(15),
         in.optional(20, HintsCodec::read),
@@ -387,6 +387,6 @@ public final class ClientCodec {
         message,
         in.number(4),
         ModelCodec.ts(in, 5),
-        ModelCodec.errorReason(in, 6).orElseGet(() -> LegacyErrorMessages.infer(code, message)));
+        ModelCodec.errorReason(in, 6).orElseGet(code::defaultReason));
   }
 }

@@ -41,18 +41,8 @@ public record ClientFrame(
   ///
   /// @param protocol its protocol version
   /// @param client the random ID that it chose at startup
-  /// @param knowsExpiry whether it understands the lifetimes of rows
-  /// @param release the release of its library; empty up to 0.4.0
-  public record Hello(
-      int protocol, NodeId client, RegionId region, boolean knowsExpiry, String release) {
-    public Hello(int protocol, NodeId client, RegionId region, boolean knowsExpiry) {
-      this(protocol, client, region, knowsExpiry, "");
-    }
-
-    public Hello(int protocol, NodeId client, RegionId region) {
-      this(protocol, client, region, true);
-    }
-  }
+  /// @param release the release of its library; empty if that is older than 0.5.0
+  public record Hello(int protocol, NodeId client, RegionId region, String release) {}
 
   public ClientFrame {
     messages = List.copyOf(messages);
@@ -78,7 +68,7 @@ public record ClientFrame(
 
   /// Begins a client's first frame.
   public static void addHello(WireWriter frame, NodeId client, RegionId region, String release) {
-    frame.message(HELLO, new Hello(PROTOCOL, client, region, true, release), ClientFrame::hello);
+    frame.message(HELLO, new Hello(PROTOCOL, client, region, release), ClientFrame::hello);
   }
 
   /// Appends a message to a frame.
@@ -122,16 +112,12 @@ public record ClientFrame(
     out.number(1, hello.protocol());
     out.number(2, hello.client().number());
     out.text(3, hello.region().name());
-    out.flag(4, hello.knowsExpiry());
+    out.flag(4, true); // Otherwise a server of release 0.5.0 withholds keys that expire.
     out.text(5, hello.release());
   }
 
   private static Hello hello(WireReader in) throws BadMessage {
     return new Hello(
-        in.smallNatural(1),
-        ModelCodec.node(in, 2),
-        new RegionId(in.text(3)),
-        in.flag(4),
-        in.text(5));
+        in.smallNatural(1), ModelCodec.node(in, 2), new RegionId(in.text(3)), in.text(5));
   }
 }

@@ -75,12 +75,13 @@ public final class ProcedureCodec {
     out.number(1, find.id());
     out.text(2, find.name());
     out.number(3, find.version());
-    out.flag(4, find.knowsTuples());
-    out.flag(5, find.knowsExpiry());
+    // Without these flags, a server of release 0.5.0 withholds some procedures.
+    out.flag(4, true);
+    out.flag(5, true);
   }
 
   static FindProcedure find(WireReader in) throws BadMessage {
-    return new FindProcedure(in.number(1), in.text(2), in.smallNatural(3), in.flag(4), in.flag(5));
+    return new FindProcedure(in.number(1), in.text(2), in.smallNatural(3));
   }
 
   static void list(WireWriter out, ListProcedures list) {

@@ -49,7 +49,7 @@ class ConnectionLeakGuardTest {
   }
 
   private static Database view() {
-    var transport = new InMemoryTransport(new FakeStore(10), "oregon").acceptingLifetimes();
+    var transport = new InMemoryTransport(new FakeStore(10), "oregon");
     return Meridian.connect(transport, Options.defaults()).withTimeout(Duration.ofSeconds(5));
   }
 

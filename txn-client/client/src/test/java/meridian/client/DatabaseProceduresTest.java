@@ -145,12 +145,4 @@ class DatabaseProceduresTest {
     assertEquals(1, database.procedures().create(visit(1)).signature().version());
     assertEquals(1, database.procedures().list().size());
   }
-
-  @Test
-  void anEarlierReleaseIsNotAskedWhatItDoesNotKnow() {
-    try (Database old =
-        Meridian.connect(InMemoryTransport.ofTwoRegions().withoutProcedures(), OPTIONS)) {
-      assertRefused("upgrade all servers", () -> old.call("visit", HOME));
-    }
-  }
 }

@@ -25,7 +25,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
 import meridian.model.Value;
-import meridian.program.Procedure;
 import meridian.program.Program;
 import meridian.program.Syntax;
 import meridian.txn.ClientMessage;
@@ -33,7 +32,6 @@ import meridian.txn.ClientMessage.Commit;
 import meridian.txn.ClientMessage.Execute;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -198,20 +196,6 @@ class DatabaseProgramTest {
     assertEquals(
         "the program never returns 'lefft'; it returns [absent, left]",
         assertThrows(IllegalArgumentException.class, () -> returned.number("lefft")).getMessage());
-  }
-
-  /// Q16: an earlier coordinator could not decode a computed tuple. The fake coordinator does not
-  /// announce support for them.
-  @Test
-  void anEarlierCoordinatorIsSentNoComputedTuple() {
-    Procedure procedure = Procedure.parse("f() { put (\"job\", 1 + 1) 1 }");
-    for (Executable call :
-        List.<Executable>of(
-            () -> database.execute(procedure.program()),
-            () -> database.procedures().create(procedure))) {
-      String message = assertThrows(PermanentException.class, call).getMessage();
-      assertTrue(message.contains("computed tuples: upgrade"), message);
-    }
   }
 
   @Test

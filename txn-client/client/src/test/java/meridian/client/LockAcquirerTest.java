@@ -13,7 +13,6 @@ import meridian.client.fake.InMemoryTransport;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.LeaseSpace;
-import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class LockAcquirerTest {
   private static final Key KEY = Key.utf8("lock");
 
-  private final InMemoryTransport transport =
-      new InMemoryTransport(new FakeStore(10), "oregon").acceptingLifetimes();
+  private final InMemoryTransport transport = new InMemoryTransport(new FakeStore(10), "oregon");
   private final Database db = Meridian.connect(transport, Options.defaults());
   private final Lease lease = db.leases().grant(Duration.ofMinutes(5));
 
@@ -93,14 +91,5 @@ class LockAcquirerTest {
     lease.close();
     assertTrue(Thread.interrupted());
     assertEquals(Optional.empty(), db.get(LeaseSpace.state(lease.id())));
-  }
-
-  @Test
-  void anEarlierCoordinatorDoesNotMakeALeaseLookEnded() {
-    try (Database earlier =
-        Meridian.connect(InMemoryTransport.ofTwoRegions(), Options.defaults())) {
-      earlier.withReservedKeys().put(LeaseSpace.keepAlive(lease.id()), Value.EMPTY);
-      assertThrows(PermanentException.class, () -> earlier.leases().deadline(lease.id()));
-    }
   }
 }

@@ -54,9 +54,7 @@ class ClosedRequestTest {
   }
 
   private void connect() {
-    var welcome =
-        new ClientMessage.Welcome(
-            0, Timestamp.ZERO, new RegionId("oregon"), 1, true, true, true, true);
+    var welcome = new ClientMessage.Welcome(0, Timestamp.ZERO, new RegionId("oregon"), 1, true);
     requests.endpoints().onUp(0, timers.nowMicros());
     requests.endpoints().onWelcome(0, welcome, timers.nowMicros());
     requests.onReady();

@@ -11,7 +11,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.model.Access;
 import meridian.model.AccessChange;
-import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
@@ -88,8 +87,7 @@ class DirectoryChangeTest {
         case SessionOutput.Send(int endpoint, ClientMessage.Hello(long id)) -> {
           if (endpoint > 0 || !isFirstSilent) {
             session.onReply(
-                endpoint,
-                new ClientMessage.Welcome(id, CLOCK, new RegionId("r"), 1, true, true, true, true));
+                endpoint, new ClientMessage.Welcome(id, CLOCK, new RegionId("r"), 1, true));
           }
         }
         case SessionOutput.Send send -> sent.add(send.request());
@@ -146,20 +144,6 @@ class DirectoryChangeTest {
         .forEach(
             client -> {
               client.session.onReply(0, Refused.unconfirmed(client.sent.getFirst().id(), "slow"));
-              client.run(SECOND);
-              client.assertUnknown();
-            });
-  }
-
-  @Test
-  void aChangeThatAReleasedServerCallsUnavailableIsUnknown() {
-    String why = "the directory, where procedures are, cannot be reached: no answer";
-    ErrorReason reason = LegacyErrorMessages.infer(Code.UNAVAILABLE, why);
-    changes()
-        .forEach(
-            client -> {
-              long id = client.sent.getFirst().id();
-              client.session.onReply(0, new Refused(id, Code.UNAVAILABLE, why, 0, CLOCK, reason));
               client.run(SECOND);
               client.assertUnknown();
             });

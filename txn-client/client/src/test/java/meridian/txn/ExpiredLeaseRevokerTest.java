@@ -19,7 +19,6 @@ class ExpiredLeaseRevokerTest extends SessionFixture {
   private long granted;
 
   private List<LeaseId> expired(int count, Key... keys) {
-    IntStream.range(0, 2).forEach(i -> world.coordinator(i).inner().acceptLifetimes());
     List<LeaseId> leases =
         IntStream.range(0, count).mapToObj(i -> new LeaseId("", granted++)).toList();
     transact(

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import meridian.model.ClusterEpoch;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -131,16 +132,13 @@ class LeaderRoutingTest {
         new RegionId("here"),
         1,
         true,
-        true,
-        true,
-        true,
-        true,
-        true,
-        true,
         "ann",
         false,
         hints,
-        0);
+        0,
+        false,
+        ClusterEpoch.UNKNOWN,
+        false);
   }
 
   private int endpointFor(String key) {

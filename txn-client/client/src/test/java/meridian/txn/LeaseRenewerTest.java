@@ -1,14 +1,11 @@
 package meridian.txn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.model.LeaseId;
-import meridian.model.Lifetime;
 import org.junit.jupiter.api.Test;
 
 /// Tests lease renewal in virtual time: a client gives a lease up before it can expire on the
@@ -17,7 +14,6 @@ class LeaseRenewerTest extends SessionFixture {
   private final List<LeaseId> lost = new ArrayList<>();
 
   private List<LeaseId> grant(int count) {
-    IntStream.range(0, 2).forEach(i -> world.coordinator(i).inner().acceptLifetimes());
     List<LeaseId> leases = IntStream.range(0, count).mapToObj(i -> new LeaseId("", i)).toList();
     transact(
         attempt -> {
@@ -55,18 +51,6 @@ class LeaseRenewerTest extends SessionFixture {
     world.run(20 * SECOND);
     assertEquals(leases.subList(0, 1), lost);
     assertEquals(6, session.mint().sequence() - before - 1);
-  }
-
-  @Test
-  void anEarlierCoordinatorIsSentNoLifetime() {
-    transact(
-        attempt -> {
-          var refused =
-              assertThrows(InvalidRequest.class, () -> attempt.put(A, ONE, new Lifetime.Ttl(1)));
-          attempt.fail(refused);
-        });
-    world.run(SECOND);
-    assertInstanceOf(TxnEnd.Failed.class, result().end());
   }
 
   /// X7: the reaper's search may have been stale, so it checks again before it ends a lease that

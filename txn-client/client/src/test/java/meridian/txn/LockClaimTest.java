@@ -22,7 +22,6 @@ class LockClaimTest extends SessionFixture {
 
   @BeforeEach
   void grant() {
-    world.coordinator(0).inner().acceptLifetimes();
     transact(
         attempt -> {
           LeaseOperations.grant(attempt, LEASE, 60_000);

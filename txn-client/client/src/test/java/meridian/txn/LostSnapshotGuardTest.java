@@ -51,18 +51,13 @@ class LostSnapshotGuardTest {
             new RegionId("oregon"),
             0,
             true,
-            true,
-            true,
-            true,
-            true,
-            true,
-            true,
             "",
             false,
             Optional.empty(),
             0,
             true,
-            epoch));
+            epoch,
+            false));
   }
 
   private boolean admits(int endpoint, long epochId, long millis) {

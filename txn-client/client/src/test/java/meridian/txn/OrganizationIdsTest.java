@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.Optional;
 import java.util.Random;
+import meridian.model.ClusterEpoch;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -30,16 +31,13 @@ class OrganizationIdsTest {
             new RegionId("r"),
             1,
             true,
-            true,
-            true,
-            true,
-            true,
-            true,
-            true,
             "",
             false,
             Optional.empty(),
-            organization));
+            organization,
+            false,
+            ClusterEpoch.UNKNOWN,
+            false));
     var session = new Session(SessionConfig.of(1), -1, new Random(1));
     session.onReply(
         0, (ClientMessage.Reply) ClientFrame.decode(out.toByteArray()).messages().getFirst());

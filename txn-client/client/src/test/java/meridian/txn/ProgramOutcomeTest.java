@@ -57,7 +57,7 @@ class ProgramOutcomeTest {
               session.onReply(
                   endpoint,
                   new ClientMessage.Welcome(
-                      hello.id(), clock(), new RegionId("r"), 1, runsPrograms, true, true, true));
+                      hello.id(), clock(), new RegionId("r"), 1, runsPrograms));
           case SessionOutput.Send(int endpoint, ClientMessage.Request request) ->
               coordinator.apply(request).ifPresent(reply -> session.onReply(endpoint, reply));
         }

@@ -63,8 +63,7 @@ class ResentCommitTest {
           case SessionOutput.Send(int endpoint, ClientMessage.Hello hello) ->
               session.onReply(
                   endpoint,
-                  new ClientMessage.Welcome(
-                      hello.id(), clock(), new RegionId("r"), 1, true, true, true, true));
+                  new ClientMessage.Welcome(hello.id(), clock(), new RegionId("r"), 1, true));
           case SessionOutput.Send(int _, ClientMessage.Resolve _) -> {}
           case SessionOutput.Send send -> copies.add(send);
         }

@@ -47,8 +47,7 @@ class SilentStreamTest {
       Timestamp clock = Timestamp.ofMicros(micros);
       session.onReply(
           hello.endpoint(),
-          new ClientMessage.Welcome(
-              hello.request().id(), clock, new RegionId("r"), 1, true, true, true, true));
+          new ClientMessage.Welcome(hello.request().id(), clock, new RegionId("r"), 1, true));
     }
   }
 

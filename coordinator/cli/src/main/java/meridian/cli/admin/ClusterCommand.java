@@ -98,7 +98,7 @@ abstract class ClusterCommand implements Callable<Integer> {
     } catch (AdminException failure) {
       if (failure.reason() == ErrorReason.NOT_FOUND
           || failure.reason() == ErrorReason.PERMISSION_DENIED) {
-        return false; // an earlier release, or a user to whom no names are shown
+        return false; // a server without SQL, or a user to whom no names are shown
       }
       throw failure;
     }

@@ -3,12 +3,10 @@ package meridian.cli.admin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.exit.ExitCode;
-import meridian.federation.server.FederatedDataDirectory;
 import meridian.server.ProcessFailure;
 import meridian.server.auth.PasswordReset;
 import meridian.server.auth.Secrets;
@@ -17,7 +15,6 @@ import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import meridian.storage.lmdb.DataDirectory;
 import meridian.storage.lmdb.LmdbStores;
-import meridian.storage.lmdb.StateFolder;
 import meridian.storage.lmdb.StorageKeys;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -46,7 +43,7 @@ public final class OfflineCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "missing subcommand: accept-copy, downgrade, reset-password, restore-stores or unfence");
+        "missing subcommand: accept-copy, reset-password, restore-stores or unfence");
   }
 
   @Command(
@@ -148,52 +145,6 @@ public final class OfflineCommand implements Runnable {
           nodeDirectories(data).forEach(NodeIdentitySetup::acceptCopy);
           return "the server can start, and its peers will refuse all other copies";
         });
-  }
-
-  @Command(
-      name = "downgrade",
-      description = {
-        "Converts the state back to the previous release's format, for a rollback.",
-        "It works until `admin upgrade finish`, and can be repeated after an interruption."
-      },
-      mixinStandardHelpOptions = true,
-      exitCodeOnInvalidInput = ExitCode.USAGE)
-  int downgrade(
-      @Option(names = "--data", required = true, paramLabel = "DIR", description = DATA)
-          Path data) {
-    List<DataDirectory> locked = new ArrayList<>();
-    try {
-      List<Path> folders = storeDirectories(data);
-      for (Path folder : folders) {
-        locked.add(DataDirectory.openExisting(folder, Optional.empty()));
-        requireOwner(locked.getLast().state());
-        StateFolder.requireDowngradable(locked.getLast());
-      }
-      for (int i = 0; i < folders.size(); i++) {
-        StateFolder.downgrade(
-            locked.get(i),
-            FederatedDataDirectory.recordsBeside(folders.get(i)),
-            spec.commandLine().getErr()::println);
-      }
-      spec.commandLine().getOut().println("the previous release can start with this directory");
-      return ExitCode.OK;
-    } catch (IllegalArgumentException invalid) {
-      throw new ParameterException(
-          spec.commandLine(), String.valueOf(invalid.getMessage()), invalid);
-    } catch (IOException | StoreUnusable failure) {
-      return ProcessFailure.report(failure, spec.commandLine().getErr());
-    } finally {
-      locked.forEach(DataDirectory::close);
-    }
-  }
-
-  /// Returns the directories of a server's nodes, or those of a federated server's stores.
-  private static List<Path> storeDirectories(Path data) throws IOException {
-    try (Stream<Path> folders = Files.isDirectory(data) ? Files.list(data) : Stream.empty()) {
-      List<Path> federated =
-          folders.map(folder -> folder.resolve("stores")).filter(Files::isDirectory).toList();
-      return federated.isEmpty() ? nodeDirectories(data) : federated;
-    }
   }
 
   private static List<Path> nodeDirectories(Path data) throws IOException {

@@ -46,11 +46,6 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
   void run() throws AdminException, InterruptedException {
     String name = MapFile.shard(shard).toString();
     RebuildPlan plan = send(Routes.REBUILD, new ClusterRequest.Rebuild(name, true, false));
-    if (plan.obstacle().isPresent() || plan.lacksMigratedKeys()) {
-      throw new AdminException(
-          ErrorReason.INVALID_ARGUMENT,
-          plan.obstacle().orElse(name + " may lose keys of any age: use `meridian admin recover`"));
-    }
     lostServers.require(names(plan.lost()), List.of(), admin, at);
     String loss = loss(name, plan);
     if (!isForced && !isDry) {

@@ -378,18 +378,11 @@ final class ReplicaCommands {
     @Override
     void begin() throws AdminException, InterruptedException {
       List<String> members = members();
-      try {
-        if (members.size() == count) {
-          send(
-              Routes.MEMBERS,
-              new ClusterRequest.Members(
-                  MapFile.shard(shard).toString(), 0, String.join(",", members), false, true));
-        }
-      } catch (AdminException failure) {
-        // The previous release does not know the request.
-        if (failure.reason() != ErrorReason.INVALID_ARGUMENT) {
-          throw failure;
-        }
+      if (members.size() == count) {
+        send(
+            Routes.MEMBERS,
+            new ClusterRequest.Members(
+                MapFile.shard(shard).toString(), 0, String.join(",", members), false, true));
       }
     }
 

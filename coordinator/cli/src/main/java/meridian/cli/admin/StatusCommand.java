@@ -164,7 +164,7 @@ final class StatusCommand implements Callable<Integer> {
   }
 
   /// Fetches a server's view of the cluster. A failure is fatal only with `--check` or JSON output,
-  /// since the plain table also works without a login and against servers of earlier releases.
+  /// since the plain table also works without a login.
   private void addView(StatusCollector views, String address)
       throws AdminException, InterruptedException {
     try {

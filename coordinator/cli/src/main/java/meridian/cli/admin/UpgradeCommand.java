@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     name = "upgrade",
     description = {
       "Shows the progress of an upgrade, or finishes it.",
-      "Until it is finished, old and new servers can run together, and you can downgrade."
+      "Until it is finished, old and new servers can run together, and you can roll back."
     },
     footerHeading = "%nExample:%n",
     footer = "  meridian admin upgrade status --at 127.0.0.1:8101",
@@ -65,7 +65,7 @@ final class UpgradeCommand extends ClusterCommand {
     if (status.pending().isEmpty()) {
       out.println("There is nothing to finish: this release's features are enabled.");
     } else {
-      out.println("Finishing enables these features permanently, and prevents a downgrade:");
+      out.println("Finishing enables these features permanently, and prevents a rollback:");
       status
           .pending()
           .forEach(change -> out.println("  " + change.feature() + ": " + change.effect()));

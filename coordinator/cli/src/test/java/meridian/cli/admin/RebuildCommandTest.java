@@ -1,6 +1,5 @@
 package meridian.cli.admin;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,35 +12,11 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /// Tests the requests and output of `admin rebuild`. The server is a stub.
 class RebuildCommandTest {
-
-  /// A server of release 0.4.0 reports these cases instead of refusing them.
-  @Test
-  void anUnusableSurvivorIsRefused() throws IOException {
-    assertRefused("\"obstacle\": \"it is damaged\"", "it is damaged");
-    assertRefused("\"lacksInheritance\": true", "keys of any age");
-  }
-
-  private static void assertRefused(String fields, String cause) throws IOException {
-    var rebuilds = new AtomicInteger();
-    HttpHandler stub =
-        exchange -> {
-          if ("shard=s1".equals(exchange.getRequestURI().getQuery())) {
-            rebuilds.incrementAndGet();
-          }
-          respond(
-              exchange,
-              "{\"keys\": \"all\", \"left\": \"n3\", \"nodes\": [], %s}".formatted(fields));
-        };
-    String refusal = errorOutput("rebuild s1 --force-data-loss --clients-stopped", stub);
-    assertTrue(refusal.contains(cause), refusal);
-    assertEquals(0, rebuilds.get());
-  }
 
   /// The list of lost servers must be complete, since the operator must prevent each from
   /// restarting.
@@ -53,7 +28,7 @@ class RebuildCommandTest {
           respond(
               exchange,
               """
-              {"keys": "all", "left": "n5", "lost": "%s", "upgradeFinished": true, "nodes": []}"""
+              {"keys": "all", "left": "n5", "lost": "%s", "nodes": []}"""
                   .formatted(isDry ? "n1 n2 n3" : "n1 n2 n3 n4"));
         };
     assertTrue(errorOutput("rebuild s1 --force-data-loss --no-wait", stub).contains("n3 n4 had"));

@@ -87,7 +87,9 @@ class OverloadTest {
                       () -> queue.add(new Queued(this, commit, nowMicros)));
           case SessionOutput.Send send ->
               session.onReply(
-                  0, new ClientMessage.Welcome(send.request().id(), CLOCK, new RegionId("r"), 1));
+                  0,
+                  new ClientMessage.Welcome(
+                      send.request().id(), CLOCK, new RegionId("r"), 1, true));
         }
       }
     }

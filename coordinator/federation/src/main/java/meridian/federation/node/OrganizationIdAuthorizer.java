@@ -41,8 +41,8 @@ final class OrganizationIdAuthorizer implements RequestAuthorizer {
     boolean isRefused =
         switch (request) {
           case ClientMessage.Resolve resolve -> !isOwn(resolve.token().txn());
-          case ClientMessage.Commit commit -> isForeign(commit.txn());
-          case ClientMessage.Execute execute -> isForeign(execute.txn());
+          case ClientMessage.Commit commit -> !isOwn(commit.txn());
+          case ClientMessage.Execute execute -> !isOwn(execute.txn());
           default -> false;
         };
     return isRefused
@@ -50,17 +50,11 @@ final class OrganizationIdAuthorizer implements RequestAuthorizer {
             Complaint.invalid(
                 "the transaction id does not name the organization "
                     + member.name()
-                    + ": ask the organization that ran the transaction, and use clients newer than 0.2.0"))
+                    + ": ask the organization that ran the transaction"))
         : next.refusal(client, request);
   }
 
   private boolean isOwn(TxnId txn) {
     return OrganizationIds.organizationOf(txn) == organization();
-  }
-
-  /// Whether a transaction id names another organization. Ids from clients of release 0.2.0 name
-  /// none, and are accepted.
-  private boolean isForeign(TxnId txn) {
-    return OrganizationIds.organizationOf(txn) != 0 && !isOwn(txn);
   }
 }

@@ -109,13 +109,6 @@ public record FederatedDataDirectory(
     }
   }
 
-  /// Returns the folder of the records that belong to a folder of stores, if that is a federated
-  /// server's.
-  public static Optional<Path> recordsBeside(Path stores) {
-    return Optional.of(stores.resolveSibling(RECORDS))
-        .filter(records -> stores.endsWith(STORES) && Files.isDirectory(records));
-  }
-
   /// Whether a directory was created for a federated server.
   public static boolean exists(Path data) {
     return Files.exists(data.resolve(KEY)) && Files.exists(data.resolve(FEDERATIONS));

@@ -45,9 +45,6 @@ public final class AdminClient implements AutoCloseable {
   /// disk.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// Release 0.4.0 accepts a longer URI, such as a federation's approval, only over HTTP/2.
-  private static final int HTTP1_URI_CHARS_MAX = 4_000;
-
   private final HostPort address;
   private final Optional<Credentials> certificates;
   private final Optional<Login> login;
@@ -198,11 +195,7 @@ public final class AdminClient implements AutoCloseable {
 
   private HttpRequest.Builder request(String uri) {
     String scheme = certificates.isPresent() ? HTTPS : HTTP;
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(scheme + address + uri)).timeout(timeout);
-    return certificates.isPresent() && uri.length() > HTTP1_URI_CHARS_MAX
-        ? request.version(HttpClient.Version.HTTP_2)
-        : request;
+    return HttpRequest.newBuilder(URI.create(scheme + address + uri)).timeout(timeout);
   }
 
   private HttpResponse<String> exchange(HttpRequest request, Request parameters, boolean isChange)

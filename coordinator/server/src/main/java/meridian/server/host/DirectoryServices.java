@@ -108,7 +108,7 @@ public final class DirectoryServices implements AutoCloseable {
     this.procedures = new ProcedureHandler(store::database);
     this.metadata =
         new MetadataHandler(
-            new MetadataStore(store, node::join, policy -> policies.join().checkSupported(policy)),
+            new MetadataStore(store, node::join, policy -> policies.join().checkCommitMode(policy)),
             policies::join);
   }
 

@@ -28,6 +28,11 @@ record ProcessShardHost(
   }
 
   @Override
+  public boolean allowsParcels() {
+    return true;
+  }
+
+  @Override
   public NodeId serverOf(NodeId node) {
     return servers.apply(node);
   }

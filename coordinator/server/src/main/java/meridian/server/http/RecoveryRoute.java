@@ -84,7 +84,7 @@ record RecoveryRoute(HostedNode node) {
       guard.requireStopped(rebuild.lost(), List.of());
       rebuild = recovery.rebuild(id, rebuild.lost(), node.map()::fenceSql);
     }
-    return RebuildPlan.of(
+    return new RebuildPlan(
         rebuild.shard().configuration(),
         ControlPlaneService.names(rebuild.shard().members()),
         ControlPlaneService.names(rebuild.lost()),

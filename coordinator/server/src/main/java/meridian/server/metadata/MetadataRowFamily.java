@@ -124,8 +124,7 @@ record MetadataRowFamily(Kind kind, String tag, String noun, Feature feature, De
             .formatted(row.name(), row.kind()));
   }
 
-  /// Returns the features that all servers must support before this row is written. Otherwise a
-  /// server of an earlier release could receive data that it cannot read (rule Q16).
+  /// Returns the features that the cluster must use before this row is written.
   List<Feature> features(MetadataRow row) throws ChangeRefusedException {
     return policy(row).filter(Policy::isLeaderless).isPresent()
         ? List.of(feature, Feature.LEADERLESS)

@@ -106,7 +106,7 @@ public final class ShardSummaries {
             .filter(ReplicaStatus::leaderReached)
             .map(replica -> "n" + replica.leader())
             .toList();
-    // Servers of earlier releases are up, but send no report.
+    // A server that refuses the request is up, but sends no report.
     long unreported =
         shard.members().stream()
             .filter(node -> up.contains(node) && !members.containsKey(node))

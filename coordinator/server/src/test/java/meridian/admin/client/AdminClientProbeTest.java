@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.http.HttpVersion;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
@@ -97,33 +96,6 @@ class AdminClientProbeTest {
     sendWithCertificates(listen(port.secured(new HttpServerOptions())));
     assertEquals(0, refusals.get());
     assertEquals(List.of(true), requestsOverTls);
-  }
-
-  /// Like release 0.4.0, this server has Vert.x's limit of 4 KiB on an HTTP/1.1 request line.
-  @Test
-  void aLongQueryReachesAServerOfThePreviousRelease() throws Exception {
-    var tls =
-        new TlsPort(
-            Certificates.open(TlsFiles.parse("node", folder)), ClientAuth.REQUIRED, "n1", () -> {});
-    List<HttpVersion> versions = new CopyOnWriteArrayList<>();
-    int port =
-        vertx
-            .createHttpServer(tls.secured(new HttpServerOptions()))
-            .requestHandler(
-                request -> {
-                  versions.add(request.version());
-                  request.response().end();
-                })
-            .listen(0, "127.0.0.1")
-            .await()
-            .actualPort();
-    try (var client =
-        AdminClient.of("https://127.0.0.1:" + port, folder.resolve("node").toString())) {
-      for (int length : List.of(10, 6_000, 10)) {
-        client.send(Routes.PIN_LEADER, new ClusterRequest.PinLeader("s1", "n".repeat(length)));
-      }
-    }
-    assertEquals(List.of(HttpVersion.HTTP_1_1, HttpVersion.HTTP_2, HttpVersion.HTTP_1_1), versions);
   }
 
   @Test

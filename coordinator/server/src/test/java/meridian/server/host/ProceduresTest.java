@@ -22,7 +22,6 @@ import meridian.client.Options;
 import meridian.client.PermanentException;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
-import meridian.directory.ChangeRefusedException;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -36,9 +35,7 @@ import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.NodeStarter;
 import meridian.server.auth.UserChanges;
-import meridian.server.procedure.ProcedureHandler;
 import meridian.storage.Feature;
-import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -185,24 +182,14 @@ class ProceduresTest {
     directory.change(Feature.USERS, users -> users);
   }
 
-  /// Q16: servers and clients of an earlier release cannot read computed tuples.
   @Test
-  void computedTuplesAreSentOnlyToNewClients() throws Exception {
+  void aProcedureComputesTuples() throws Exception {
     Procedure submit =
         Procedure.parse("submit(body text) { add \"id\" 1; put (\"job\", get \"id\") body }");
-    try (Database db = connect(Optional.empty());
-        var handler = new ProcedureHandler(node.directory().store()::database)) {
-
+    try (Database db = connect(Optional.empty())) {
       db.procedures().create(submit);
       db.call("submit", Map.of("body", Value.utf8("mail")));
       assertEquals(Optional.of(Value.utf8("mail")), db.get(Key.tuple("job", 1)));
-
-      var ofOldClient = new ClientMessage.FindProcedure(2, "submit", 0, false);
-      String why =
-          assertThrows(ChangeRefusedException.class, () -> handler.answer(ofOldClient))
-              .getMessage();
-      assertTrue(why.contains("upgrade the client"), why);
-      assertEquals(Optional.empty(), handler.cached(ofOldClient));
     }
   }
 }

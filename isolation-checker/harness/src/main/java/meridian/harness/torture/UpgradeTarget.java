@@ -134,9 +134,6 @@ final class UpgradeTarget implements ClusterUnderTest {
         step.accept((release == Release.CURRENT ? "upgrading n" : "rolling back n") + node);
         processes.terminate(ClusterLauncher.name(node));
         awaitSuccess(ClusterLauncher.name(node));
-        if (release == Release.EARLIER) {
-          run(Release.CURRENT, "offline downgrade --data " + launcher.data(node).getFileName());
-        }
         startServer(node, release);
         awaitAll(Routes.HEALTH, UpgradeTarget::hasCaughtUp);
         // A server accepts logins only once it has read the users.

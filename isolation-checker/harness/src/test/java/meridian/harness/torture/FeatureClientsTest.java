@@ -124,10 +124,6 @@ class FeatureClientsTest {
     private final InMemoryTransport inner = InMemoryTransport.ofTwoRegions();
     volatile Predicate<Write> loses = _ -> false;
 
-    LossyStore() {
-      inner.acceptingLifetimes();
-    }
-
     @Override
     public void send(int endpoint, Request request) {
       inner.send(

@@ -48,6 +48,11 @@ final class SimShardHost implements ShardHost {
   }
 
   @Override
+  public boolean allowsParcels() {
+    return true;
+  }
+
+  @Override
   public NodeId serverOf(NodeId node) {
     return cluster.serverOf(node);
   }

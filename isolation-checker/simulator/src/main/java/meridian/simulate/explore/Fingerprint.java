@@ -49,7 +49,6 @@ record Fingerprint(long high, long low) {
           "meridian.shard.transfer.StateRepairer.peers",
           "meridian.shard.transfer.StateRepairer.attachedSlot",
           "meridian.shard.transfer.SnapshotReceiver.nearest",
-          "meridian.shard.transfer.SnapshotReceiver.acceptsGaps",
           "meridian.coordinate.routing.Router.servers",
           "meridian.shard.ClusterLayoutView.replicaCounts",
           "meridian.shard.ClusterLayoutView.recordedWithKeys",

@@ -28,7 +28,6 @@ import meridian.simulate.kernel.DurableLogs;
 import meridian.simulate.kernel.StaticShardHost;
 import meridian.state.ShardState;
 import meridian.storage.EmptyStateReader;
-import meridian.storage.Feature;
 import meridian.storage.LogArchive;
 import meridian.storage.StateFlush;
 import meridian.storage.Version;
@@ -49,12 +48,12 @@ abstract sealed class NodeProcess {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final Timestamp START = Timestamp.ofMicros(START_MICROS);
 
-  /// Makes migrations copy their keys, as during an upgrade. A parcel needs a state store.
+  /// Makes migrations copy their keys, since a parcel needs a state store.
   private static final StaticShardHost COPYING_HOST =
       new StaticShardHost() {
         @Override
-        public boolean isInUse(Feature feature) {
-          return feature != Feature.VERSION_5 && super.isInUse(feature);
+        public boolean allowsParcels() {
+          return false;
         }
       };
 
@@ -169,12 +168,12 @@ abstract sealed class NodeProcess {
         case NodeEvent.Dies dies -> throw new IllegalStateException("a server starts again");
         case NodeEvent.Stalls stalls -> {
           stalled = true;
-          return List.of();
+          return new ArrayList<>();
         }
         case NodeEvent.Restarts restarts -> {
           stalled = false;
           node = boot(now);
-          return List.of();
+          return new ArrayList<>();
         }
       }
       node.finish(now, out);
@@ -279,7 +278,7 @@ abstract sealed class NodeProcess {
         case NodeEvent.Gets gets -> coordinator.step(gets.input(), now, out);
         case NodeEvent.Dies dies -> {
           isDead = true;
-          return List.of();
+          return new ArrayList<>();
         }
         case NodeEvent.Stalls stalls -> throw new IllegalStateException("it has no disk");
         case NodeEvent.Restarts restarts -> throw new IllegalStateException("it stays dead");

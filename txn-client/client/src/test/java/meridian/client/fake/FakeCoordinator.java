@@ -42,10 +42,8 @@ public final class FakeCoordinator {
   /// How far ahead its clock is, in milliseconds.
   private long clockAheadMillis;
 
-  private boolean knowsExpiry;
   private boolean places;
   private boolean runsPrograms = true;
-  private boolean knowsProcedures = true;
 
   public FakeCoordinator(FakeStore store, String region) {
     this.store = store;
@@ -57,15 +55,9 @@ public final class FakeCoordinator {
     return this;
   }
 
-  /// Sets whether the coordinator runs programs, as the current release does.
+  /// Sets whether the coordinator runs programs.
   public FakeCoordinator runningPrograms(boolean does) {
     this.runsPrograms = does;
-    return this;
-  }
-
-  /// Sets whether the coordinator supports procedures, as the current release does.
-  public FakeCoordinator knowingProcedures(boolean does) {
-    this.knowsProcedures = does;
     return this;
   }
 
@@ -92,37 +84,19 @@ public final class FakeCoordinator {
   public Reply answer(Request request, long nowMicros) {
     Timestamp clock = Timestamp.ofMicros(nowMicros).plusMillis(clockAheadMillis);
     return switch (request) {
-      case Hello hello ->
-          new Welcome(
-              hello.id(),
-              clock,
-              region,
-              store.map().epoch(),
-              runsPrograms,
-              knowsProcedures,
-              false,
-              places,
-              false,
-              false,
-              knowsExpiry,
-              "",
-              false);
+      case Hello hello -> new Welcome(hello.id(), clock, region, store.map().epoch(), runsPrograms);
       case Read read -> read(read, clock);
-      case ClientMessage.Poll poll -> throw new AssertionError("watches were not announced");
+      case ClientMessage.Poll poll -> unsupported(poll, clock);
       case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");
-      case KeepSnapshot keep when places -> answer(new Hello(keep.id()), nowMicros);
-      case KeepSnapshot keep -> new Welcome(keep.id(), clock, region, store.map().epoch());
+      case KeepSnapshot keep -> answer(new Hello(keep.id()), nowMicros);
       case Commit commit -> commit(commit, clock);
       case Execute execute -> store.execute(execute, clock);
-      case ClientMessage.ChangeAccess change ->
-          throw new IllegalStateException("it was not offered");
+      case ClientMessage.ChangeAccess change -> unsupported(change, clock);
       case OfProcedures any -> store.procedures().answer(any);
-      case ClientMessage.FeedRequest any ->
-          throw new AssertionError("its Welcome did not offer " + any);
+      case ClientMessage.FeedRequest any -> unsupported(any, clock);
       case ClientMessage.RestoreMetadata placement when places ->
           new ClientMessage.MetadataPage(placement.id(), placement.rows());
-      case ClientMessage.OfMetadata any ->
-          throw new AssertionError("its Welcome did not offer " + any);
+      case ClientMessage.OfMetadata any -> unsupported(any, clock);
       case Resolve resolve -> {
         Outcome outcome = store.fence(resolve.token().txn());
         yield new Ended(
@@ -134,6 +108,11 @@ public final class FakeCoordinator {
             store.executed(resolve.token().txn()));
       }
     };
+  }
+
+  private static Reply unsupported(Request request, Timestamp clock) {
+    String why = "the fake coordinator does not serve " + request;
+    return new Refused(request.id(), Code.INVALID_ARGUMENT, why, 0, clock);
   }
 
   private Reply read(Read read, Timestamp clock) {
@@ -165,10 +144,5 @@ public final class FakeCoordinator {
     }
     Outcome outcome = store.commit(commit, clock);
     return new Ended(commit.id(), commit.txn(), outcome, store.participants(commit), clock);
-  }
-
-  /// Takes writes with lifetimes from now on. Nothing expires.
-  public void acceptLifetimes() {
-    knowsExpiry = true;
   }
 }

@@ -94,18 +94,6 @@ public final class InMemoryTransport implements Transport {
         });
   }
 
-  /// Makes all coordinators behave like an earlier release without procedures.
-  public InMemoryTransport withoutProcedures() {
-    places.forEach(place -> place.coordinator.knowingProcedures(false));
-    return this;
-  }
-
-  /// Makes all coordinators accept writes with a time to live or a lease.
-  public InMemoryTransport acceptingLifetimes() {
-    places.forEach(place -> place.coordinator.acceptLifetimes());
-    return this;
-  }
-
   /// Makes the coordinators accept tablespaces. Call it before a client connects.
   public InMemoryTransport acceptingTablespaces() {
     places.forEach(place -> place.coordinator.acceptTablespaces());

@@ -144,8 +144,8 @@ public final class CatalogFence {
     }
   }
 
-  /// Whether a commit is a schema change of a catalog without a fence. Drivers of 0.3.0 do not call
-  /// [#raiseIfEmpty]. A restore reads nothing, and raises the fence afterwards.
+  /// Whether a commit is a schema change of a catalog without a fence. That happens if its keys
+  /// were imported. A restore reads nothing, and raises the fence afterwards.
   public static boolean isBypassedBy(ClientMessage.Commit commit) {
     return !commit.reads().isEmpty()
         && commit.writes().stream()
