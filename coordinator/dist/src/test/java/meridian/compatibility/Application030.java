@@ -51,7 +51,8 @@ import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.program.Procedure;
 
-/// An application of release 0.3.0. The `load-*` and `record` steps wrote its stores and answers.
+/// An application of release 0.3.0. The `load-*` steps wrote its stores, and those of later
+/// releases.
 ///
 /// `verify` reads the cluster's data, and `use` calls the API that this release added. `history`
 /// reads data that expires, so the servers' clocks must be set back. `jdbc`, `postgres` and `http`
@@ -106,10 +107,7 @@ final class Application030 {
         case "load-second" -> load(db, 1);
         case "load-third" -> load(db, 2);
         case "load-last" -> loadLast(db);
-        case "load-jdbc" -> loadSql(db, "jdbc");
-        case "load-postgres" -> loadSql(db, "postgres");
         case "load-requests" -> loadRequests(db);
-        case "record" -> record();
         case "verify" -> verify(db);
         case "history" -> history(db);
         case "use" -> use(db);
@@ -164,15 +162,6 @@ final class Application030 {
     procedures(db);
     db.call("submit", Map.of("body", Value.utf8("job 0")));
     post("add", RECEIPT, 200, "'value':'5'");
-  }
-
-  private static void loadSql(Database db, String driver) throws Exception {
-    if (driver.equals("jdbc")) {
-      loadRequests(db);
-    }
-    try (SqlSession sql = driver.equals("jdbc") ? jdbc(ROOT) : postgres(ROOT)) {
-      SqlAnswers.define(sql, DIRECTORY, driver.charAt(0) + "_");
-    }
   }
 
   private static void loadFirst(Database db) throws Exception {
@@ -231,15 +220,6 @@ final class Application030 {
       db.put(key("cart/last" + i), Value.number(i));
     }
     facts.setProperty("session", db.sessionToken());
-  }
-
-  private static void record() throws Exception {
-    try (var jdbc = jdbc(ROOT);
-        var postgres = postgres(ROOT)) {
-      var lines = new ArrayList<>(SqlAnswers.record(jdbc, "jdbc", DIRECTORY, "j_", "p_"));
-      lines.addAll(SqlAnswers.record(postgres, "postgres", DIRECTORY, "j_", "p_"));
-      Files.write(ANSWERS, lines);
-    }
   }
 
   static void verify(Database db) throws Exception {

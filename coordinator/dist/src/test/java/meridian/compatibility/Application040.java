@@ -53,7 +53,6 @@ final class Application040 {
           extend(step, db -> loadWithAuthor(db, RUNS + 1, LAST, "cart/signed-last"));
       case "load-before-recovery" -> as("", db -> load(db, "recovered", 0, EARLY - 1));
       case "load-recovered" -> as("", Application040::loadRecovered);
-      case "load-splitting" -> as("", Application040::loadSplitting);
       case "load-upgrading" -> as(ROOT, db -> load(db, "upgrading", 0, EARLY));
       case "verify" -> extend(step, Application040::verify);
       case "history" -> extend(step, Application040::history);
@@ -98,13 +97,6 @@ final class Application040 {
   private static void loadRecovered(Database db) throws Exception {
     load(db, "recovered", EARLY, EARLY);
     facts.setProperty("epoch", text(db.epoch()));
-  }
-
-  private static void loadSplitting(Database db) throws Exception {
-    load(db, "splitting", 0, EARLY);
-    for (int i = 0; i < WIDE_KEYS; i++) {
-      db.put(key("wide/" + i), wide(i));
-    }
   }
 
   private static Value wide(int i) {
