@@ -33,9 +33,6 @@ public final class MapPages {
   /// The key of the head. A map without pages has all its shards in this row.
   public static final Key HEAD = Key.tuple("cuts");
 
-  /// The setting by which an operator accepts that pages exclude coordinators of 0.3.0.
-  public static final String ALLOWED = "shards.allow-map-pages";
-
   /// Pages do not pay off for this many shards.
   private static final int UNPAGED_SHARDS_MAX = 400;
 
@@ -51,10 +48,9 @@ public final class MapPages {
   /// The last content seen of each page, which need not belong to one map.
   private volatile List<Hashed> cache = Collections.nCopies(MapPage.COUNT, EMPTY);
 
-  /// Whether to convert a map to pages. Without an operator's consent, that happens only when its
-  /// single row is full, where earlier releases could split no further.
+  /// Whether to convert a map to pages. 
   public static boolean areDue(ClusterMap map) {
-    return (map.wishes().isEnabled(ALLOWED) && map.shards().size() > UNPAGED_SHARDS_MAX)
+    return map.shards().size() > UNPAGED_SHARDS_MAX
         || MapJson.cuts(map).encode().length() > UNPAGED_BYTES_MAX;
   }
 

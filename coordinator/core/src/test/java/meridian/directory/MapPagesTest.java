@@ -109,10 +109,8 @@ class MapPagesTest {
   }
 
   @Test
-  void pagesNeedConsentOrAFullRow() {
-    ClusterMap map = Maps.ofShards(3, 1_000, 24);
-    assertFalse(MapPages.areDue(map));
-    assertTrue(MapPages.areDue(map.with(map.wishes().with(Map.of(MapPages.ALLOWED, "true")))));
-    assertTrue(MapPages.areDue(Maps.ofShards(3, 1_500, SplitPlanner.SPLIT_KEY_BYTES_MAX)));
+  void pagesNeedManyShards() {
+    assertFalse(MapPages.areDue(Maps.ofShards(3, 400, 24)));
+    assertTrue(MapPages.areDue(Maps.ofShards(3, 401, 24)));
   }
 }

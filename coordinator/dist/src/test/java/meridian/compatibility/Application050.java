@@ -149,9 +149,6 @@ final class Application050 {
   private static void compare(String driver) throws Exception {
     for (Caller caller : callers(driver)) {
       try (SqlSession sql = caller.connect()) {
-        if (driver.equals("postgres")) {
-          sql.run("set meridian.conventions = postgres");
-        }
         SqlAnswers.compare(sql, caller.toString(), ANSWERS);
       }
     }

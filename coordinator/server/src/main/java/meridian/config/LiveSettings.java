@@ -8,7 +8,6 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import meridian.directory.ChangeRefusedException;
 import meridian.directory.ClusterMap;
-import meridian.directory.MapPages;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.shard.ShardLayout;
@@ -16,10 +15,8 @@ import meridian.storage.Feature;
 
 /// The settings that an operator can change while the cluster runs.
 public final class LiveSettings {
+  /// This is off by default, and has no key in the cluster file.
   public static final String ALLOW_DORMANCY = "shards.allow-dormancy";
-
-  /// These are off by default, and have no key in the cluster file.
-  private static final List<String> OPT_INS = List.of(ALLOW_DORMANCY, MapPages.ALLOWED);
 
   private static final String FOLLOW_LOAD = "leaders.follow-load";
   private static final String GATHER = "leaders.gather";
@@ -40,7 +37,10 @@ public final class LiveSettings {
       }
     } else if (name.startsWith(LiveClockSettings.PREFIX)) {
       LiveClockSettings.check(name, value);
-    } else if (!name.equals(FOLLOW_LOAD) && !name.equals(GATHER) && !OPT_INS.contains(name)) {
+    } else if (name.equals("shards.allow-map-pages")) {
+      throw new ChangeRefusedException(
+          name + " is no longer a setting, since large maps always get pages: omit it");
+    } else if (!name.equals(FOLLOW_LOAD) && !name.equals(GATHER) && !name.equals(ALLOW_DORMANCY)) {
       throw new ChangeRefusedException(
           "unknown setting '%s': expected %s, %s, %sSHARD, %s, %s or %s"
               .formatted(
@@ -48,7 +48,7 @@ public final class LiveSettings {
                   FOLLOW_LOAD,
                   GATHER,
                   PIN,
-                  String.join(", ", OPT_INS),
+                  ALLOW_DORMANCY,
                   LiveClockSettings.BOUND,
                   LiveClockSettings.PREFER));
     } else if (!List.of("true", "false").contains(value)) {
@@ -106,7 +106,7 @@ public final class LiveSettings {
     all.put(GATHER, String.valueOf(leaders.gather()));
     leaders.pins().forEach((shard, node) -> all.put(PIN + shard, node.toString()));
     all.putAll(new LiveClockSettings(file, map).shown());
-    OPT_INS.forEach(name -> all.put(name, String.valueOf(map.wishes().isEnabled(name))));
+    all.put(ALLOW_DORMANCY, String.valueOf(map.wishes().isEnabled(ALLOW_DORMANCY)));
     return all;
   }
 

@@ -70,13 +70,13 @@ final class ClientSessions {
   /// The retry delay for a request whose reply did not fit in the queue.
   private static final long RETRY_MICROS = 400_000;
 
-  /// The release names that are safe to show to an operator. Clients have named their release since
-  /// 0.5.0 (rule X16).
+  /// Only clients of unsupported releases do not name their release (rule X16).
   private static final String OUTDATED_CLIENT =
       "this client's release is older than 0.5.0, which the cluster no longer supports: upgrade the"
           + " client library, JDBC driver, gateway or `meridian` command to release "
           + Version.CURRENT;
 
+  /// The release names that are safe to show to an operator.
   private static final Pattern RELEASE = Pattern.compile("[\\w.+-]{1,40}");
 
   private final NodeId self;

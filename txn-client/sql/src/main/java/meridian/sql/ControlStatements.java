@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
-import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.syntax.Control;
@@ -30,15 +29,6 @@ record ControlStatements(
       case Control.Analyze(var tables) -> {
         session.refresh();
         session.upkeep().analyze(tables.stream().map(session.searchPath()::relation).toList());
-      }
-      case Control.UpgradeCatalog() -> {
-        refuseInTransaction("ALTER CATALOG runs its own transaction: COMMIT or ROLLBACK first");
-        session
-            .database()
-            .transact(
-                tx -> {
-                  Catalog.upgrade(tx);
-                });
       }
       case Control.Reindex reindex -> {
         refuseInTransaction("REINDEX runs its own transactions: COMMIT or ROLLBACK first");

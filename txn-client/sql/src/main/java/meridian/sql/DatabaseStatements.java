@@ -1,4 +1,5 @@
 package meridian.sql;
+import meridian.sql.catalog.CatalogFence;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -8,7 +9,6 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
-import meridian.sql.catalog.DatabaseGuard;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
@@ -28,7 +28,10 @@ record DatabaseStatements(SqlSession session, Consumer<String> warnings) {
       kv.<Boolean, SQLException>transact(
           tx -> {
             apply(statement, tx);
-            DatabaseGuard.update(tx, kv.epoch(), !(statement instanceof Control.DropDatabase));
+            if (!(statement instanceof Control.DropDatabase) && Databases.all(tx).size() > 1) {
+              // Sessions must check the name by which they opened the default database.
+              CatalogFence.forceReload(tx, kv.epoch());
+            }
             return true;
           });
     } catch (MeridianException failed) {

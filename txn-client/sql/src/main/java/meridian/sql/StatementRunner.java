@@ -15,7 +15,6 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.ClassifiedStatement.Kind;
 import meridian.sql.h2.EffectFunctions;
@@ -269,7 +268,7 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
       return new Outcome<>(
           Optional.of(result),
           Optional.empty(),
-          defines ? Optional.of(changed(tx)) : Optional.empty());
+          defines ? Optional.of(engine.changed()) : Optional.empty());
     } catch (SQLException thrown) {
       SQLException error = PassThroughException.unwrap(thrown);
       Optional<MeridianException> ofStore = SqlErrorTranslator.store(error);
@@ -287,18 +286,6 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
       return new Outcome<>(
           Optional.empty(), Optional.of(SqlErrorTranslator.explained(error)), Optional.empty());
     }
-  }
-
-  private Catalog changed(ReadTransaction tx) throws SQLException {
-    Catalog next = engine.changed();
-    Optional<String> refusal =
-        next.definitions().equals(engine.catalog().definitions()) || next.allowsSecondFormat(tx)
-            ? Optional.empty()
-            : TableFormats.refusal(engine.catalog(), next);
-    if (refusal.isPresent()) {
-      throw new SQLException(refusal.get(), "55000");
-    }
-    return next;
   }
 
   private void accept(ClassifiedStatement plan, Catalog after, Catalog before, Transaction tx)

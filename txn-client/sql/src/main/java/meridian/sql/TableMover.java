@@ -2,7 +2,6 @@ package meridian.sql;
 
 import java.sql.SQLException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import meridian.client.Database;
@@ -12,7 +11,6 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.TableFormats;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.h2.Engine;
 
@@ -97,12 +95,7 @@ final class TableMover {
     }
     Placement next = incomplete.isEmpty() ? wanted : present.filling(missing);
     if (!next.equals(present)) {
-      Catalog changed = stored.nextVersion(table.placed(next));
-      Optional<String> refusal = TableFormats.refusal(stored, changed);
-      if (refusal.isPresent() && !stored.allowsSecondFormat(tx)) {
-        throw new SQLException(refusal.get(), "55000");
-      }
-      changed.write(tx, stored);
+      stored.nextVersion(table.placed(next)).write(tx, stored);
     }
     return incomplete.isEmpty() ? new Step.Done() : new Step.Fill(incomplete);
   }

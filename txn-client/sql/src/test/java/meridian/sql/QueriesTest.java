@@ -1,18 +1,11 @@
 package meridian.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import meridian.model.Key;
-import meridian.sql.catalog.TableFormats;
-import meridian.sql.codec.TupleReader;
-import meridian.sql.codec.TupleWriter;
 import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -172,37 +165,6 @@ class QueriesTest extends Cases {
         "alter table t add column later bytea default '\\x02'");
     gives("{} [ ] 01 02", "select j, json, rawtohex(b), rawtohex(later) from t");
     gives("1", "select id from t where j = '{ }' and k -> 'a' in ('1', '2')");
-  }
-
-  @Test
-  void tablesOfTheFirstFormatCallOnlyWhatEarlierReleasesHave() throws SQLException {
-    run(
-        "create table t(s text check (upper(s) <> 'X'), j json, d text default lower('\"PUBLIC\".\"A\"('))");
-    String stored = c.unwrap(SqlSession.class).catalog().definitions().toString();
-    assertTrue(stored.contains("=UPPER(\"s\")"), stored);
-    assertEquals(
-        Set.of(), TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
-    run("alter table t add check (j ->> 'a' = 'b')");
-    assertEquals(
-        Set.of(1L),
-        TableFormats.second(c.unwrap(SqlSession.class).catalog().definitions().values()));
-  }
-
-  /// Release 0.4.0 would discard the timing when it alters the table.
-  @Test
-  void aDeferrableConstraintGivesItsTablesTheThirdFormat() throws SQLException {
-    run("create table parent(id int primary key)");
-    run("create table child(id int constraint up references parent deferrable)");
-    assertEquals(List.of(3L, 3L), List.of(storedFormat(1), storedFormat(2)));
-    run("alter table child drop constraint up");
-    assertEquals(List.of(1L, 1L), List.of(storedFormat(1), storedFormat(2)));
-  }
-
-  private long storedFormat(long table) throws SQLException {
-    byte[] key =
-        new TupleWriter().raw(new byte[] {'s', 'q', 'l'}).integer(0).integer(table).toBytes();
-    var stored = c.unwrap(SqlSession.class).database().get(Key.wrap(key));
-    return new TupleReader(stored.orElseThrow().unsafeBytes()).integer();
   }
 
   @Test

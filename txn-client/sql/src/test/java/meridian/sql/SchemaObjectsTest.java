@@ -5,7 +5,6 @@ import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -225,31 +224,12 @@ class SchemaObjectsTest extends Cases {
   }
 
   @Test
-  void connectedTablesChangeTheirFormatTogether() throws SQLException {
-    run(
-        "create table parent(id int primary key)",
-        "create table child(p int references parent, n numeric)",
-        "create table sibling(p int references parent)",
-        "create table alone(n int)",
-        "create table reader(n int check (n in (table parent)))");
+  void aCatalogOfAnyReleaseNeedsNoUpgradeStatement() throws SQLException {
+    run("create table parent(id int primary key, n numeric)");
     writeVersionAsReleased();
-    fails("55000", "parent, child, sibling, reader", "create index i on child(n)");
-    run("alter catalog upgrade");
-    long stamp = catalog().table("sibling").orElseThrow().stamp();
-    run("create index i on child(n)");
-    assertEquals(List.of(2L, 2L, 2L, 1L, 2L), formats());
-    assertNotEquals(stamp, catalog().table("sibling").orElseThrow().stamp());
-    run("drop index i");
-    assertEquals(List.of(1L, 1L, 1L, 1L, 1L), formats());
-  }
-
-  @Test
-  void anAddedFunctionOrAMaterializedViewNeedsTheSecondFormat() throws SQLException {
-    run(
-        "create table a(t text default 'MD5(')",
-        "create table b(t text check (md5(t) > ''))",
-        "create materialized view m as select t from a");
-    assertEquals(List.of(1L, 2L, 2L, 1L), formats());
+    run("create index i on parent(n)");
+    assertEquals(List.of(4L), formats());
+    fails("0A000", "remove the statement", "alter catalog upgrade");
   }
 
   @Test

@@ -186,16 +186,12 @@ class DatabasesTest {
   }
 
   @Test
-  void earlierReleasesAreLockedOutWhileASecondDatabaseExists() throws Exception {
+  void sessionsReloadTheirTablesWhenADatabaseIsCreated() throws Exception {
     run(admin, "create table t(a int)", "insert into t values (1)");
-    int unguarded = kv.scan(SqlKeyLayout.definitions()).list().size();
     var stamp = kv.get(SqlKeyLayout.stamp(1)).orElseThrow();
-    run(admin, "create database one", "create database two", "drop database one");
-    assertEquals(unguarded + 2, kv.scan(SqlKeyLayout.definitions()).list().size());
+    run(admin, "create database one");
     assertNotEquals(stamp, kv.get(SqlKeyLayout.stamp(1)).orElseThrow());
     assertEquals("1", ask(admin, "select * from t"));
-    run(admin, "drop database two");
-    assertEquals(unguarded, kv.scan(SqlKeyLayout.definitions()).list().size());
   }
 
   @Test

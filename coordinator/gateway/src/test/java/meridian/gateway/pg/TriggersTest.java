@@ -9,17 +9,10 @@ import java.io.StringReader;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import meridian.gateway.access.CallerConnectionPool;
-import meridian.model.Key;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.codec.TupleReader;
-import meridian.sql.codec.TupleWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -297,52 +290,5 @@ class TriggersTest {
     Local.each(client, block, "set standard_conforming_strings = off");
     assertEquals("0A000", Local.state(client, block));
     assertEquals("1", Local.rows(driver, "select count(*) from log"));
-  }
-
-  @Test
-  void earlierDriversRefuseATableWithATriggerAndThoseConnectedToIt() throws Exception {
-    Local.each(driver, "alter table item add foreign key (n) references total");
-    assertEquals(List.of(1L, 1L, 1L), formats());
-    Local.each(driver, trigger("after insert", "note"));
-    assertEquals(List.of(3L, 1L, 3L), formats());
-    Local.each(driver, "drop trigger note on item");
-    assertEquals(List.of(1L, 1L, 1L), formats());
-  }
-
-  /// Releases 0.3.0 and 0.4.0 refuse a schema change if a relation has the name of a definition
-  /// that they cannot read.
-  @Test
-  void earlierDriversChangeNoSchemaWhileFormatThreeIsInUse() throws Exception {
-    assertTrue(hasNameInTwoFormats());
-    Local.each(
-        driver, "alter table item add constraint u foreign key (n) references total deferrable");
-    Local.each(driver, "drop function note", "drop function tally");
-    assertTrue(hasNameInTwoFormats());
-    assertEquals("", Local.rows(client, "select relname from pg_class where relname like '% %'"));
-    Local.each(driver, "alter table item drop constraint u");
-    assertFalse(hasNameInTwoFormats());
-  }
-
-  private boolean hasNameInTwoFormats() {
-    var readable = new HashSet<String>();
-    var unreadable = new HashSet<String>();
-    for (var row : store.database().transact(tx -> tx.scan(SqlKeyLayout.definitions()).list())) {
-      if (row.key().unsafeBytes()[4] != 0) { // not the version
-        var in = new TupleReader(row.value().unsafeBytes());
-        (in.integer() < 3 ? readable : unreadable).add(in.text());
-      }
-    }
-    return !Collections.disjoint(readable, unreadable);
-  }
-
-  private List<Long> formats() throws SQLException {
-    var formats = new ArrayList<Long>();
-    for (String table : List.of("item", "log", "total")) {
-      long number = driver.unwrap(SqlSession.class).catalog().table(table).orElseThrow().number();
-      var key = new TupleWriter().raw(SqlKeyLayout.table(0)).integer(number);
-      byte[] stored = store.database().get(Key.wrap(key.toBytes())).orElseThrow().unsafeBytes();
-      formats.add(new TupleReader(stored).integer());
-    }
-    return formats;
   }
 }

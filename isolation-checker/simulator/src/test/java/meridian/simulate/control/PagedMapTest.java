@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import meridian.directory.MapPages;
 import meridian.directory.ReplicaPlanner;
 import meridian.directory.SplitPlanner;
 import meridian.model.Key;
@@ -30,19 +28,13 @@ class PagedMapTest {
   private static final NodeId N1 = new NodeId(1);
 
   @Test
-  void aMapOfManyShardsIsConvertedOnlyWithConsent() {
+  void aMapOfManyShardsIsConverted() {
     var cluster = new ControlCluster(1, planOfPreviousRelease(), Trace.silent());
     try {
       var operator = new SimOperator(cluster, 60 * SimOperator.SECONDS);
       operator.awaitSetup();
-      split(operator, "f");
-      operator.pause(SimOperator.SECONDS);
       assertFalse(isPaged(operator));
-      operator.finishUpgrade();
-      operator.pause(2 * SimOperator.SECONDS);
-      assertFalse(cluster.process(N1).orElseThrow().isInUse(Feature.MAP_PAGES));
-      operator.change(
-          "consent", map -> map.with(map.wishes().with(Map.of(MapPages.ALLOWED, "true"))));
+      split(operator, "f");
       operator.await(
           "the feature",
           () ->

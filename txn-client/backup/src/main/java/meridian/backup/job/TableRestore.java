@@ -36,7 +36,6 @@ import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.RestoredTable;
 import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.TableFormats;
 import meridian.sql.catalog.TableKeys;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.h2.snapshot.RowDecoder;
@@ -76,10 +75,6 @@ public final class TableRestore {
         .sequences()
         .forEach(one -> ranges.add(KeyRange.point(SqlKeyLayout.counter(one.number()))));
     Catalog before = database.read(ReadOptions.STRICT, Catalog::read);
-    checkFormats(
-        before,
-        withTable(before, table, before.numberLast() + 1),
-        database.read(ReadOptions.STRICT, before::allowsSecondFormat));
     if (keepsForeignKeys) {
       requireParents(before, table);
     }
@@ -242,7 +237,6 @@ public final class TableRestore {
       throw new BackupException(
           ExitCode.CANNOT_CREATE, "the tablespaces have changed: run the same command again");
     }
-    checkFormats(stored, next, stored.allowsSecondFormat(tx));
     next.write(tx, stored);
     for (int i = 1; i <= counters.size(); i++) {
       if (next.definitions().containsKey(number + i)) {
@@ -306,13 +300,6 @@ public final class TableRestore {
           ExitCode.CANNOT_CREATE,
           "table %s references the key %s, which the cluster lacks: restore that table first, or add --without foreign-keys"
               .formatted(name, String.join(" and ", missing)));
-    }
-  }
-
-  private static void checkFormats(Catalog stored, Catalog next, boolean isUpgraded) {
-    Optional<String> refusal = TableFormats.refusal(stored, next);
-    if (refusal.isPresent() && !isUpgraded) {
-      throw new BackupException(ExitCode.CANNOT_CREATE, refusal.get());
     }
   }
 }

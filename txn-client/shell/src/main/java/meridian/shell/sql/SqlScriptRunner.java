@@ -264,15 +264,14 @@ final class SqlScriptRunner {
     }
   }
 
-  /// Skips the index if its key is unsupported or not immutable, or if its table may not change to
-  /// format 2.
+  /// Skips the index if its key is unsupported or not immutable.
   private void createOptionalIndex(String definition, String where) throws SQLException {
     try (var statement = shell.connection().createStatement()) {
       shell.interruptibly(() -> statement.execute(definition));
     } catch (SQLException refused) {
       String reason = String.valueOf(refused.getMessage());
       if (!String.valueOf(refused.getSQLState()).matches("0A000|HYC00|42P17")
-          && !reason.contains("ALTER CATALOG UPGRADE")) {
+          ) {
         throw refused;
       }
       TranslatedStatement.skip(definition, reason)

@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.client.ReadTransaction;
@@ -58,7 +57,7 @@ public record Catalog(
   }
 
   static void markDropped(Transaction tx, DatabaseId database) {
-    tx.put(SqlKeyLayout.version(database), versionValue(DROPPED, database.base(), true));
+    tx.put(SqlKeyLayout.version(database), versionValue(DROPPED, database.base()));
   }
 
   public Catalog covering(Extent other) {
@@ -247,7 +246,7 @@ public record Catalog(
         counts = counts(row.getValue());
       } else {
         long number = SqlKeyLayout.number(database, row.getKey());
-        if (number > 0 && !TablespaceGuard.has(number)) { // the others are guards
+        if (!isGuard(number)) {
           definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
         }
       }
@@ -259,30 +258,15 @@ public record Catalog(
     return counts(stored)[0];
   }
 
-  /// Whether existing tables may change to format 2. A mark after the version allows it. A new
-  /// catalog has the mark, and a schema change by an earlier driver removes it.
-  public static boolean isUpgraded(ReadTransaction tx) {
-    return tx.get(SqlKeyLayout.VERSION)
-        .map(value -> value.equals(versionValue(counts(value)[0], counts(value)[1], true)))
-        .orElse(true);
+  /// Without the final mark, drivers of release 0.5.0 refuse some changes of existing tables.
+  private static Value versionValue(long version, long numberLast) {
+    return Value.wrap(new TupleWriter().integer(version).integer(numberLast).integer(2).toBytes());
   }
 
-  /// Whether this catalog's tables may change to format 2. Earlier drivers cannot open a created
-  /// database.
-  public boolean allowsSecondFormat(ReadTransaction tx) {
-    return !database().isDefault() || isUpgraded(tx);
-  }
-
-  public static void upgrade(Transaction tx) {
-    tx.get(SqlKeyLayout.VERSION)
-        .map(Catalog::counts)
-        .ifPresent(
-            counts -> tx.put(SqlKeyLayout.VERSION, versionValue(counts[0], counts[1], true)));
-  }
-
-  private static Value versionValue(long version, long numberLast, boolean isUpgraded) {
-    TupleWriter out = new TupleWriter().integer(version).integer(numberLast);
-    return Value.wrap((isUpgraded ? out.integer(2) : out).toBytes());
+  /// Whether a number belongs to no object. Drivers of release 0.5.0 store entries under such numbers
+  /// to lock out older drivers.
+  static boolean isGuard(long number) {
+    return number <= 0 || number >= DatabaseId.of(number).last() - 1;
   }
 
   private static long[] counts(Value value) {
@@ -339,8 +323,6 @@ public record Catalog(
     var concerned = new TreeSet<Long>();
     var numbers = new TreeSet<>(definitions.keySet());
     numbers.addAll(after.keySet());
-    ToIntFunction<Definition> oldFormats = TableFormats.of(definitions.values());
-    ToIntFunction<Definition> formats = TableFormats.of(after.values());
     for (long number : numbers) {
       Optional<Definition> before = Optional.ofNullable(definitions.get(number));
       Optional<Definition> now = Optional.ofNullable(after.get(number));
@@ -350,7 +332,7 @@ public record Catalog(
         concerned.addAll(shadowedBy(named));
       }
       if (!before.equals(now)
-          || oldFormats.applyAsInt(get(number)) != formats.applyAsInt(get(number))) {
+          ) {
         concerned.add(number);
         Stream.of(before, now)
             .flatMap(Optional::stream)
@@ -448,14 +430,13 @@ public record Catalog(
   void write(Transaction tx, Catalog before, Predicate<Key> isAvailable) {
     tx.put(
         SqlKeyLayout.version(database()),
-        versionValue(version, numberLast, allowsSecondFormat(tx)));
-    ToIntFunction<Definition> formats = TableFormats.of(definitions.values());
+        versionValue(version, numberLast));
     definitions.forEach(
         (number, definition) -> {
           if (!definition.equals(before.definitions.get(number))) {
             tx.put(
                 SqlKeyLayout.definition(number),
-                DefinitionCodec.encode(definition, formats.applyAsInt(definition)));
+                DefinitionCodec.encode(definition));
             if (definition instanceof TableDefinition table) {
               // Every copy of the stamp changes, since a statement reads only one (rule C27).
               table.keys().stamps().stream()
@@ -476,8 +457,6 @@ public record Catalog(
         tx.delete(SqlKeyLayout.definition(number));
       }
     }
-    FormatGuard.write(tx, before, this);
-    TablespaceGuard.write(tx, before, this);
     CatalogIndex.write(tx, before, this);
   }
 

@@ -123,7 +123,7 @@ public final class CatalogFence {
   }
 
   /// Makes each connection to the default database reload at its next use of a table.
-  static void forceReload(Transaction tx, ClusterEpoch epoch) {
+  public static void forceReload(Transaction tx, ClusterEpoch epoch) {
     Catalog stored = Catalog.read(tx);
     boolean needsFence = stored.version() == 0 && epoch.number() > 0;
     restamped(

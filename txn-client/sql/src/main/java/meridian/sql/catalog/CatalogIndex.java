@@ -20,9 +20,9 @@ import meridian.model.Value;
 /// Lists the definitions of a large catalog by their [terms][DefinitionTerms], so that a session
 /// can load only those that it uses, and those connected to them.
 ///
-/// Earlier releases change the catalog without the index. So the index carries the catalog version
-/// for which it is complete, and at any other version sessions load everything. The next schema
-/// change of this release completes it again. A surplus entry only costs a read.
+/// Small catalogs, very large changes and recoveries leave the index behind. So it carries the catalog
+/// version for which it is complete, and at any other version sessions load everything. The next
+/// schema change completes it again. A surplus entry only costs a read.
 public final class CatalogIndex {
   /// The most definitions for which loading all at once is cheaper than a request for each table.
   static final int SMALL_CATALOG = 128;
@@ -110,7 +110,7 @@ public final class CatalogIndex {
           .list()
           .forEach(row -> numbers.add(SqlKeyLayout.listed(database, row.key())));
     }
-    numbers.removeIf(TablespaceGuard::has); // an earlier driver may have listed it
+    numbers.removeIf(Catalog::isGuard);
     return numbers;
   }
 
@@ -130,10 +130,6 @@ public final class CatalogIndex {
   /// catalog: the users of each name that it has chosen, and the relations that a new name may hide
   /// in a search path.
   public static Extent requiredBy(Catalog before, Catalog after) {
-    if ((FormatGuard.isNeededBy(before) && !FormatGuard.isNeededBy(after))
-        || (TablespaceGuard.isNeededBy(before) && !TablespaceGuard.isNeededBy(after))) {
-      return Extent.WHOLE; // another definition may still need the guard
-    }
     var terms = new HashSet<String>();
     for (Definition one : after.definitions().values()) {
       Definition old = before.definitions().get(one.number());

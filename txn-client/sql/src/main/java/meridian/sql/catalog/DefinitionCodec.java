@@ -23,7 +23,7 @@ import meridian.sql.syntax.ConstraintTiming;
 /// The encoding is permanent: every later release must read it, and a new layout needs a new format
 /// number.
 final class DefinitionCodec {
-  /// The latest format. A definition has the earliest that it can; see [TableFormats].
+  /// The format in which definitions are written. Those of earlier formats are still read.
   static final long FORMAT_LAST = 4;
 
   /// The meaning of the SQL text in a table or a view. It follows their other fields, where earlier
@@ -57,14 +57,14 @@ final class DefinitionCodec {
 
   private DefinitionCodec() {}
 
-  static Value encode(Definition definition, int format) {
-    var out = new TupleWriter().integer(format);
+  static Value encode(Definition definition) {
+    var out = new TupleWriter().integer(FORMAT_LAST);
     switch (definition) {
-      // An earlier driver reserves the first text as a table's name, so it is not the object's own.
+      // A driver that cannot read a format reserves the first text as a table's name, so it is not the object's own.
       case Definition.Schema schema ->
           out.text("schema " + schema.name()).integer(SCHEMA).text(schema.name());
       case Definition.Extension extension ->
-          out.text(extension.number() < 0 ? FormatGuard.NAME : "extension " + extension.name())
+          out.text( "extension " + extension.name())
               .integer(EXTENSION)
               .text(extension.name())
               .text(extension.schema());
@@ -92,7 +92,7 @@ final class DefinitionCodec {
         writeAll(out, tablespace.regions(), out::text);
         out.text(tablespace.survival().name()).text(tablespace.state().name());
       }
-      case TableDefinition table -> write(out, table, format);
+      case TableDefinition table -> write(out, table);
       case ViewDefinition view -> {
         out.text(view.name()).integer(VIEW);
         writeAll(out, view.columns(), out::text);
@@ -110,11 +110,9 @@ final class DefinitionCodec {
               .integer(sequence.most())
               .bool(sequence.isOfColumn());
       case Definition.Dropped dropped -> {
-        out.text(format < 4 ? "" : "dropped keys " + dropped.number());
+        out.text("dropped keys " + dropped.number());
         out.integer(DROPPED).integer(dropped.table()).integer(dropped.index());
-        if (format >= 4) {
-          writeAll(out, dropped.tablespaces(), out::integer);
-        }
+        writeAll(out, dropped.tablespaces(), out::integer);
       }
       case Definition.Unknown unknown ->
           throw new IllegalArgumentException(
@@ -123,8 +121,7 @@ final class DefinitionCodec {
     return Value.wrap(out.toBytes());
   }
 
-  private static void write(TupleWriter out, TableDefinition table, int format) {
-    boolean isSecondFormat = format > 1;
+  private static void write(TupleWriter out, TableDefinition table) {
     out.text(table.name()).integer(TABLE).integer(table.stamp());
     writeAll(out, table.columns(), column -> write(out, column));
     out.integer(table.placesUsed());
@@ -135,19 +132,13 @@ final class DefinitionCodec {
           out.integer(index.number()).text(index.name()).integer(index.kind().code());
           writeAll(out, index.places(), out::integer);
           out.bool(index.isOfConstraint()).bool(index.isFilled());
-          if (isSecondFormat) {
-            index.computed().ifPresentOrElse(computed -> write(out, computed), out::nullValue);
-          }
+          index.computed().ifPresentOrElse(computed -> write(out, computed), out::nullValue);
         });
     out.integer(table.indexesUsed());
     writeAll(out, table.constraints(), constraint -> write(out, constraint));
     out.text(table.comment());
-    if (isSecondFormat) {
-      out.text(table.contents().name());
-    }
-    if (format >= 4) {
-      write(out, table.placement());
-    }
+    out.text(table.contents().name());
+    write(out, table.placement());
     out.integer(DIALECT);
     boolean hasIndexDeclarations =
         table.indexes().stream().anyMatch(one -> !one.declared().equals(IndexDeclaration.NONE));

@@ -1,7 +1,5 @@
 package meridian.sql.catalog;
 
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,26 +33,22 @@ public final class DistinctNames {
     return free;
   }
 
-  /// Renames the constraints and indexes of format 2 tables whose names an earlier driver has
-  /// reused, because it cannot see these tables.
+  /// Renames the later of two constraints or indexes with the same name. A stored catalog can have
+  /// such a pair if a driver changed it that could not read all its tables.
   static Catalog of(Catalog stored) {
-    Set<Long> hidden = TableFormats.second(stored.definitions().values());
-    if (hidden.isEmpty()) {
-      return stored;
-    }
     var indexes = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     var constraints = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    var tables = new ArrayList<>(stored.all(TableDefinition.class));
-    tables.sort(Comparator.comparing(table -> hidden.contains(table.number())));
     var definitions = new TreeMap<>(stored.definitions());
-    for (TableDefinition table : tables) {
+    for (TableDefinition table : stored.all(TableDefinition.class)) {
       definitions.put(
           table.number(),
           table
               .mapIndexes(one -> one.named(claim(one.name(), indexes)))
               .mapConstraints(one -> one.named(claim(one.name(), constraints))));
     }
-    return relinked(new Catalog(stored.version(), stored.numberLast(), definitions));
+    return definitions.equals(stored.definitions())
+        ? stored
+        : relinked(new Catalog(stored.version(), stored.numberLast(), definitions));
   }
 
   /// Updates the foreign keys whose referenced constraints have been renamed.

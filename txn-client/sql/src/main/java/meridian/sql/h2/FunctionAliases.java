@@ -1,4 +1,5 @@
 package meridian.sql.h2;
+import java.util.Set;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +8,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.catalog.RoutineCatalog;
-import meridian.sql.catalog.TableFormats;
 import meridian.sql.h2.correct.FrameOffset;
 import meridian.sql.h2.function.DateFunctions;
 import meridian.sql.h2.function.FormatFunctions;
@@ -106,6 +106,17 @@ final class FunctionAliases {
   private static final Pattern CALL =
       Pattern.compile("\"PUBLIC\"\\.\"(\\w+)\"\\(|'[^']*'|\"[^\"]*\"");
 
+  /// The added functions that the definition of a table may call.
+  private static final Set<String> ALLOWED_IN_TABLES =
+      Set.of(
+"""
+STARTS_WITH REVERSE INITCAP SPLIT_PART STRPOS MD5 ENCODE MAKE_DATE CLOCK_TIMESTAMP JSON_TYPEOF
+JSON_ARRAY_LENGTH MERIDIAN_CALL MERIDIAN_BYTEA MERIDIAN_SUBSTRING MERIDIAN_IN_ZONE MERIDIAN_LOCAL_TIME
+MERIDIAN_JSON_GET MERIDIAN_JSON_TEXT MERIDIAN_JSON_CONCAT MERIDIAN_JSON_CONTAINS MERIDIAN_ROUND_EVEN
+MERIDIAN_JSON_EQUAL MERIDIAN_JSON_KEY MERIDIAN_JSON_ORDER MERIDIAN_LEFT MERIDIAN_RIGHT MERIDIAN_SECONDS
+MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN MERIDIAN_HOME"""
+              .split("\\s+"));
+
   private FunctionAliases() {}
 
   /// @param names space-separated entries: `NAME=method`, or just `NAME` if the method has that
@@ -188,7 +199,7 @@ final class FunctionAliases {
               }
               if (name != null
                   && refusesOwn
-                  && !TableFormats.ADDED_FUNCTIONS.contains(name)
+                  && !ALLOWED_IN_TABLES.contains(name)
                   && ADDED.stream().anyMatch(one -> one.name().equals(name))) {
                 throw DbException.fromUser(
                     "0A000",

@@ -126,9 +126,6 @@ public sealed interface Control extends Statement {
   /// SET of `meridian.home` or `default_tablespace`, in lower case; the value may be empty.
   record SetPlacement(String name, String value) implements Control {}
 
-  /// ALTER CATALOG UPGRADE.
-  record UpgradeCatalog() implements Control {}
-
   /// RESTART WITH, of a sequence or of a table's identity column.
   ///
   /// @param column empty if the name is that of the sequence

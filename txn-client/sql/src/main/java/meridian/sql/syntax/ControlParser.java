@@ -193,7 +193,8 @@ record ControlParser(Tokens in) {
 
   private Optional<Statement> alter() {
     if (in.take("CATALOG", "UPGRADE")) {
-      return Optional.of(new Control.UpgradeCatalog());
+      throw new SqlError(
+          "0A000", "ALTER CATALOG UPGRADE is no longer needed: remove the statement");
     }
     String kind = in.takeAny("SEQUENCE", "TABLE");
     if (kind.equals("TABLE")
