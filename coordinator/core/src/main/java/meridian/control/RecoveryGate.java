@@ -77,7 +77,7 @@ public final class RecoveryGate implements RequestAuthorizer {
       if (reason.isPresent()) {
         return Optional.of(new Complaint(ErrorReason.UNAVAILABLE, reason.get()));
       } else if (mayRepeatRequest(request, map.get())) {
-        return Optional.of(Complaint.invalid(LostReceipts.MESSAGE));
+        return Optional.of(LostReceipts.REFUSAL);
       }
     }
     // A commit from before the recovery may have been applied, so it must not be reported as

@@ -48,7 +48,7 @@ public final class MapPages {
   /// The last content seen of each page, which need not belong to one map.
   private volatile List<Hashed> cache = Collections.nCopies(MapPage.COUNT, EMPTY);
 
-  /// Whether to convert a map to pages. 
+  /// Whether to convert a map to pages.
   public static boolean areDue(ClusterMap map) {
     return map.shards().size() > UNPAGED_SHARDS_MAX
         || MapJson.cuts(map).encode().length() > UNPAGED_BYTES_MAX;

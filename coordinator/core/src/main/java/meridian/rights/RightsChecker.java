@@ -10,6 +10,7 @@ import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.KeyRange;
 import meridian.model.LeaseSpace;
+import meridian.model.RefusalDetail;
 import meridian.model.SqlSpace;
 import meridian.model.WatchSpec;
 import meridian.model.Write;
@@ -22,22 +23,22 @@ import meridian.txn.Turns;
 /// Checks a client's request against its user's rights. The switch over request types is
 /// exhaustive, so a new type does not compile without an authorization rule.
 public final class RightsChecker {
+  /// The refusal to show or change rights. Drivers of release 0.5.0 recognize it by its text.
+  public static final Complaint NO_USERS =
+      new Complaint(
+          ErrorReason.INVALID_ARGUMENT,
+          "this cluster has no users, so access control is off: see `meridian admin user --help`",
+          RefusalDetail.Plain.NO_USERS);
+
   private RightsChecker() {}
 
-  /// Returns the denial from [#complaint] with its error reason. Keep the wording "user NAME may
-  /// not", which released clients match.
+  /// Returns the reason for a denial, if any. It reveals nothing beyond the request's own content.
   public static Optional<Complaint> refusal(User user, ClientMessage.Request request) {
-    ErrorReason reason =
-        User.UNAUTHENTICATED.name().equals(user.name())
-            ? ErrorReason.UNAUTHENTICATED
-            : ErrorReason.PERMISSION_DENIED;
-    return complaint(user, request).map(why -> new Complaint(reason, why));
-  }
-
-  /// @return the reason for a denial, if any. It reveals nothing beyond the request's own content.
-  static Optional<String> complaint(User user, ClientMessage.Request request) {
     if (user.name().equals(User.UNAUTHENTICATED.name())) {
-      return Optional.of("this cluster has users: log in again, with a name and its password");
+      return Optional.of(
+          new Complaint(
+              ErrorReason.UNAUTHENTICATED,
+              "this cluster has users: log in again, with a name and its password"));
     }
     return switch (request) {
       case ClientMessage.Hello hello -> Optional.empty();
@@ -64,7 +65,7 @@ public final class RightsChecker {
       case ClientMessage.KeepSnapshot m ->
           user.mayReadAny()
               ? Optional.empty()
-              : Optional.of(
+              : denied(
                   "user %s may not read any key, and so may not hold a snapshot: an administrator can allow it"
                       .formatted(user.name()));
       // A procedure runs with its caller's rights, so any user may look it up. All users share it,
@@ -78,7 +79,7 @@ public final class RightsChecker {
       case ClientMessage.OfMetadata m ->
           user.isAdmin()
               ? Optional.empty()
-              : Optional.of(
+              : denied(
                   "user %s may not back up or restore users, settings and procedures: ask an administrator"
                       .formatted(user.name()));
     };
@@ -86,13 +87,14 @@ public final class RightsChecker {
 
   /// Authorizes a feed request. The right to read a feed's keys is not enough to create it, since a
   /// feed can fill disks for days.
-  private static Optional<String> complaintAboutFeed(User user, ClientMessage.FeedRequest request) {
+  private static Optional<Complaint> complaintAboutFeed(
+      User user, ClientMessage.FeedRequest request) {
     List<ChangeFeed> feed = List.of(request.feed());
     return switch (request.action()) {
       case FIND ->
           user.mayReadAny()
               ? Optional.empty()
-              : Optional.of(
+              : denied(
                   "user %s may not read any feed: an administrator can allow it"
                       .formatted(user.name()));
       case CONFIRM -> complaint(user, Right.READ, feed, ChangeFeed::keys);
@@ -100,24 +102,24 @@ public final class RightsChecker {
     };
   }
 
-  private static Optional<String> complaintUnlessAdmin(User user) {
+  private static Optional<Complaint> complaintUnlessAdmin(User user) {
     return user.isAdmin()
         ? Optional.empty()
-        : Optional.of(
+        : denied(
             "user %s may call procedures, and not change them: ask an administrator"
                 .formatted(user.name()));
   }
 
   /// Authorizes a request to view or change rights. Users may view their own; anything else
   /// requires the right to administer each prefix.
-  private static Optional<String> complaint(User user, ClientMessage.ChangeAccess request) {
+  private static Optional<Complaint> complaint(User user, ClientMessage.ChangeAccess request) {
     if (request.name().startsWith(SqlSpace.GRANT_MOVE)) {
       // This request moves a SQL table's grants. It needs only write access to all SQL definitions.
       // That gives the user no new power, since by editing a definition the user can already place
       // any table's rows under any prefix.
       return user.may(Right.WRITE, KeyRange.prefix(SqlSpace.ROOT))
           ? Optional.empty()
-          : Optional.of(
+          : denied(
               "user %s may not move the grants of a table: that needs the right to write sql"
                   .formatted(user.name()));
     }
@@ -130,18 +132,18 @@ public final class RightsChecker {
                         || user.may(Right.ADMIN, KeyRange.prefix(one.prefix())));
     return user.isAdmin() || (mayEach && !request.changes().isEmpty())
         ? Optional.empty()
-        : Optional.of(
+        : denied(
             "user %s may not see or change these rights: ask an administrator"
                 .formatted(user.name()));
   }
 
-  private static Optional<String> complaint(User user, Footprint footprint) {
+  private static Optional<Complaint> complaint(User user, Footprint footprint) {
     return complaint(user, Right.READ, footprint.reads(), KeyRange::point)
         .or(() -> complaint(user, Right.WRITE, footprint.writes(), KeyRange::point))
-        .or(() -> LeaseRights.complaint(user, footprint));
+        .or(() -> LeaseRights.complaint(user, footprint).flatMap(RightsChecker::denied));
   }
 
-  private static <T> Optional<String> complaint(
+  private static <T> Optional<Complaint> complaint(
       User user, Right right, Collection<T> asked, Function<T, KeyRange> keysOf) {
     for (T each : asked) {
       KeyRange keys = keysOf.apply(each);
@@ -152,20 +154,30 @@ public final class RightsChecker {
     return Optional.empty();
   }
 
-  private static String denial(User user, Right right, KeyRange keys) {
+  private static Optional<Complaint> denied(String why) {
+    return Optional.of(new Complaint(ErrorReason.PERMISSION_DENIED, why));
+  }
+
+  /// Keep the wording: drivers of release 0.5.0 find the key in it.
+  private static Complaint denial(User user, Right right, KeyRange keys) {
     String verb = right == Right.ADMIN ? "administer" : right.label();
     String remedy =
         keys.start().startsWith(LeaseSpace.ROOT)
             ? "that prefix stores leases; use only this user's own, which requires a write grant"
             : "an administrator can allow it";
-    return "user %s may not %s %s: %s".formatted(user.name(), verb, keys, remedy);
+    return new Complaint(
+        ErrorReason.PERMISSION_DENIED,
+        "user %s may not %s %s: %s".formatted(user.name(), verb, keys, remedy),
+        right == Right.ADMIN
+            ? RefusalDetail.Plain.NONE
+            : new RefusalDetail.MissingRight(user.name(), right == Right.WRITE, keys.start()));
   }
 
-  private static Optional<String> complaintAboutWrites(User user, List<Write> writes) {
+  private static Optional<Complaint> complaintAboutWrites(User user, List<Write> writes) {
     if (writes instanceof WriteBlock block && user.may(Right.WRITE, block.span())) {
       return Optional.empty();
     }
     return complaint(user, Right.WRITE, writes, Write::keys)
-        .or(() -> LeaseRights.complaint(user, writes));
+        .or(() -> LeaseRights.complaint(user, writes).flatMap(RightsChecker::denied));
   }
 }

@@ -9,10 +9,13 @@ import java.util.List;
 import java.util.TreeSet;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Limits;
+import meridian.model.LostReceipts;
 import meridian.model.NodeId;
+import meridian.model.RefusalDetail;
 import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.model.Write;
@@ -79,11 +82,42 @@ class RefusalCompatibilityTest {
   @Test
   void theCodeDecidesIfTheReasonIsUnknown() throws BadMessage {
     for (long number : new long[] {0, 99, -1}) {
-      assertEquals(ErrorReason.INVALID_ARGUMENT, decoded("user ada may not read a", number));
+      assertEquals(
+          ErrorReason.INVALID_ARGUMENT, withoutDetail("user ada may not read a", number).reason());
     }
   }
 
-  private static ErrorReason decoded(String message, long reason) throws BadMessage {
+  /// A server of release 0.5.0 sends the same texts without their details.
+  @Test
+  void aDetailArrivesFromBothReleases() throws BadMessage {
+    var member = new RefusalDetail.MissingMemberRight("acme", ROW);
+    Complaint read = RightsChecker.refusal(ADA, read()).orElseThrow();
+    assertEquals(new RefusalDetail.MissingRight("ada", false, ROW), read.detail());
+    for (Complaint complaint :
+        List.of(
+            read,
+            RightsChecker.refusal(ADA, fixture.request(fixture.txn(), new Write.Delete(ROW)))
+                .orElseThrow(),
+            new Complaint(
+                ErrorReason.PERMISSION_DENIED,
+                "key " + ROW + ": acme may not write this key",
+                member),
+            RightsChecker.NO_USERS,
+            LostReceipts.REFUSAL)) {
+      assertEquals(complaint.detail(), withoutDetail(complaint.message(), 0).detail());
+      assertEquals(
+          complaint.detail(),
+          received(new Complaint(complaint.reason(), "other words", complaint.detail())));
+      assertEquals(RefusalDetail.Plain.NONE, received(Complaint.invalid(complaint.message())));
+    }
+  }
+
+  private static RefusalDetail received(Complaint complaint) throws BadMessage {
+    byte[] sent = ClientCodec.encode(Refused.of(1, complaint, 0, Timestamp.ZERO));
+    return ((Refused) ClientCodec.decode(sent)).detail();
+  }
+
+  private static Refused withoutDetail(String message, long reason) throws BadMessage {
     var out = new WireWriter();
     out.message(
         8,
@@ -93,6 +127,6 @@ class RefusalCompatibilityTest {
           fields.text(3, text);
           fields.number(6, reason);
         });
-    return ((Refused) ClientCodec.decode(out.toByteArray())).reason();
+    return (Refused) ClientCodec.decode(out.toByteArray());
   }
 }

@@ -14,6 +14,7 @@ import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ChangeCursor;
 import meridian.model.ChangeFeed;
+import meridian.model.Complaint;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Outcome;
@@ -79,7 +80,7 @@ class EveryRequestTest {
 
   private static Set<String> mayBeSaidBy(User user) {
     return ALL.stream()
-        .filter(request -> RightsChecker.complaint(user, request).isEmpty())
+        .filter(request -> RightsChecker.refusal(user, request).isEmpty())
         .map(request -> request.getClass().getSimpleName())
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -92,7 +93,7 @@ class EveryRequestTest {
   private static String feedActionsWith(Right right, Key prefix) {
     User user = new User("ada", "hash", false, new TreeSet<>(List.of(new Grant(right, prefix))));
     return Stream.of(ClientMessage.FeedRequest.Action.values())
-        .filter(action -> RightsChecker.complaint(user, feed(action)).isEmpty())
+        .filter(action -> RightsChecker.refusal(user, feed(action)).isEmpty())
         .toList()
         .toString();
   }
@@ -129,7 +130,8 @@ class EveryRequestTest {
     assertTrue(allowed.contains("Execute") && allowed.contains("Commit"), allowed::toString);
     assertEquals(
         Optional.of("user ada may call procedures, and not change them: ask an administrator"),
-        RightsChecker.complaint(ada, new ClientMessage.RemoveProcedure(1, "f", 0)));
+        RightsChecker.refusal(ada, new ClientMessage.RemoveProcedure(1, "f", 0))
+            .map(Complaint::message));
     assertTrue(!allowed.contains("CreateProcedure") && !allowed.contains("RemoveProcedure"));
   }
 
@@ -142,11 +144,14 @@ class EveryRequestTest {
     assertEquals(
         Optional.of(
             "user eve may not move the grants of a table: that needs the right to write sql"),
-        RightsChecker.complaint(new User("eve", "hash", false, ownKey), move));
+        RightsChecker.refusal(new User("eve", "hash", false, ownKey), move)
+            .map(Complaint::message));
 
     var allTables = new TreeSet<>(List.of(new Grant(Right.WRITE, Key.utf8("sql"))));
     assertEquals(
-        Optional.empty(), RightsChecker.complaint(new User("ada", "hash", false, allTables), move));
+        Optional.empty(),
+        RightsChecker.refusal(new User("ada", "hash", false, allTables), move)
+            .map(Complaint::message));
   }
 
   @Test
@@ -167,7 +172,7 @@ class EveryRequestTest {
       var commit =
           new ClientMessage.Commit(
               1, TXN, List.of(), block.build().orElseThrow(), Timestamp.ZERO, 1);
-      assertEquals(keys.contains("b"), RightsChecker.complaint(ada, commit).isPresent(), keys);
+      assertEquals(keys.contains("b"), RightsChecker.refusal(ada, commit).isPresent(), keys);
     }
   }
 }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import meridian.model.ChangeFeed;
+import meridian.model.Complaint;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LeaseId;
@@ -47,7 +48,8 @@ class RightsCheckerTest {
   private static Optional<String> reading(User user, KeyRange... ranges) {
     List<Reading.Range> asked =
         List.of(ranges).stream().map(range -> new Reading.Range(range, 0, false)).toList();
-    return RightsChecker.complaint(user, new ClientMessage.Read(1, asked, Reading.Mode.STRICT, 1));
+    return RightsChecker.refusal(user, new ClientMessage.Read(1, asked, Reading.Mode.STRICT, 1))
+        .map(Complaint::message);
   }
 
   private static Optional<String> committing(User user, List<String> read, List<Write> writes) {
@@ -56,8 +58,9 @@ class RightsCheckerTest {
             .map(key -> new Observed(KeyRange.point(Key.utf8(key)), 1))
             .map(observed -> new ClientMessage.ShardRead(new ShardId(1), 1, observed))
             .toList();
-    return RightsChecker.complaint(
-        user, new ClientMessage.Commit(1, TXN, reads, writes, Timestamp.ZERO, 1));
+    return RightsChecker.refusal(
+            user, new ClientMessage.Commit(1, TXN, reads, writes, Timestamp.ZERO, 1))
+        .map(Complaint::message);
   }
 
   private static Write put(String key) {
@@ -106,7 +109,8 @@ class RightsCheckerTest {
 
   private static Optional<String> executing(String key) {
     ProgramCall call = ProgramCall.of(Program.parse("add \"" + key + "\" 1"), Map.of());
-    return RightsChecker.complaint(ADA, new ClientMessage.Execute(1, TXN, call, Timestamp.ZERO, 1));
+    return RightsChecker.refusal(ADA, new ClientMessage.Execute(1, TXN, call, Timestamp.ZERO, 1))
+        .map(Complaint::message);
   }
 
   @Test
@@ -120,8 +124,8 @@ class RightsCheckerTest {
             new ClientMessage.Hello(1),
             new ClientMessage.KeepSnapshot(1, Timestamp.ZERO),
             new ClientMessage.Resolve(1, new Outcome.Token(TXN, List.of(), Key.utf8("a")), 1))) {
-      assertEquals(Optional.empty(), RightsChecker.complaint(ADA, request));
-      assertTrue(RightsChecker.complaint(User.UNAUTHENTICATED, request).isPresent());
+      assertEquals(Optional.empty(), RightsChecker.refusal(ADA, request).map(Complaint::message));
+      assertTrue(RightsChecker.refusal(User.UNAUTHENTICATED, request).isPresent());
     }
   }
 
@@ -172,8 +176,10 @@ class RightsCheckerTest {
     var feed = new ChangeFeed("carts", KeyRange.prefix(Key.utf8("cart/")), Timestamp.ZERO, 1);
     assertEquals(
         Optional.of("user ada may not administer [cart/, cart0): an administrator can allow it"),
-        RightsChecker.complaint(
-            ADA, new ClientMessage.FeedRequest(1, ClientMessage.FeedRequest.Action.CREATE, feed)));
+        RightsChecker.refusal(
+                ADA,
+                new ClientMessage.FeedRequest(1, ClientMessage.FeedRequest.Action.CREATE, feed))
+            .map(Complaint::message));
     String refusal = reading(ADA, LeaseSpace.attachments(new LeaseId("bob", 7))).orElseThrow();
     assertTrue(refusal.contains("stores leases"), refusal);
   }
@@ -206,7 +212,7 @@ class RightsCheckerTest {
       var read =
           new ClientMessage.Read(
               1, List.of(), Reading.Mode.LEADER, 1, Timestamp.ZERO, false, Optional.of(claim));
-      assertEquals(key.startsWith("price"), RightsChecker.complaint(ADA, read).isPresent());
+      assertEquals(key.startsWith("price"), RightsChecker.refusal(ADA, read).isPresent());
     }
   }
 }

@@ -19,6 +19,7 @@ import meridian.txn.CallbackResult;
 import meridian.txn.InvalidRequest;
 import meridian.txn.OperationHandle;
 import meridian.txn.Session;
+import meridian.txn.TxnEnd;
 import meridian.txn.UnconfirmedChange;
 
 /// Gives application threads blocking access to the callback-based session.
@@ -221,7 +222,8 @@ final class BlockingSession implements AutoCloseable {
   static RuntimeException translated(RuntimeException why) {
     return switch (why) {
       case InvalidRequest wrong -> new PermanentException(wrong);
-      case AttemptAbortedException over -> failure(over.reason(), over.errorReason(), "");
+      case AttemptAbortedException over ->
+          failure(new TxnEnd.Aborted(over.reason(), over.errorReason()), "");
       case UnconfirmedChange change -> new UnknownOutcomeException(change);
       default -> why;
     };
@@ -230,10 +232,13 @@ final class BlockingSession implements AutoCloseable {
   /// Returns the exception for an abort reason.
   ///
   /// @param note text to append to the message; may be empty
-  static MeridianException failure(AbortReason reason, ErrorReason errorReason, String note) {
+  static MeridianException failure(TxnEnd.Aborted aborted, String note) {
+    AbortReason reason = aborted.reason();
+    ErrorReason errorReason = aborted.errorReason();
     String message = reason + note;
     return switch (reason.kind()) {
-      case INVALID, CANCELLED -> new PermanentException(message, reason, errorReason);
+      case INVALID, CANCELLED ->
+          new PermanentException(message, reason, errorReason, aborted.detail());
       case CLOCK_SKEW,
           READ_CONFLICT,
           WRITE_CONFLICT,

@@ -4,6 +4,7 @@ import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
+import meridian.model.RefusalDetail;
 import meridian.model.TxnId;
 
 /// The base class of failures reported by connections and transactions. Exceptions thrown by
@@ -27,6 +28,11 @@ public abstract sealed class MeridianException extends RuntimeException
   /// change.
   public ErrorReason errorReason() {
     return errorReason;
+  }
+
+  /// Internal: returns what the cluster has said about a refusal beyond its reason.
+  public RefusalDetail detail() {
+    return RefusalDetail.Plain.NONE;
   }
 
   /// Returns the abort reason, if the cluster rejected the operation.

@@ -102,8 +102,8 @@ public final class NonBlockingSession {
       TxnResult result, boolean isWrite, Function<Optional<Timestamp>, T> value) {
     return switch (result.end()) {
       case TxnEnd.Committed(var commit) -> new CallbackResult.Ok<>(value.apply(commit));
-      case TxnEnd.Aborted(var reason, var errorReason) ->
-          new CallbackResult.Failed<>(Runner.aborted(driver, result, reason, errorReason));
+      case TxnEnd.Aborted aborted ->
+          new CallbackResult.Failed<>(Runner.aborted(driver, result, aborted));
       case TxnEnd.Unknown(var token) ->
           new CallbackResult.Failed<>(
               isWrite

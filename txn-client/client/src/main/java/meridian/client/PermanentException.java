@@ -3,6 +3,7 @@ package meridian.client;
 import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
+import meridian.model.RefusalDetail;
 import meridian.txn.InvalidRequest;
 
 /// Thrown when an operation cannot succeed as requested. Its transaction had no effect. The message
@@ -14,6 +15,7 @@ public sealed class PermanentException extends MeridianException permits GaveUpE
   private static final long serialVersionUID = 1;
 
   private final boolean isTransactionTooLarge;
+  private final transient RefusalDetail detail;
 
   PermanentException(String message) {
     this(ErrorReason.INVALID_ARGUMENT, message);
@@ -22,20 +24,29 @@ public sealed class PermanentException extends MeridianException permits GaveUpE
   PermanentException(ErrorReason reason, String message) {
     super(message, reason, Optional.empty());
     this.isTransactionTooLarge = false;
+    this.detail = RefusalDetail.Plain.NONE;
   }
 
   PermanentException(InvalidRequest wrong) {
     super(String.valueOf(wrong.getMessage()), wrong.reason(), Optional.empty());
     this.isTransactionTooLarge = wrong.isTransactionTooLarge();
+    this.detail = wrong.detail();
   }
 
   PermanentException(String message, AbortReason reason) {
-    this(message, reason, reason.kind().defaultReason());
+    this(message, reason, reason.kind().defaultReason(), RefusalDetail.Plain.NONE);
   }
 
-  PermanentException(String message, AbortReason reason, ErrorReason errorReason) {
+  PermanentException(
+      String message, AbortReason reason, ErrorReason errorReason, RefusalDetail detail) {
     super(message, errorReason, Optional.of(reason));
+    this.detail = detail;
     this.isTransactionTooLarge = false;
+  }
+
+  @Override
+  public RefusalDetail detail() {
+    return detail;
   }
 
   /// Returns whether the transaction read or wrote too much data in total, so that splitting it may

@@ -127,8 +127,7 @@ final class ProgramRunner {
   private static ProgramEnd ended(ProgramResult result) {
     return switch (result.transaction().end()) {
       case TxnEnd.Committed committed -> result.end().orElseThrow();
-      case TxnEnd.Aborted(var reason, var errorReason) ->
-          throw BlockingSession.failure(reason, errorReason, "");
+      case TxnEnd.Aborted aborted -> throw BlockingSession.failure(aborted, "");
       case TxnEnd.Unknown(var token) -> throw new UnknownOutcomeException(token);
       case TxnEnd.Failed(InvalidRequest refused) -> throw BlockingSession.translated(refused);
       case TxnEnd.Failed(Throwable error) -> throw new IllegalStateException(error);

@@ -183,8 +183,7 @@ final class Runner implements TxnBody {
     }
     switch (result.end()) {
       case TxnEnd.Committed committed -> {}
-      case TxnEnd.Aborted(AbortReason reason, ErrorReason errorReason) ->
-          throw aborted(driver, result, reason, errorReason);
+      case TxnEnd.Aborted aborted -> throw aborted(driver, result, aborted);
       case TxnEnd.Unknown(var token) -> {
         if (hasWritten) {
           throw new UnknownOutcomeException(token);
@@ -211,13 +210,13 @@ final class Runner implements TxnBody {
         AbortReason.of(
             AbortReason.Kind.DEADLINE,
             "the reads were not validated in time, and nothing was written");
-    return aborted(driver, result, reason, ErrorReason.UNAVAILABLE);
+    return aborted(driver, result, new TxnEnd.Aborted(reason, ErrorReason.UNAVAILABLE));
   }
 
   static MeridianException aborted(
-      BlockingSession driver, TxnResult result, AbortReason reason, ErrorReason errorReason) {
+      BlockingSession driver, TxnResult result, TxnEnd.Aborted aborted) {
     return BlockingSession.failure(
-        reason, errorReason, attemptsNote(result) + connectionErrorNote(driver, reason));
+        aborted, attemptsNote(result) + connectionErrorNote(driver, aborted.reason()));
   }
 
   private <T extends @org.jspecify.annotations.Nullable Object> Result<T> result(

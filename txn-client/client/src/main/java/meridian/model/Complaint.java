@@ -3,7 +3,11 @@ package meridian.model;
 import java.util.Optional;
 
 /// Internal: a request's rejection, with a machine-readable reason and a human-readable message.
-public record Complaint(ErrorReason reason, String message) {
+public record Complaint(ErrorReason reason, String message, RefusalDetail detail) {
+  public Complaint(ErrorReason reason, String message) {
+    this(reason, message, RefusalDetail.Plain.NONE);
+  }
+
   public static Complaint invalid(String message) {
     return new Complaint(ErrorReason.INVALID_ARGUMENT, message);
   }

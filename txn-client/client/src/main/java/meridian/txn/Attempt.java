@@ -715,7 +715,7 @@ public final class Attempt {
             // whole read.
             fail(InvalidRequest.transactionTooLarge(refused.message()));
           } else {
-            fail(new InvalidRequest(refused.reason(), refused.message()));
+            fail(new InvalidRequest(refused));
           }
         }
         case RESOURCE_EXHAUSTED ->
@@ -726,7 +726,7 @@ public final class Attempt {
           if (run.canReadLater()) {
             doom(AbortReason.of(AbortReason.Kind.TOO_OLD, refused.message()));
           } else {
-            fail(new InvalidRequest(refused.reason(), refused.message()));
+            fail(new InvalidRequest(refused));
           }
         }
       }

@@ -17,6 +17,7 @@ import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.Observed;
 import meridian.model.Outcome;
+import meridian.model.RefusalDetail;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
@@ -587,11 +588,19 @@ public sealed interface ClientMessage extends Message {
       String message,
       long retryAfterMicros,
       Timestamp clock,
-      ErrorReason reason)
+      ErrorReason reason,
+      RefusalDetail detail)
       implements Reply {
     /// Creates a refusal with the code's default reason.
     public Refused(long id, Code code, String message, long retryAfterMicros, Timestamp clock) {
-      this(id, code, message, retryAfterMicros, clock, code.defaultReason());
+      this(
+          id,
+          code,
+          message,
+          retryAfterMicros,
+          clock,
+          code.defaultReason(),
+          RefusalDetail.Plain.NONE);
     }
 
     public static Refused of(long id, Complaint why, long retryAfterMicros, Timestamp clock) {
@@ -611,7 +620,8 @@ public sealed interface ClientMessage extends Message {
             case RESOURCE_EXHAUSTED -> Code.RESOURCE_EXHAUSTED;
             case CONFLICT, UNAVAILABLE -> Code.UNAVAILABLE;
           };
-      return new Refused(id, code, why.message(), retryAfterMicros, clock, why.reason());
+      return new Refused(
+          id, code, why.message(), retryAfterMicros, clock, why.reason(), why.detail());
     }
 
     /// Returns the reply for a directory change that may or may not have taken effect.

@@ -277,7 +277,9 @@ final class CommitTracker {
         case INVALID_ARGUMENT ->
             listener.onRejected(
                 new TxnEnd.Aborted(
-                    AbortReason.of(Kind.INVALID, refused.message()), refused.reason()));
+                    AbortReason.of(Kind.INVALID, refused.message()),
+                    refused.reason(),
+                    refused.detail()));
         case RESOURCE_EXHAUSTED -> abort(Kind.OVERLOADED, refused.message());
         case UNAVAILABLE, DEADLINE_EXCEEDED -> abort(Kind.DEADLINE, refused.message());
         case TOO_OLD -> abort(Kind.TOO_OLD, refused.message());

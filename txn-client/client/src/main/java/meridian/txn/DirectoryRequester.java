@@ -82,7 +82,7 @@ final class DirectoryRequester {
       if (refused.isUnconfirmed()) {
         fail(refused.message(), true);
       } else if (refused.code() == ClientMessage.Code.INVALID_ARGUMENT && !inDoubt) {
-        asked.fail(new InvalidRequest(refused.reason(), refused.message()));
+        asked.fail(new InvalidRequest(refused));
       } else if (!inDoubt) {
         asked.fail(
             new AttemptAbortedException(

@@ -4,6 +4,7 @@ import java.util.Optional;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
 import meridian.model.Outcome;
+import meridian.model.RefusalDetail;
 import meridian.model.Timestamp;
 
 /// The outcome of a transaction or of one attempt.
@@ -17,7 +18,12 @@ public sealed interface TxnEnd {
   /// The transaction aborted, and will never take effect.
   ///
   /// @param errorReason the reason of the resulting exception
-  record Aborted(AbortReason reason, ErrorReason errorReason) implements TxnEnd {
+  record Aborted(AbortReason reason, ErrorReason errorReason, RefusalDetail detail)
+      implements TxnEnd {
+    public Aborted(AbortReason reason, ErrorReason errorReason) {
+      this(reason, errorReason, RefusalDetail.Plain.NONE);
+    }
+
     public Aborted(AbortReason reason) {
       this(reason, reason.kind().defaultReason());
     }

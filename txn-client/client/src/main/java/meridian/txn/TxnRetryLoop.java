@@ -547,7 +547,7 @@ final class TxnRetryLoop implements OperationHandle {
     }
     shards.addAll(attempt.shards());
     body.ended(attempt, end);
-    if (end instanceof TxnEnd.Aborted(AbortReason reason, var _)
+    if (end instanceof TxnEnd.Aborted(AbortReason reason, _, _)
         && reason.kind().isRetriable()
         && !QuotaErrors.matches(reason)) {
       if (isConflictOnKey(reason)) {

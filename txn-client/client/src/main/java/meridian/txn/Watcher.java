@@ -301,8 +301,7 @@ public final class Watcher implements OperationHandle {
     @Override
     public void onRefused(ClientMessage.Refused refused, boolean inDoubt) {
       switch (refused.code()) {
-        case INVALID_ARGUMENT, TOO_OLD ->
-            fail(new InvalidRequest(refused.reason(), refused.message()));
+        case INVALID_ARGUMENT, TOO_OLD -> fail(new InvalidRequest(refused));
         case RESOURCE_EXHAUSTED, UNAVAILABLE, DEADLINE_EXCEEDED, CLOCK_SKEW ->
             retry(refused.message());
       }

@@ -1,5 +1,4 @@
 package meridian.wire;
-import meridian.model.Timestamp;
 
 import java.util.List;
 import java.util.Optional;
@@ -7,6 +6,7 @@ import meridian.model.ClusterEpoch;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.AccessChanged;
@@ -272,7 +272,11 @@ public final class ClientCodec {
       }
     }
     return new Welcome(
-        id, clock, region, mapEpoch, runsPrograms,
+        id,
+        clock,
+        region,
+        mapEpoch,
+        runsPrograms,
         in.text(14),
         in.flag(15),
         in.optional(20, HintsCodec::read),
@@ -375,6 +379,7 @@ public final class ClientCodec {
     out.number(4, refused.retryAfterMicros());
     ModelCodec.ts(out, 5, refused.clock());
     out.choice(6, refused.reason());
+    out.message(7, refused.detail(), RefusalDetailCodec::write);
   }
 
   private static Refused refused(WireReader in) throws BadMessage {
@@ -387,6 +392,8 @@ public final class ClientCodec {
         message,
         in.number(4),
         ModelCodec.ts(in, 5),
-        ModelCodec.errorReason(in, 6).orElseGet(code::defaultReason));
+        ModelCodec.errorReason(in, 6).orElseGet(code::defaultReason),
+        in.optional(7, RefusalDetailCodec::read)
+            .orElseGet(() -> PreviousReleaseRefusals.detailOf(message)));
   }
 }

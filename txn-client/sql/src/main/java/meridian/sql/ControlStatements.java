@@ -6,6 +6,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
+import meridian.model.RefusalDetail;
 import meridian.sql.h2.ClassifiedStatement;
 import meridian.sql.h2.StatementStats;
 import meridian.sql.syntax.Control;
@@ -128,9 +130,9 @@ record ControlStatements(
       privileges().change(grant);
     } catch (SQLException failed) {
       boolean isUnknownGrantee =
-          "0LP01".equals(failed.getSQLState())
-              && String.valueOf(failed.getMessage())
-                  .matches("(?s).*(has no users|no user or role).*");
+          failed.getCause() instanceof MeridianException refused
+              && (refused.errorReason() == ErrorReason.NOT_FOUND
+                  || refused.detail() == RefusalDetail.Plain.NO_USERS);
       if (!grant.isForPublic() || !isUnknownGrantee) {
         throw failed;
       }

@@ -1,5 +1,4 @@
 package meridian.sql;
-import meridian.sql.catalog.CatalogFence;
 
 import java.sql.SQLException;
 import java.util.List;
@@ -9,6 +8,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.Transaction;
 import meridian.model.ErrorReason;
+import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;

@@ -13,10 +13,10 @@ import meridian.client.PermanentException;
 import meridian.client.RetriableException;
 import meridian.model.AbortReason;
 import meridian.model.ErrorReason;
+import meridian.model.RefusalDetail;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.h2.correct.LoopBreaker;
 import meridian.sql.routine.Report;
-import meridian.txn.LegacyErrorMessages;
 import org.h2.jdbc.JdbcException;
 
 /// Translates errors of the store and of H2 into SQL exceptions with the appropriate SQLSTATE.
@@ -77,18 +77,13 @@ public final class SqlErrorTranslator {
   }
 
   private static String message(MeridianException error, Catalog catalog) {
-    String message = String.valueOf(error.getMessage());
-    return error.errorReason() == ErrorReason.PERMISSION_DENIED
-        ? LegacyErrorMessages.denial(message)
-            .map(denied -> Privileges.refusal(denied.user(), denied.verb(), denied.key(), catalog))
-            .or(
-                () ->
-                    LegacyErrorMessages.memberDenial(message)
-                        .map(
-                            denied ->
-                                Privileges.memberRefusal(denied.user(), denied.key(), catalog)))
-            .orElse(message)
-        : message;
+    return switch (error.detail()) {
+      case RefusalDetail.MissingRight(var user, var isWrite, var key) ->
+          Privileges.refusal(user, isWrite ? "write" : "read", key, catalog);
+      case RefusalDetail.MissingMemberRight(var member, var key) ->
+          Privileges.memberRefusal(member, key, catalog);
+      case RefusalDetail.Plain _ -> String.valueOf(error.getMessage());
+    };
   }
 
   /// Returns the error for a statement that had no effect because an internal step got no response.

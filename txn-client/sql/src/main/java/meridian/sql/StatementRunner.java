@@ -113,8 +113,8 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
             defines && changesPlacedRows(job.plan()) && !rehearsed.equals(Optional.of(before));
         Outcome<T> outcome =
             isRehearsal
-                ? engine.existingRows().hidden(() -> run(tx, job.work(), true))
-                : run(tx, job.work(), defines);
+                ? engine.existingRows().hidden(() -> run(job.work(), true))
+                : run(job.work(), defines);
         if (isRehearsal && outcome.error().isEmpty()) {
           undo(undoWrites, before, true);
           rehearsed = Optional.of(before);
@@ -262,7 +262,7 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
   private record Outcome<T>(
       Optional<T> result, Optional<SQLException> error, Optional<Catalog> changed) {}
 
-  private <T> Outcome<T> run(ReadTransaction tx, SqlSession.Work<T> work, boolean defines) {
+  private <T> Outcome<T> run(SqlSession.Work<T> work, boolean defines) {
     try {
       T result = work.run();
       return new Outcome<>(

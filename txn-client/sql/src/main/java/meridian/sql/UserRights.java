@@ -11,6 +11,7 @@ import meridian.client.MeridianException;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.Key;
+import meridian.model.RefusalDetail;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
@@ -38,8 +39,7 @@ public final class UserRights {
           kv.changeAccess(user, prefixes.stream().map(AccessChange::none).toList()).iterator();
       prefixes.forEach(prefix -> rights.held.put(prefix, answers.next()));
     } catch (MeridianException failed) {
-      // Servers of every release report this case only by its text.
-      if (!String.valueOf(failed.getMessage()).contains("this cluster has no users")) {
+      if (failed.detail() != RefusalDetail.Plain.NO_USERS) {
         throw SqlErrorTranslator.ofGrant(failed);
       }
       prefixes.forEach(prefix -> rights.held.put(prefix, Access.WRITE));

@@ -33,6 +33,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Hlc;
 import meridian.model.Limits;
 import meridian.model.NodeId;
+import meridian.model.RefusalDetail;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -652,7 +653,8 @@ public final class ReadHandler {
             why,
             0,
             hlc.peek(now.wallMicros()),
-            ErrorReason.UNAVAILABLE));
+            ErrorReason.UNAVAILABLE,
+            RefusalDetail.Plain.NONE));
   }
 
   /// Schedules a retry with exponential backoff, to avoid a retry storm while no replica can

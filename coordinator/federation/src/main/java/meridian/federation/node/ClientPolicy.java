@@ -15,6 +15,7 @@ import meridian.model.Key;
 import meridian.model.LeaseSpace;
 import meridian.model.Loops;
 import meridian.model.NodeId;
+import meridian.model.RefusalDetail;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
@@ -106,8 +107,7 @@ final class ClientPolicy implements RequestAuthorizer {
     // Check this before the rights, whose error would hide the cause. Locks write such keys too.
     if (Loops.any(
         writes, write -> write.setsLifetime() && RequestResults.ALL.contains(write.key()))) {
-      return unsupported(
-          "locks, and the request ids of release 0.3.0,", "for request ids, upgrade the gateway");
+      return unsupported("locks", "use a transaction");
     }
     for (Write write : writes) {
       if (write.setsLifetime() || LeaseSpace.contains(write.key())) {
@@ -124,12 +124,19 @@ final class ClientPolicy implements RequestAuthorizer {
     return Optional.empty();
   }
 
-  private static Optional<Complaint> denial(Optional<AbortReason> refusal) {
+  private Optional<Complaint> denial(Optional<AbortReason> refusal) {
     return refusal.map(
         why ->
             new Complaint(
                 ErrorReason.PERMISSION_DENIED,
-                why.key().map(key -> "key " + key + ": ").orElse("") + why.detail()));
+                why.key().map(key -> "key " + key + ": ").orElse("") + why.detail(),
+                why.key().flatMap(this::missingRight).orElse(RefusalDetail.Plain.NONE)));
+  }
+
+  private Optional<RefusalDetail> missingRight(Key key) {
+    return configuration
+        .member(member)
+        .map(one -> new RefusalDetail.MissingMemberRight(one.name(), key));
   }
 
   private static Optional<Complaint> invalidId(TxnId txn) {

@@ -26,6 +26,7 @@ import meridian.model.ClusterEpoch;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.LostReceipts;
+import meridian.model.RefusalDetail;
 import meridian.model.RequestResults;
 import meridian.model.Timestamp;
 import meridian.model.UserSpace;
@@ -120,7 +121,7 @@ record IdempotencyReceipt(
     try {
       return transact(db, type, work, rest, false);
     } catch (PermanentException refused) {
-      if (!String.valueOf(refused.getMessage()).contains(LostReceipts.MESSAGE)) {
+      if (refused.detail() != RefusalDetail.Plain.LOST_RECEIPTS) {
         throw refused;
       }
       if (firstEpoch.isEmpty()) {

@@ -6,9 +6,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.directory.ChangeRefusedException;
 import meridian.model.NodeId;
+import meridian.model.Timestamp;
 import meridian.rights.Grantee;
+import meridian.rights.RightsChecker;
 import meridian.rights.Users;
 import meridian.sql.catalog.TableReplacement;
+import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.AccessChanged;
 import meridian.txn.ClientMessage.ChangeAccess;
 import meridian.txn.ClientMessage.Reply;
@@ -27,8 +30,7 @@ public final class GrantRequestHandler {
   /// Blocks until the directory has answered.
   public Reply answer(ChangeAccess request) throws ChangeRefusedException {
     if (!store.areThereUsers()) {
-      throw new ChangeRefusedException(
-          "this cluster has no users, so access control is off: see `meridian admin user --help`");
+      return ClientMessage.Refused.of(request.id(), RightsChecker.NO_USERS, 0, Timestamp.ZERO);
     }
     String result = "outcome unknown";
     try {

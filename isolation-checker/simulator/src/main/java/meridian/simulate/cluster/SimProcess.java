@@ -45,7 +45,6 @@ import meridian.identity.NodeRejectedException;
 import meridian.identity.RecoveryProgress;
 import meridian.identity.UnconfirmedDiskGuard;
 import meridian.ledger.LedgerMessage;
-import meridian.model.Complaint;
 import meridian.model.Message;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
@@ -59,6 +58,7 @@ import meridian.node.Input;
 import meridian.node.Node;
 import meridian.node.Now;
 import meridian.paxos.PaxosMessage;
+import meridian.rights.RightsChecker;
 import meridian.rights.Users;
 import meridian.runtime.NodeAdmission.Replaces;
 import meridian.server.host.LeaseExpiryTask;
@@ -216,8 +216,7 @@ public final class SimProcess implements ForwardingNode, ControlPlaneHost, SimTr
   private Optional<ClientMessage.Reply> answer(ClientMessage.OfDirectory request, NodeId client) {
     if (request instanceof ClientMessage.ChangeAccess) {
       return Optional.of(
-          ClientMessage.Refused.of(
-              request.id(), Complaint.invalid("the cluster has no users"), 0, Timestamp.ZERO));
+          ClientMessage.Refused.of(request.id(), RightsChecker.NO_USERS, 0, Timestamp.ZERO));
     }
     if (request instanceof ClientMessage.FeedRequest feed) {
       spawn(

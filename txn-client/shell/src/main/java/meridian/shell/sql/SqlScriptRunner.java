@@ -270,8 +270,7 @@ final class SqlScriptRunner {
       shell.interruptibly(() -> statement.execute(definition));
     } catch (SQLException refused) {
       String reason = String.valueOf(refused.getMessage());
-      if (!String.valueOf(refused.getSQLState()).matches("0A000|HYC00|42P17")
-          ) {
+      if (!String.valueOf(refused.getSQLState()).matches("0A000|HYC00|42P17")) {
         throw refused;
       }
       TranslatedStatement.skip(definition, reason)

@@ -263,8 +263,8 @@ public record Catalog(
     return Value.wrap(new TupleWriter().integer(version).integer(numberLast).integer(2).toBytes());
   }
 
-  /// Whether a number belongs to no object. Drivers of release 0.5.0 store entries under such numbers
-  /// to lock out older drivers.
+  /// Whether a number belongs to no object. Drivers of release 0.5.0 store entries under such
+  /// numbers to lock out older drivers.
   static boolean isGuard(long number) {
     return number <= 0 || number >= DatabaseId.of(number).last() - 1;
   }
@@ -331,8 +331,7 @@ public record Catalog(
               && old.name().equals(named.name()))) {
         concerned.addAll(shadowedBy(named));
       }
-      if (!before.equals(now)
-          ) {
+      if (!before.equals(now)) {
         concerned.add(number);
         Stream.of(before, now)
             .flatMap(Optional::stream)
@@ -428,15 +427,11 @@ public record Catalog(
 
   /// @param isAvailable selects the stamps to write
   void write(Transaction tx, Catalog before, Predicate<Key> isAvailable) {
-    tx.put(
-        SqlKeyLayout.version(database()),
-        versionValue(version, numberLast));
+    tx.put(SqlKeyLayout.version(database()), versionValue(version, numberLast));
     definitions.forEach(
         (number, definition) -> {
           if (!definition.equals(before.definitions.get(number))) {
-            tx.put(
-                SqlKeyLayout.definition(number),
-                DefinitionCodec.encode(definition));
+            tx.put(SqlKeyLayout.definition(number), DefinitionCodec.encode(definition));
             if (definition instanceof TableDefinition table) {
               // Every copy of the stamp changes, since a statement reads only one (rule C27).
               table.keys().stamps().stream()

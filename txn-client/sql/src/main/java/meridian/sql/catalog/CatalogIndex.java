@@ -20,9 +20,9 @@ import meridian.model.Value;
 /// Lists the definitions of a large catalog by their [terms][DefinitionTerms], so that a session
 /// can load only those that it uses, and those connected to them.
 ///
-/// Small catalogs, very large changes and recoveries leave the index behind. So it carries the catalog
-/// version for which it is complete, and at any other version sessions load everything. The next
-/// schema change completes it again. A surplus entry only costs a read.
+/// Small catalogs, very large changes and recoveries leave the index behind. So it carries the
+/// catalog version for which it is complete, and at any other version sessions load everything. The
+/// next schema change completes it again. A surplus entry only costs a read.
 public final class CatalogIndex {
   /// The most definitions for which loading all at once is cheaper than a request for each table.
   static final int SMALL_CATALOG = 128;

@@ -60,11 +60,12 @@ final class DefinitionCodec {
   static Value encode(Definition definition) {
     var out = new TupleWriter().integer(FORMAT_LAST);
     switch (definition) {
-      // A driver that cannot read a format reserves the first text as a table's name, so it is not the object's own.
+      // A driver that cannot read a format reserves the first text as a table's name, so it is not
+      // the object's own.
       case Definition.Schema schema ->
           out.text("schema " + schema.name()).integer(SCHEMA).text(schema.name());
       case Definition.Extension extension ->
-          out.text( "extension " + extension.name())
+          out.text("extension " + extension.name())
               .integer(EXTENSION)
               .text(extension.name())
               .text(extension.schema());

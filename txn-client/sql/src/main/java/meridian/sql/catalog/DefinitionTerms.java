@@ -70,7 +70,7 @@ final class DefinitionTerms {
       addName(MaterializedViews.queryName(table.name()));
     }
     table.expressions().forEach(sql -> addMentions(sql, false));
-    isOpenEnded |= table.readsTables(); 
+    isOpenEnded |= table.readsTables();
     // Any schema change may have to give an open-ended table a new stamp. Any session may have to
     // delete expired rows.
     if (isOpenEnded || ExpiryPolicy.of(table).isPresent()) {
