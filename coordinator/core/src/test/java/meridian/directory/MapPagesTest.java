@@ -110,7 +110,7 @@ class MapPagesTest {
 
   @Test
   void pagesNeedManyShards() {
-    assertFalse(MapPages.areDue(Maps.ofShards(3, 400, 24)));
-    assertTrue(MapPages.areDue(Maps.ofShards(3, 401, 24)));
+    assertFalse(MapPages.areDue(Maps.ofShards(3, 399, 24)));
+    assertTrue(MapPages.areDue(Maps.ofShards(3, 400, 24)));
   }
 }

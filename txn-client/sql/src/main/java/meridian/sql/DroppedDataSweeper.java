@@ -107,7 +107,7 @@ final class DroppedDataSweeper {
   /// Deletes all keys with one range deletion. Used only if there is at least a full batch of keys,
   /// because a shard can hold only a small number of range tombstones.
   ///
-  /// @return false if the cluster refuses, as it does until its upgrade is finished
+  /// @return false if the cluster refuses, as a federation does
   private boolean deleteAtOnce(Definition.Dropped dropped, KeyRange range) {
     try {
       whileDropped(dropped, tx -> tx.deleteRange(range));

@@ -41,8 +41,8 @@ final class OrganizationIdAuthorizer implements RequestAuthorizer {
     boolean isRefused =
         switch (request) {
           case ClientMessage.Resolve resolve -> !isOwn(resolve.token().txn());
-          case ClientMessage.Commit commit -> !isOwn(commit.txn());
-          case ClientMessage.Execute execute -> !isOwn(execute.txn());
+          case ClientMessage.Commit commit -> isForeign(commit.txn());
+          case ClientMessage.Execute execute -> isForeign(execute.txn());
           default -> false;
         };
     return isRefused
@@ -56,5 +56,10 @@ final class OrganizationIdAuthorizer implements RequestAuthorizer {
 
   private boolean isOwn(TxnId txn) {
     return OrganizationIds.organizationOf(txn) == organization();
+  }
+
+  /// Whether a transaction id names another organization. One that names none is accepted.
+  private boolean isForeign(TxnId txn) {
+    return OrganizationIds.organizationOf(txn) != 0 && !isOwn(txn);
   }
 }

@@ -1,4 +1,5 @@
 package meridian.client.fake;
+import meridian.model.Write;
 
 import meridian.model.Limits;
 import meridian.model.Outcome;
@@ -89,6 +90,8 @@ public final class FakeCoordinator {
       case ClientMessage.Poll poll -> unsupported(poll, clock);
       case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");
       case KeepSnapshot keep -> answer(new Hello(keep.id()), nowMicros);
+      case Commit commit when !Write.deletedRanges(commit.writes()).isEmpty() ->
+          new Refused(commit.id(), Code.INVALID_ARGUMENT, "the fake has no range deletions", 0, clock);
       case Commit commit -> commit(commit, clock);
       case Execute execute -> store.execute(execute, clock);
       case ClientMessage.ChangeAccess change -> unsupported(change, clock);
