@@ -628,7 +628,7 @@ public final class Database implements AutoCloseable {
 
   /// Returns an object for granting and revoking leases.
   public Leases leases() {
-    return new Leases(this, driver);
+    return new Leases(this, driver, memory);
   }
 
   /// Sets the value of a key that is deleted when a lease ends; see

@@ -9,8 +9,8 @@ import meridian.model.KeyRange;
 import meridian.model.LeaseId;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
-import meridian.model.ReservedKeys;
 import meridian.model.Timestamp;
+import meridian.txn.CausalContext;
 import meridian.txn.ExpiredLeaseScanner;
 import meridian.txn.LeaseOperations;
 import meridian.txn.LockClaim;
@@ -21,10 +21,12 @@ public final class Leases {
 
   private final Database db;
   private final BlockingSession driver;
+  private final CausalContext memory;
 
-  Leases(Database db, BlockingSession driver) {
+  Leases(Database db, BlockingSession driver, CausalContext memory) {
     this.db = db.at(Isolation.STRICT_SERIALIZABLE);
     this.driver = driver;
+    this.memory = memory;
   }
 
   /// Creates a lease, which this connection renews until the lease or the connection is closed.
@@ -95,7 +97,7 @@ public final class Leases {
   }
 
   LockAcquirer locker(Key key, Lease lease) {
-    Optional<String> reserved = ReservedKeys.complaintAboutWriting(key);
+    Optional<String> reserved = memory.complaintAboutWriting(key);
     if (reserved.isPresent()) {
       throw new PermanentException(reserved.get());
     }

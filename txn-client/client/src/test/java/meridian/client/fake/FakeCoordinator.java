@@ -1,10 +1,10 @@
 package meridian.client.fake;
-import meridian.model.Write;
 
 import meridian.model.Limits;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
+import meridian.model.Write;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Code;
 import meridian.txn.ClientMessage.Commit;
@@ -91,7 +91,8 @@ public final class FakeCoordinator {
       case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");
       case KeepSnapshot keep -> answer(new Hello(keep.id()), nowMicros);
       case Commit commit when !Write.deletedRanges(commit.writes()).isEmpty() ->
-          new Refused(commit.id(), Code.INVALID_ARGUMENT, "the fake has no range deletions", 0, clock);
+          new Refused(
+              commit.id(), Code.INVALID_ARGUMENT, "the fake has no range deletions", 0, clock);
       case Commit commit -> commit(commit, clock);
       case Execute execute -> store.execute(execute, clock);
       case ClientMessage.ChangeAccess change -> unsupported(change, clock);
