@@ -123,6 +123,15 @@ class BackupMetadataTest {
   }
 
   @Test
+  void anOperatorWhoIsStillLoggedInRestoresIntoANewCluster() throws Exception {
+    try (LocalCluster target = LocalCluster.start(folder.resolve("new"), 1)) {
+      String at = target.endpoints();
+      assertSays("restored users", restore(0, ROOT + at));
+      assertSays("password is wrong", restore(77, "root:another-secret@" + at));
+    }
+  }
+
+  @Test
   void aRefusedRestoreChangesNothing() throws Exception {
     try (LocalCluster target = LocalCluster.start(folder.resolve("used"), 1);
         Database db = Meridian.connect(target.endpoints())) {

@@ -40,7 +40,11 @@ public final class Meridian {
   /// @throws RetriableException if no coordinator responds within the connect timeout
   /// @throws PermanentException if authentication fails or the thread is interrupted
   public static Database connect(String uri, Options options) {
-    Address address = Address.parse(uri, options.tls());
+    return connect(Address.parse(uri, options.tls()), options);
+  }
+
+  /// Internal: connects with exactly the certificates and the login of an address.
+  public static Database connect(Address address, Options options) {
     var observer = ConnectionObservers.find(address.endpoints(), options);
     Optional<Recorder> recorder = observer.map(one -> one.recorder(options)).or(options::recorder);
     var transport =

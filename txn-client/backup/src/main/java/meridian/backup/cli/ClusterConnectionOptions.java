@@ -9,11 +9,12 @@ import meridian.backup.ProgressReporter;
 import meridian.backup.RequestRetrier;
 import meridian.client.Address;
 import meridian.client.Database;
-import meridian.client.Login;
 import meridian.client.Meridian;
+import meridian.client.MeridianException;
 import meridian.client.Options;
 import meridian.client.RetriableException;
 import meridian.exit.ExitCode;
+import meridian.model.ErrorReason;
 import meridian.tls.TlsFiles;
 import picocli.CommandLine.Option;
 
@@ -39,38 +40,54 @@ final class ClusterConnectionOptions {
   /// @throws BackupException if no address was given
   /// @throws meridian.client.MeridianException if no coordinator answers for two minutes
   Database open(PrintWriter err) {
-    String where = where();
-    try {
-      return open(where, TlsFiles.parse(tls, Path.of("")), err);
-    } catch (IllegalArgumentException wrong) {
-      throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
+    return open(address(), err);
+  }
+
+  /// Returns the address for a restore. It lacks the login if the cluster has no users: an operator
+  /// who is logged in for a lost cluster must be able to restore its users into a new one.
+  Address restoreTarget(PrintWriter err) {
+    Address given = address();
+    if (given.login().isEmpty() || admits(given, err)) {
+      return given;
+    }
+    var anonymous = new Address(given.endpoints(), given.tls(), Optional.empty());
+    return admits(anonymous, err) ? anonymous : given;
+  }
+
+  private static boolean admits(Address cluster, PrintWriter err) {
+    try (var _ = open(cluster, err)) {
+      return true;
+    } catch (MeridianException failure) {
+      if (failure.errorReason() != ErrorReason.UNAUTHENTICATED) {
+        throw failure;
+      }
+      return false;
     }
   }
 
-  /// Connects with another login, whose user and password need no escaping.
-  static Database openAs(Address cluster, PrintWriter err) {
-    Login login = cluster.login().orElseThrow();
-    return open(login.user() + ":" + login.password() + "@" + cluster, cluster.tls(), err);
-  }
-
-  private static Database open(String where, TlsFiles files, PrintWriter err) {
-    Options options = Options.defaults().withTls(files).withTimeout(TIMEOUT);
+  static Database open(Address cluster, PrintWriter err) {
+    Options options = Options.defaults().withTimeout(TIMEOUT);
     var progress = new ProgressReporter(err, "connected");
     return new RequestRetrier()
         .retry(
             () -> {
               try {
-                return Meridian.connect(where, options);
+                return Meridian.connect(cluster, options);
               } catch (RetriableException notYet) {
                 progress.warnOnce(notYet.getMessage() + "; retrying for two minutes");
                 throw notYet;
+              } catch (IllegalArgumentException unusable) {
+                throw new BackupException(ExitCode.USAGE, String.valueOf(unusable.getMessage()));
               }
             });
   }
 
-  /// Returns the address that [#open] has accepted.
   Address address() {
-    return Address.parse(where(), TlsFiles.parse(tls, Path.of("")));
+    try {
+      return Address.parse(where(), TlsFiles.parse(tls, Path.of("")));
+    } catch (IllegalArgumentException wrong) {
+      throw new BackupException(ExitCode.USAGE, String.valueOf(wrong.getMessage()));
+    }
   }
 
   private String where() {

@@ -58,7 +58,7 @@ record ClusterRestore(
       var administrator = new TemporaryAdministrator(address, err());
       accounts.run(List.of(administrator.row()), out());
       try (administrator;
-          Database secured = ClusterConnectionOptions.openAs(administrator.address(), err())) {
+          Database secured = ClusterConnectionOptions.open(administrator.address(), err())) {
         finishWhole(secured, administrator.address(), epoch.on(secured));
       }
     } else {

@@ -21,6 +21,7 @@ import meridian.backup.job.TableCompletion;
 import meridian.backup.job.TableFinder;
 import meridian.backup.job.TableRestore;
 import meridian.backup.store.BackupLocation;
+import meridian.client.Address;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.exit.ExitCode;
@@ -247,7 +248,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restoreTable(
       BackupLocation from, Optional<Timestamp> at, PrintWriter out, PrintWriter err)
       throws IOException {
-    try (Database database = connection.open(err)) {
+    try (Database database = ClusterConnectionOptions.open(connection.restoreTarget(err), err)) {
       String asked = newName.orElse(table.orElseThrow());
       if (new TableCompletion(database, asked, at).run()) {
         out.printf("the interrupted restore of table %s is complete%n", asked);
@@ -334,19 +335,20 @@ public final class RestoreCommand implements Callable<Integer> {
             shards,
             dropsExpiry,
             spec);
-    try (Database database = connection.open(err)) {
+    Address target = connection.restoreTarget(err);
+    try (Database database = ClusterConnectionOptions.open(target, err)) {
       if (choice.skipsKeys()) {
         restore.withoutKeys(database);
       } else if (selected.isPresent()) {
         restore.besideWriters(database);
       } else if (!mapping.to().isEmpty()) {
-        restore.underPrefix(database, connection.address());
+        restore.underPrefix(database, target);
       } else {
         if (metadata.isEmpty()) {
           err.println("note: the backup has only keys, and no users, policies or procedures");
           err.flush();
         }
-        restore.whole(database, connection.address());
+        restore.whole(database, target);
       }
     }
   }
