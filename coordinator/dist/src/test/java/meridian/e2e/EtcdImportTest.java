@@ -64,10 +64,11 @@ class EtcdImportTest {
   void startEtcd() throws Exception {
     etcd = new EtcdProcess(folder);
     urls = etcd.url();
-    db.transact(
-        tx -> {
-          tx.deleteRange(KeyRange.ALL);
-        });
+    db.withReservedKeys()
+        .transact(
+            tx -> {
+              tx.deleteRange(KeyRange.ALL);
+            });
   }
 
   @AfterEach
@@ -166,7 +167,7 @@ class EtcdImportTest {
         65, start(), "big: the value has 1048577", "4097 bytes", "reserves", "4 of etcd's keys");
     assertEquals(List.of(), db.scan(KeyRange.ALL).list());
     db.put(Key.utf8("ours"), Value.EMPTY);
-    db.put(Key.utf8("sql\25table"), Value.utf8("kept"));
+    db.withReservedKeys().put(Key.utf8("sql\25table"), Value.utf8("kept"));
     assertExit(73, start("--bad=skip"), "already has the key ours");
     assertExit(0, start("--bad=skip", "--replace", "--format=csv"), "\"4\",\"2\",\"0\",\"4\"");
     assertEquals("absent", value("ours"));

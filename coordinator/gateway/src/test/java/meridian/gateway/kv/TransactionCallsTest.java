@@ -16,6 +16,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Batch;
@@ -77,7 +78,7 @@ class TransactionCallsTest extends TwoGateways {
     Key table = Key.utf8("sql\025x");
     var batch = new Batch().put(table, Value.EMPTY).put(Key.utf8("sqlite"), Value.EMPTY);
     IntStream.range(0, 2_100).forEach(i -> batch.put(Key.utf8("s/" + i), Value.number(i)));
-    db.batch(batch);
+    db.withReservedKeys().batch(batch);
     JsonObject count = api.ok("count", "{'prefix': 's/'}");
     assertEquals("2100", count.getString("count"));
     assertEquals(
@@ -226,10 +227,12 @@ class TransactionCallsTest extends TwoGateways {
     db.batch(batch);
     assertEquals(
         List.of(""), column(api.ok("get", "{'keys': ['c/1'], 'reads': 'snapshot'}"), "value"));
-    // The wait for the snapshot takes half of this timeout. On a busy machine it may take all.
-    String count = "{'prefix': 'c/', 'reads': 'snapshot', ";
+    // The wait for a future snapshot takes over half of this timeout. On a busy machine it may take
+    // all.
+    Supplier<String> count =
+        () -> "{'prefix': 'c/', 'reads': 'at %d', ".formatted(db.now().plusMillis(1_200).packed());
     JsonObject first =
-        Stream.generate(() -> api.post("count", count + "'timeout': '2s'}"))
+        Stream.generate(() -> api.post("count", count.get() + "'timeout': '2s'}"))
             .filter(response -> response.statusCode() != 503)
             .map(response -> new JsonObject(response.body()))
             .findFirst()
@@ -239,7 +242,7 @@ class TransactionCallsTest extends TwoGateways {
     assertEquals(
         "100",
         other
-            .ok("count", count + "'after': '" + first.getString("next") + "'}")
+            .ok("count", count.get() + "'after': '" + first.getString("next") + "'}")
             .getString("count"));
   }
 }
