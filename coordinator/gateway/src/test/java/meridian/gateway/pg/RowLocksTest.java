@@ -445,6 +445,53 @@ class RowLocksTest {
     assertEquals("55P03", state(second, "select v from t where k = 0 for update wait 0.1"));
   }
 
+  /// Meridian's own operators evaluate parts of these queries.
+  @Test
+  void everyFormOfQueryLocksItsRowOrIsRefused() throws Exception {
+    each(first, "insert into job values (0, 0, 0)");
+    var unlocked = new ArrayList<String>();
+    for (String query :
+        List.of(
+            "select 1 from job, lateral (select * from t where k = job.id) s for update",
+            "select 1 from job, lateral (select * from t where k = job.id limit 1) s for update",
+            "select 1 from t, lateral (select * from job where id = t.k) s for update",
+            "select 1 from t, lateral (select t.k + 1 as n) s for update",
+            "select 1 from job join t on t.v = job.rank for update",
+            "select 1 from job join t on t.v + 1 = job.rank + 1 for update of t",
+            "select 1 from job join (t join t u using (k)) on t.k = job.id for update",
+            "select 1 from job full join t on t.k = job.id for update",
+            "select 1 from t, generate_series(0, t.k) for update",
+            "select 1 from t, unnest(array[t.k, 1]) for update of t",
+            "select generate_series(1, 2) from t for update",
+            "select row_number() over () from t for update",
+            "select distinct on (v) k from t order by v, k for update",
+            "select (select v from t where k = job.id for update) from job",
+            "select 1 from job where exists (select from t where k = job.id for update)",
+            "select 1 from job where id in (select k from t for update)",
+            "select count(*) from (select * from t for update) s",
+            "select * from (select k, random() from t) s for update",
+            "with w as (select * from t for update) select * from w",
+            "with w as materialized (select * from t for update) select * from w, w x",
+            "(select k from t) for update",
+            "(select k from t order by k limit 1) for update",
+            "select k from t union all select id from job for update",
+            "select k from t order by v fetch first 1 rows with ties for update",
+            "table t for update",
+            "insert into log(k) select k from t for update",
+            "update job set runs = s.v from (select * from t for update) s where s.k = job.id",
+            "declare c cursor for select k from t for update; fetch all from c",
+            "do $$ begin perform 1 from t for update; end $$")) {
+      each(first, "begin");
+      String outcome = state(first, query);
+      String rival = state(second, "select 1 from t where k = 0 for update nowait");
+      if (!(outcome.equals("ok") ? rival.equals("55P03") : outcome.equals("0A000"))) {
+        unlocked.add(query + ": " + outcome + ", " + rival);
+      }
+      each(first, "rollback");
+    }
+    assertEquals(List.of(), unlocked);
+  }
+
   @Test
   void aTableLockThatWouldBlockNothingIsRefused() throws Exception {
     for (String mode : List.of("access share", "row share", "row exclusive", "exclusive")) {
