@@ -78,7 +78,7 @@ final class AttemptLocks {
         .filter(_ -> turns.areOffered())
         .map(
             key ->
-                turns.hasRoomFor(Set.of(key))
+                turns.hasRoomFor(new TreeSet<>(List.of(key)))
                     ? attempt.abort(
                         AbortReason.at(
                             AbortReason.Kind.OVERLOADED,

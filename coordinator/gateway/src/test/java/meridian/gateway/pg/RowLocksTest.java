@@ -454,6 +454,9 @@ class RowLocksTest {
         List.of(
             "select 1 from job, lateral (select * from t where k = job.id) s for update",
             "select 1 from job, lateral (select * from t where k = job.id limit 1) s for update",
+            "select 1 from job, lateral (select max(v) from t where k = job.id) s for update",
+            "select 1 from (select k from job, lateral (select k from t where k = job.id) s) x for update",
+            "select (select v from (select v from t where k = job.id) s for update) from job",
             "select 1 from t, lateral (select * from job where id = t.k) s for update",
             "select 1 from t, lateral (select t.k + 1 as n) s for update",
             "select 1 from job join t on t.v = job.rank for update",

@@ -230,7 +230,7 @@ record FromBinder(Binder binder) {
     Optional<Query> locking =
         scope.isUnlocked(alias)
             ? Optional.empty()
-            : SubqueryLocks.pushedInto(derived.query(), scope.lock, binder.environment);
+            : SubqueryLocks.pushedInto(derived, scope.lock, binder.environment);
     Source source = scope.isUnlocked(alias) || locking.isPresent() ? named.unlocked() : named;
     List<String> names = derived.alias().columns();
     if (derived.query() instanceof Query.Values values) {
@@ -242,9 +242,19 @@ record FromBinder(Binder binder) {
               .toList();
       return item(derived.at(), "", rows, derived.alias(), synonyms);
     }
+    int tablesBefore = binder.storedTables.size();
     BoundQuery query =
         QueryBinder.renamed(
             binder.queries.typed(locking.orElse(derived.query()), scope.child()), names);
+    if (!scope.lock.isEmpty()
+        && !scope.isUnlocked(alias)
+        && locking.isEmpty()
+        && binder.storedTables.size() > tablesBefore
+        && binder.lowering.needsOperator(query.sql(), binder.leavesToH2(scope))) {
+      throw SqlError.unsupported(
+          "FOR UPDATE on this correlated or volatile subquery",
+          "put the clause into the subquery, and name the other tables to lock with OF");
+    }
     return item(
         derived.at(),
         "",

@@ -11,9 +11,11 @@ import meridian.sql.syntax.SqlError;
 final class SubqueryLocks {
   private SubqueryLocks() {}
 
-  /// Returns a subquery with a limit as one that locks its own rows. The rows of any other are
-  /// locked when H2 reads them, with the outer conditions, which cannot skip a row.
-  static Optional<Query> pushedInto(Query subquery, Query.Lock lock, Environment environment) {
+  /// Returns a subquery with a limit or LATERAL as one that locks its own rows. The rows of any
+  /// other are locked when H2 reads them, with the outer conditions, which cannot skip a row.
+  static Optional<Query> pushedInto(
+      From.Derived derived, Query.Lock lock, Environment environment) {
+    Query subquery = derived.query();
     Query body =
         subquery instanceof Query.Ordered ordered && ordered.lock().isEmpty()
             ? ordered.body()
@@ -24,14 +26,15 @@ final class SubqueryLocks {
         || select.from().stream().allMatch(From.Functions.class::isInstance)) {
       return Optional.empty();
     }
-    if (subquery instanceof Query.Ordered ordered && ordered.limit().isPresent()) {
+    var own = new Query.Lock(lock.sql(), List.of());
+    if (subquery instanceof Query.Ordered ordered
+        && (ordered.limit().isPresent() || derived.isLateral())) {
       return Optional.of(
-          new Query.Ordered(
-              body,
-              ordered.order(),
-              ordered.offset(),
-              ordered.limit(),
-              new Query.Lock(lock.sql(), List.of())));
+          new Query.Ordered(body, ordered.order(), ordered.offset(), ordered.limit(), own));
+    }
+    if (derived.isLateral()) {
+      return Optional.of(
+          new Query.Ordered(body, List.of(), Optional.empty(), Optional.empty(), own));
     }
     if (lock.sql().matches(".*(NOWAIT|SKIP LOCKED)")) {
       throw SqlError.unsupported(
@@ -41,7 +44,7 @@ final class SubqueryLocks {
     return Optional.empty();
   }
 
-  /// Such rows cannot be locked, and are validated instead.
+  /// Such rows cannot be locked.
   private static boolean mergesRows(Query.Select select, Environment environment) {
     return select.isDistinct()
         || !select.distinctOn().isEmpty()

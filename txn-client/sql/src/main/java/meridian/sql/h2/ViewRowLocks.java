@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.model.Loops;
 import meridian.sql.h2.lock.ViewRows;
+import meridian.sql.h2.operator.OperatorTable;
 import meridian.sql.lower.Source;
 import org.h2.command.query.Select;
 import org.h2.expression.ExpressionColumn;
@@ -60,8 +61,13 @@ final class ViewRowLocks {
 
   /// @param copied maps columns of `outermost` to the columns of `view` that they copy
   private void observe(TableFilter outermost, TableFilter view, Map<Integer, Integer> copied) {
-    if (view.getTableAlias().endsWith(Source.UNLOCKED)
-        || !(PlanCorrector.underlying(view) instanceof QueryExpressionIndex index)) {
+    if (view.getTableAlias().endsWith(Source.UNLOCKED)) {
+      return;
+    }
+    if (view.getTable() instanceof OperatorTable) {
+      throw untraceable();
+    }
+    if (!(PlanCorrector.underlying(view) instanceof QueryExpressionIndex index)) {
       return;
     }
     if (!(index.getQuery() instanceof Select select)
@@ -70,9 +76,7 @@ final class ViewRowLocks {
         || select.isWindowQuery()
         || select.getFetch() != null) {
       if (index.getQuery().getTables().stream().anyMatch(ViewRowLocks::isStored)) {
-        throw DbException.fromUser(
-            "0A000",
-            "FOR UPDATE cannot lock the rows behind a view or subquery with grouping, DISTINCT, a window, a set operation or a limit: lock them in their table, or name the other tables with OF");
+        throw untraceable();
       }
       return;
     }
@@ -110,6 +114,12 @@ final class ViewRowLocks {
             return true;
           });
     }
+  }
+
+  private static DbException untraceable() {
+    return DbException.fromUser(
+        "0A000",
+        "FOR UPDATE cannot lock the rows behind a view or subquery with grouping, DISTINCT, a window, a set operation, a limit or a lateral join: lock them in their table, or name the other tables with OF");
   }
 
   private static boolean isStored(Table table) {

@@ -115,7 +115,8 @@ public final class Lowering {
         fields(source, Field.names(fields), columns));
   }
 
-  private boolean needsOperator(Sql query, boolean isReadOnce) {
+  /// Whether Meridian must evaluate a query under FROM itself.
+  public boolean needsOperator(Sql query, boolean isReadOnce) {
     checkSize(query.size());
     return (query.has(Sql.Trait.VOLATILE) && !isReadOnce) || !query.freeColumns().isEmpty();
   }
