@@ -159,6 +159,12 @@ public sealed interface ParticipantMessage extends Message {
     public boolean isSnapshot() {
       return at.isAfter(Timestamp.ZERO);
     }
+
+    /// Returns whether this asks for the shard's ceiling instead of rows (rule S19). The leader
+    /// then also closes `at`.
+    public boolean asksForCeiling() {
+      return mode == Reading.Mode.STRICT && isSnapshot();
+    }
   }
 
   /// Reports a coordinator's requests to the shard since its last report, so that the leader can

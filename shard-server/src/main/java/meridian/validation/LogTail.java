@@ -505,6 +505,12 @@ public final class LogTail {
     return true;
   }
 
+  /// Returns whether a transaction with writes is undecided, so that its commit may exceed
+  /// [#tsMax].
+  public boolean hasUndecidedWriter() {
+    return locks.inOrderOfAge().stream().anyMatch(part -> !part.writes().isEmpty());
+  }
+
   /// Returns whether a range has undecided or unapplied writes, so that its applied state may be
   /// outdated.
   public boolean isUnsettled(KeyRange range) {

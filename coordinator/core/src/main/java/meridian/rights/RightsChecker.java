@@ -42,6 +42,9 @@ public final class RightsChecker {
     }
     return switch (request) {
       case ClientMessage.Hello hello -> Optional.empty();
+      // A ceiling is only a timestamp, and a transaction needs it before it knows what it will
+      // read.
+      case ClientMessage.Read m when m.asksForCeiling() && user.mayReadAny() -> Optional.empty();
       case ClientMessage.Read m ->
           complaint(user, Right.READ, m.ranges(), Reading.Range::keys)
               .or(

@@ -129,6 +129,16 @@ class RightsCheckerTest {
     }
   }
 
+  @Test
+  void aCeilingOfAnyKeysNeedsTheRightToReadSome() {
+    var all = List.of(new Reading.Range(KeyRange.ALL, 1, false));
+    var ceiling = new ClientMessage.Read(1, all, Reading.Mode.STRICT, 1, new Timestamp(1));
+    assertTrue(RightsChecker.refusal(ADA, ceiling).isEmpty());
+    assertTrue(RightsChecker.refusal(user("bob", false), ceiling).isPresent());
+    assertTrue(
+        RightsChecker.refusal(ADA, ceiling.in(Reading.Mode.LEADER, ceiling.at())).isPresent());
+  }
+
   // ---- the set of users
 
   private static User user(String name, boolean isAdmin) {

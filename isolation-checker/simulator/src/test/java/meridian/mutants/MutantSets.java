@@ -54,10 +54,12 @@ final class MutantSets {
           entry("a lock waits for the contended keys of its lease", 1),
           entry("one replica's horizon ends a watch", 1));
 
-  /// Faults of SQL and of leaderless shards that the seeds of release 0.4.0 missed.
+  /// Faults of SQL and of leaderless shards that the seeds of earlier releases missed.
   private static final Map<String, Integer> MODES =
       Map.ofEntries(
           entry("READ COMMITTED does not validate the ranges of constraint checks", 8),
+          entry("a SQL snapshot comes from the client's clock", 8),
+          entry("a SQL transaction returns unvalidated reads", 8),
           entry("a read returns the oldest unlogged commit", 1334),
           entry("a row lock leaves no mark", 148),
           entry("a statement trusts any answer of a leader", 308));

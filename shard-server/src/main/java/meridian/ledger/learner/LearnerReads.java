@@ -85,7 +85,8 @@ public final class LearnerReads {
 
   private Optional<Complaint> complaintAbout(ClientMessage.Read read, Timestamp clock) {
     boolean wantsNewest = read.mode() == Reading.Mode.NOW;
-    if (wantsNewest ? !read.allowsStale() : read.at().equals(Timestamp.ZERO)) {
+    boolean wantsLeader = read.at().equals(Timestamp.ZERO) || read.asksForCeiling();
+    if (wantsNewest ? !read.allowsStale() : wantsLeader) {
       return Optional.of(
           Complaint.invalid(
               "a learner cannot serve current data: remove it from the address list or, for stale reads, make it the only address of an up-to-date client"));

@@ -27,6 +27,7 @@ import meridian.storage.CorruptRecord;
 import meridian.txn.Reading;
 import meridian.txn.Turns;
 import meridian.validation.LatestReadResult;
+import meridian.validation.LogTail;
 import meridian.validation.SnapshotReads;
 
 /// Serves the reads of one shard (rule S5). Replies show only applied entries, which are chosen, so
@@ -78,6 +79,12 @@ public final class ReadHandler {
 
     Turns.Answer turns = Turns.Answer.NONE;
 
+    /// For a request of the ceiling: the highest timestamp in the log when it arrived, and whether
+    /// a writer was undecided then. That may have been acknowledged, at a timestamp above its vote.
+    Timestamp ceiling = Timestamp.ZERO;
+
+    boolean awaitsWriters;
+
     Waiting(
         ParticipantMessage.ReadRequest request,
         NodeId from,
@@ -104,7 +111,9 @@ public final class ReadHandler {
       if (request.claim().isPresent()) {
         return CLAIMED_WAIT_MICROS;
       }
-      return isStrongOfSeveral() ? RESERVED_WAIT_MICROS : UNDECIDED_WAIT_MICROS;
+      return isStrongOfSeveral() || request.asksForCeiling()
+          ? RESERVED_WAIT_MICROS
+          : UNDECIDED_WAIT_MICROS;
     }
 
     boolean isStrong() {
@@ -114,7 +123,7 @@ public final class ReadHandler {
     /// Returns whether this is a strict read of several keys, which must show a single point in
     /// time.
     boolean isStrongOfSeveral() {
-      return isStrong() && !isOfOneKey(request);
+      return isStrong() && !isOfOneKey(request) && !request.asksForCeiling();
     }
   }
 
@@ -134,7 +143,7 @@ public final class ReadHandler {
   /// The largest closed timestamp that a strict read of several keys has waited for.
   private Timestamp awaitedClosedTimestamp = Timestamp.ZERO;
 
-  /// The latest start time of any strict read under a clock bound.
+  /// The latest start time of any strict read under a clock bound, or the latest ceiling.
   private Timestamp beginMax = Timestamp.ZERO;
 
   /// Whether a waiting read may have become unblocked.
@@ -176,7 +185,7 @@ public final class ReadHandler {
       refuse(request, from, complaint.get(), out);
       return;
     }
-    if (request.isSnapshot()) {
+    if (request.isSnapshot() && !request.asksForCeiling()) {
       snapshots.on(request, from, now, out);
       return;
     }
@@ -204,7 +213,18 @@ public final class ReadHandler {
     beginMax = Timestamp.max(beginMax, Timestamp.min(begin, clock));
     waiting.add(new Waiting(request, from, probe, group.log().slotLast(), begin, clock, now));
     waiting.getLast().isLeaderless = leadership.voter().orElseThrow().claims().areRequired();
+    if (request.asksForCeiling()) {
+      noteCeiling(waiting.getLast(), leadership.voter().orElseThrow().tail(), clock);
+    }
     dirty = true;
+  }
+
+  private void noteCeiling(Waiting read, LogTail tail, Timestamp clock) {
+    read.ceiling = tail.tsMax();
+    read.awaitsWriters = tail.hasUndecidedWriter();
+    // The reader's next request is for this snapshot, so close it while the majority confirms.
+    Timestamp wanted = Timestamp.max(read.ceiling, read.request.at());
+    beginMax = Timestamp.max(beginMax, Timestamp.min(wanted, clock));
   }
 
   /// Returns the start time of a strict read under a clock bound, and otherwise zero. Every commit
@@ -332,6 +352,10 @@ public final class ReadHandler {
     // Recheck that the state is complete: since the read arrived, a repair may have installed data
     // from later slots (rule M5).
     if (confirmed && (isClear || isTired) && shardState.isComplete()) {
+      if (read.request.asksForCeiling()) {
+        sendCeiling(read, read.isStrong() && isClear, out);
+        return true;
+      }
       read.limit =
           serve(read.request, read.from, read.turns, read.isStrong() && isClear, isTired, out);
       awaitedClosedTimestamp = Timestamp.max(awaitedClosedTimestamp, read.limit);
@@ -355,6 +379,9 @@ public final class ReadHandler {
     if (read.limit.isAfter(shardState.closedTimestamp())) {
       return false;
     }
+    if (read.request.asksForCeiling()) {
+      return !voter.tail().isAttaching() && (!read.awaitsWriters || areWritersApplied(read));
+    }
     List<KeyRange> ranges = read.ranges();
     if (voter.isSettled(ranges)) {
       return true;
@@ -370,8 +397,36 @@ public final class ReadHandler {
             .noneMatch(RangeMaxima.writesTo(ranges.stream()));
   }
 
+  /// Returns whether the decisions of all writers that had voted before a read arrived are applied.
+  private boolean areWritersApplied(Waiting read) {
+    return read.slotLast <= shardState.slot()
+        && shardState.prepared().values().stream()
+            .allMatch(vote -> vote.slot() > read.slotLast || vote.part().writes().isEmpty());
+  }
+
   private static boolean isOfOneKey(ParticipantMessage.ReadRequest request) {
     return request.ranges().size() == 1 && request.ranges().getFirst().keys().isPoint();
+  }
+
+  /// Reports the ceiling, with pages that have no rows (rule S19). It is at least the closed
+  /// timestamp, so that its snapshot is still retained.
+  ///
+  /// @param isProven whether it covers every commit that was acknowledged before the request
+  private void sendCeiling(Waiting read, boolean isProven, Effects out) {
+    ParticipantMessage.ReadRequest request = read.request;
+    List<Reading.Page> pages =
+        Loops.map(
+            request.ranges(),
+            range ->
+                new Reading.Page(
+                    shard, request.generation(), 0, range.keys(), List.of(), Optional.empty()));
+    Ballot unconfirmed =
+        isProven && request.witnessed() ? group.leading().orElseThrow() : Ballot.ZERO;
+    Timestamp ceiling = Timestamp.max(read.ceiling, shardState.ctsMax());
+    out.send(
+        read.from,
+        new CoordinatorMessage.ReadReply(
+            shard, request.id(), pages, isProven, unconfirmed, ceiling));
   }
 
   /// Answers a read from the applied state.

@@ -30,6 +30,7 @@ import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
 import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
+import meridian.txn.Moment;
 import meridian.txn.NoEffectDetector;
 import meridian.txn.ReadBudget;
 import meridian.txn.RoundTrips;
@@ -322,12 +323,27 @@ public final class Database implements AutoCloseable {
   /// Begins a transaction that the caller must commit or roll back. The connection's timeout
   /// applies separately to each read and to the commit.
   ///
+  /// At the serializable levels, the transaction reads one snapshot, which includes every commit
+  /// that was acknowledged before it began. What it has read is thus right even if it is rolled
+  /// back.
+  ///
   /// @param timeout the timeout for the whole transaction, at most one minute
   public OpenTransaction begin(Duration timeout) {
+    TxnOptions once = once(timeout).at(options.isolation());
+    return runner(options.isolation().validatesReads() ? once.readingAsOf(Moment.CURRENT) : once)
+        .open();
+  }
+
+  /// Internal: begins a transaction that reads the latest versions of nearby replicas, like the
+  /// body of [#transact(Work)]. The caller must confirm whatever it reveals before the commit.
+  public OpenTransaction beginUnconfirmed(Duration timeout) {
+    return runner(once(timeout).at(options.isolation())).open();
+  }
+
+  private TxnOptions once(Duration timeout) {
     long eachMicros = Math.min(micros(timeout), micros(options.timeout()));
     try {
-      TxnOptions once = within(timeout).eachWithin(eachMicros).atMost(1);
-      return runner(once.at(options.isolation())).open();
+      return within(timeout).eachWithin(eachMicros).atMost(1);
     } catch (InvalidRequest wrong) {
       throw BlockingSession.translated(wrong);
     }
@@ -344,13 +360,7 @@ public final class Database implements AutoCloseable {
       throw new PermanentException(
           "begin accepts only snapshot reads: use SESSION, stale, maxStaleness or at");
     }
-    long eachMicros = Math.min(micros(timeout), micros(options.timeout()));
-    try {
-      TxnOptions once = within(timeout).eachWithin(eachMicros).atMost(1);
-      return reader(once.readingAsOf(how.moment())).open();
-    } catch (InvalidRequest wrong) {
-      throw BlockingSession.translated(wrong);
-    }
+    return reader(once(timeout).readingAsOf(how.moment())).open();
   }
 
   /// Checks that everything a transaction of this connection has read is still current, without
@@ -479,15 +489,36 @@ public final class Database implements AutoCloseable {
   /// closed.
   ///
   /// @param age the age of the snapshot. Below one second, reads have to wait. If zero, the
-  ///   snapshot includes everything that this session has written or read
+  ///   snapshot includes every commit that was acknowledged before this call, which takes a round
+  ///   trip to the leaders of all shards
   public Snapshot snapshot(Duration age) {
-    if (age.isZero() && isOnLearner()) {
-      get(Key.EMPTY.next()); // Any read advances the session to the learner's newest snapshot.
-      return snapshotAt(seen());
-    }
-    // Use at least `seen()`, because `now()` can be based on a coordinator whose clock is behind.
     return snapshotAt(
-        age.isZero() ? Timestamp.max(now(), seen()) : now().minusMillis(age.toMillis()));
+        age.isZero() ? afterAllCommits(KeyRange.ALL) : now().minusMillis(age.toMillis()));
+  }
+
+  /// Returns a timestamp whose snapshot includes every commit of a range that was acknowledged
+  /// before this call, and everything that this session has seen. The leaders of the range's shards
+  /// supply it, so it does not depend on this client's estimate of the time.
+  ///
+  /// The call takes about three seconds in a federation, or if one of the shards is leaderless. A
+  /// learner returns its newest snapshot, which may be stale.
+  ///
+  /// @throws RetriableException if a shard does not answer within the timeout
+  public Timestamp afterAllCommits(KeyRange range) {
+    if (isOnLearner()) {
+      get(Key.EMPTY.next()); // Any read advances the session to the learner's newest snapshot.
+      return seen();
+    }
+    Session session = driver.query(own -> own);
+    return driver.await(
+        done -> session.afterAllCommits(memory, range, micros(options.timeout()), done));
+  }
+
+  /// Internal: opens a snapshot of about the present that includes everything that this session has
+  /// seen. It asks no leader, and so may miss another session's commit.
+  public Snapshot snapshotOfSession() {
+    // Use at least `seen()`, because `now()` can be based on a coordinator whose clock is behind.
+    return snapshotAt(Timestamp.max(now(), seen()));
   }
 
   /// Opens a snapshot at the given timestamp. The snapshot is retained until it is closed. Reads

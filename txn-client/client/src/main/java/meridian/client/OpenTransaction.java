@@ -5,6 +5,10 @@ import meridian.txn.Attempt;
 
 /// A transaction that the caller explicitly commits or rolls back. It is not retried: after a
 /// conflict, begin a new one. Closing an uncommitted transaction rolls it back.
+///
+/// At the serializable levels it reads one snapshot with every commit that was acknowledged before
+/// it began, so its results are right without a commit. A read that cannot keep that promise throws
+/// [RetriableException].
 public final class OpenTransaction extends Transaction implements AutoCloseable {
   private final Runner runner;
   private boolean isOver;

@@ -3,6 +3,8 @@ package meridian.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Moment;
@@ -79,6 +81,12 @@ public record ReadOptions(TxnOptions.Reads reads, Moment moment, Optional<Durati
     } catch (InvalidRequest wrong) {
       throw BlockingSession.translated(wrong);
     }
+  }
+
+  /// Internal: returns options that read a snapshot with every acknowledged commit; see
+  /// [Moment.Current].
+  public static ReadOptions current(UnaryOperator<KeyRange> scope) {
+    return asOf(new Moment.Current(false, scope));
   }
 
   private static ReadOptions asOf(Moment moment) {

@@ -107,6 +107,31 @@ public abstract sealed class ReadTransaction permits Transaction {
         .filter(Timestamp.ZERO::isBefore);
   }
 
+  /// Internal: see [Attempt#fixSnapshot].
+  public Optional<Timestamp> fixSnapshot(KeyRange range) {
+    return driver.await(then -> attempt.fixSnapshot(range, then));
+  }
+
+  /// Internal: see [Attempt#followsLocks].
+  public boolean followsLocks() {
+    return driver.query(session -> attempt.followsLocks());
+  }
+
+  /// Internal: see [Attempt#requirePresent].
+  public void requirePresent() {
+    driver.runInSession(session -> attempt.requirePresent());
+  }
+
+  /// Internal: see [Attempt#preferPresent].
+  public void preferPresent(Key key) {
+    driver.runInSession(session -> attempt.preferPresent(key));
+  }
+
+  /// Internal: see [Attempt#readAfterLock].
+  public void readAfterLock(Timestamp token) {
+    driver.runInSession(session -> attempt.readAfterLock(token));
+  }
+
   /// Internal: prefetches ranges for [#known], in a single round of requests where limits allow.
   /// Used by higher layers, such as SQL, that can predict their reads.
   public void readAhead(List<Wanted> ranges) {

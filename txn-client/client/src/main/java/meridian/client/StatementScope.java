@@ -68,6 +68,15 @@ public final class StatementScope {
     return driver.<Boolean>await(then -> reads.checkConsistency(selected, then));
   }
 
+  /// Ends a run, and returns whether it stands; see [StatementReads#settle].
+  public boolean settle() {
+    boolean stands = driver.<Boolean>await(reads::settle);
+    if (!stands) {
+      journal.ifPresent(to -> to.truncate(opsBefore));
+    }
+    return stands;
+  }
+
   /// See [StatementReads#checkFreshness].
   public boolean isFresh(
       Predicate<KeyRange> selected,

@@ -22,11 +22,12 @@ import meridian.txn.LockClaim;
 /// atomically when it commits. Writing a key that Meridian reserves for SQL tables, leases or
 /// request results throws [PermanentException].
 ///
-/// **Reads are validated only at commit.** Until then, each read returns the current data of the
-/// nearest replica, so two reads may be inconsistent. For example, the total of two accounts may be
-/// wrong during a transfer. The commit detects this and the body runs again. A body may thus
-/// observe a state that never existed, but all results of that attempt are discarded, including any
-/// exception that it throws.
+/// An [OpenTransaction] reads one current snapshot. **The reads of a transaction body are validated
+/// only at commit.** Until then, each read returns the current data of the nearest replica, so two
+/// reads may be inconsistent. For example, the total of two accounts may be wrong during a
+/// transfer. The commit detects this and the body runs again. A body may thus observe a state that
+/// never existed, but all results of that attempt are discarded, including any exception that it
+/// throws.
 ///
 /// If inconsistent reads could make the body loop or allocate without bound, use
 /// [meridian.model.Isolation#SNAPSHOT], which performs all reads at one timestamp.

@@ -33,6 +33,12 @@ public final class Attempt {
   /// The read timestamp, or zero for the latest versions. In mode NOW, the first reply sets it.
   private Timestamp at;
 
+  /// Chooses and moves `at`, if the attempt must read a current snapshot.
+  private final Optional<CurrentSnapshot> current;
+
+  /// The newest fencing token that was passed to [#readAfterLock].
+  private Timestamp lockToken = Timestamp.ZERO;
+
   private final TxnBuffer buffer = new TxnBuffer();
   private final TreeSet<ShardId> shards = new TreeSet<>();
   private TxnId txn;
@@ -81,6 +87,7 @@ public final class Attempt {
     this.mode = mode;
     this.at = at;
     this.isOnLearner = run.isOnLearner();
+    this.current = run.current().map(terms -> new CurrentSnapshot(this, run, terms));
   }
 
   /// Whether this attempt reads a learner's snapshot, which may be stale at any isolation level.
@@ -133,16 +140,84 @@ public final class Attempt {
     requireRunning();
     requireValidatedReads("a read for update");
     keys.forEach(buffer::missing); // rejects an invalid key
-    locks()
-        .lockForUpdate(
-            keys,
-            () -> fetchMissing(() -> missing(keys), () -> Loops.map(keys, buffer::get), then),
-            why -> then.accept(failed(why)));
+    locks().lockForUpdate(keys, () -> fetchLocked(keys, then), why -> then.accept(failed(why)));
+  }
+
+  /// Reads keys whose turns the attempt holds. A snapshot must advance to their latest versions.
+  private void fetchLocked(List<Key> keys, Consumer<CallbackResult<List<Optional<Entry>>>> then) {
+    fetchMissing(
+        () -> missing(keys),
+        () -> Loops.map(keys, buffer::get),
+        found -> {
+          if (found instanceof CallbackResult.Ok<?> && isBehindLocks() && !keys.isEmpty()) {
+            String why = "it has changed, and so has something that the transaction read before";
+            then.accept(
+                failed(
+                    abort(AbortReason.at(AbortReason.Kind.READ_CONFLICT, keys.getFirst(), why))));
+          } else {
+            then.accept(found);
+          }
+        });
+  }
+
+  /// Makes later reads include the commits that have been acknowledged by now. This concerns only a
+  /// strict transaction with a current snapshot, and aborts it if a later read cannot comply.
+  public void requirePresent() {
+    current.ifPresent(CurrentSnapshot::requirePresent);
+  }
+
+  /// Like [#requirePresent] if a key has not been read yet, but keeps the snapshot if it cannot
+  /// advance.
+  public void preferPresent(Key key) {
+    if (buffer.missing(key).isPresent()) {
+      current.ifPresent(CurrentSnapshot::preferPresent);
+    }
+  }
+
+  /// Makes later reads include the commits that preceded the grant of a lock.
+  public void readAfterLock(Timestamp token) {
+    if (token.isAfter(lockToken)) {
+      lockToken = token;
+      requirePresent();
+    }
+  }
+
+  /// Fixes the snapshot at a timestamp that is right for all keys of a range, and reports it.
+  /// Reports empty if the attempt reads no snapshot, or has read something that rules this out.
+  public void fixSnapshot(KeyRange range, Consumer<CallbackResult<Optional<Timestamp>>> then) {
+    requireRunning();
+    Consumer<Boolean> report =
+        isFixed ->
+            then.accept(
+                new CallbackResult.Ok<>(
+                    Optional.of(at).filter(ts -> isFixed && ts.isAfter(Timestamp.ZERO))));
+    current.ifPresentOrElse(
+        snapshot -> snapshot.fix(range, report, why -> then.accept(failed(why))),
+        () -> report.accept(true));
+  }
+
+  Optional<CurrentSnapshot> current() {
+    return current;
+  }
+
+  void moveSnapshot(Timestamp to) {
+    at = to;
+    run.onSnapshot(to);
+  }
+
+  /// Makes the running statement start again without its reads, if it can and if they include all
+  /// the changed intervals. Returns whether it has done so.
+  boolean discardStatementReads(List<KeyRange> changed) {
+    return statement.isPresent() && statement.get().discardReads(changed);
   }
 
   /// Whether the attempt sees the latest versions of the keys that it locks, if it can.
   public boolean followsLocks() {
-    return readsLatest();
+    return readsLatest() || current.filter(CurrentSnapshot::isStrict).isPresent();
+  }
+
+  boolean isBehindLocks() {
+    return current.filter(CurrentSnapshot::isBehindLocks).isPresent();
   }
 
   /// Ends a wait for a lock, as if it had timed out.
@@ -188,7 +263,7 @@ public final class Attempt {
 
   /// Whether reads return the latest versions, and not those of a snapshot.
   boolean readsLatest() {
-    return mode != Reading.Mode.NOW && at.equals(Timestamp.ZERO);
+    return mode != Reading.Mode.NOW && at.equals(Timestamp.ZERO) && current.isEmpty();
   }
 
   /// Removes the reads since the read set had the given size, and returns them.
@@ -478,6 +553,11 @@ public final class Attempt {
         deferredReads.add(() -> fetchMissing(missing, found, then));
         return;
       }
+      if (!ranges.isEmpty() && doom.isEmpty() && current.isPresent()) {
+        startAtCurrent(
+            ranges, () -> fetchMissing(missing, found, then), why -> then.accept(failed(why)));
+        return;
+      }
       if (!ranges.isEmpty() && doom.isEmpty()) {
         start(
             new Fetch(
@@ -503,6 +583,27 @@ public final class Attempt {
     fetch.start(
         run.takeRetryClaim().or(() -> statement.flatMap(running -> running.claimFor(ranges))),
         Long.MAX_VALUE);
+  }
+
+  /// Reads ranges at the current snapshot. A snapshot read cannot carry a claim, so that goes ahead
+  /// in a request of its own, whose answer tells whether the snapshot must advance.
+  private void startAtCurrent(
+      List<Reading.Range> ranges, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+    CurrentSnapshot snapshot = current.orElseThrow();
+    Runnable read =
+        () ->
+            snapshot.prepare(
+                ranges.stream().limit(Limits.PAGE_ROWS_MAX).map(Reading.Range::keys).toList(),
+                () ->
+                    afterClaim(
+                        () ->
+                            new Fetch(ranges, whenDone, whenFailed)
+                                .start(Optional.empty(), Long.MAX_VALUE),
+                        whenFailed),
+                whenFailed);
+    statement
+        .flatMap(running -> running.claimFor(ranges))
+        .ifPresentOrElse(claim -> locks().claimAhead(claim, read, whenFailed), read);
   }
 
   /// Moves matching prefetched pages into the buffer, and returns the ranges that are still
@@ -537,6 +638,9 @@ public final class Attempt {
   /// reads. In mode NOW, later reads use the timestamp that the first reply has set, or go to the
   /// leader if it set none.
   private Reading.Mode nextMode() {
+    if (current.isPresent()) {
+      return current.get().mode();
+    }
     return switch (mode) {
       case NEAREST, LEADER -> mode;
       case STRICT -> reads > 0 ? Reading.Mode.LEADER : mode;
@@ -593,6 +697,11 @@ public final class Attempt {
             .subList(missing, ranges.size())
             .clear(); // Prefetched pages must match the attempt's timestamp.
       }
+    }
+
+    /// Lets the nearest replica answer, unless the coordinator keeps the claim.
+    void allowNearest() {
+      how = Reading.Mode.NEAREST;
     }
 
     /// @param untilMicros when to stop waiting for the claim's turns
@@ -667,6 +776,33 @@ public final class Attempt {
         exchange = Optional.of(run.askLater(this));
         return;
       }
+      if (sink.isPresent() || current.isEmpty()) {
+        use(endpoint, done, pages);
+        return;
+      }
+      current
+          .get()
+          .check(
+              pages,
+              done,
+              Loops.map(ranges, Reading.Range::keys),
+              verdict -> {
+                if (isOver) {
+                  return; // The read has been abandoned.
+                }
+                switch (verdict) {
+                  case USE -> use(endpoint, done, pages);
+                  case READ_AGAIN -> finish();
+                }
+              },
+              why -> {
+                if (!isOver) {
+                  fail(why);
+                }
+              });
+    }
+
+    private void use(int endpoint, ClientMessage.ReadDone done, List<Reading.Page> pages) {
       if (sink.isEmpty() && !admit(pages)) {
         return;
       }
@@ -690,6 +826,10 @@ public final class Attempt {
         fail(tooLarge);
         return;
       }
+      finish();
+    }
+
+    private void finish() {
       fetching.remove(this);
       whenDone.run();
       resumeDeferredReads();
@@ -802,7 +942,7 @@ public final class Attempt {
     return new CallbackResult.Failed<>(why);
   }
 
-  private static <A, B> CallbackResult<B> map(CallbackResult<A> answer, Function<A, B> to) {
+  static <A, B> CallbackResult<B> map(CallbackResult<A> answer, Function<A, B> to) {
     return switch (answer) {
       case CallbackResult.Ok<A>(A value) -> new CallbackResult.Ok<>(to.apply(value));
       case CallbackResult.Failed<A>(RuntimeException why) -> new CallbackResult.Failed<>(why);

@@ -129,6 +129,38 @@ final class AttemptLocks {
         .next();
   }
 
+  /// Sends a claim that would accompany a read of the latest versions, ahead of a snapshot read.
+  void claimAhead(Turns.Claim claim, Runnable whenDone, Consumer<RuntimeException> whenFailed) {
+    var fetch = new ArrayList<Attempt.Fetch>();
+    fetch.add(
+        attempt.fetchAside(
+            Loops.map(claim.keys(), Reading.Range::point),
+            Timestamp.ZERO,
+            page -> noteVersion(page, fetch.getFirst(), claim.terms()),
+            whenDone,
+            whenFailed));
+    fetch.getFirst().allowNearest();
+    fetch.getFirst().start(Optional.of(claim), Long.MAX_VALUE);
+  }
+
+  /// Tells a current snapshot how far it must advance to show a locked key (rule S22). For an
+  /// absent key, only an upper bound of the time of its deletion is known.
+  private void noteVersion(Reading.Page page, Attempt.Fetch fetch, Turns.Terms terms) {
+    Key key = page.covered().start();
+    if (attempt.current().isEmpty() || !run.turns().held().contains(key)) {
+      return;
+    }
+    CurrentSnapshot snapshot = attempt.current().get();
+    TxnReadSet read = attempt.buffer().coverage();
+    if (read.at(key).isEmpty() || read.differsFrom(page)) {
+      snapshot.sawUnderLock(
+          page.rows().isEmpty() ? fetch.revealed() : page.rows().getFirst().version());
+    }
+    if (terms.isFirm()) {
+      snapshot.preferPresent(); // The lock may guard other keys, which its last holder has changed.
+    }
+  }
+
   /// Claims a list of keys, one request's worth at a time.
   private final class Locking {
     private final Turns.Terms terms;
@@ -138,6 +170,7 @@ final class AttemptLocks {
     private final List<Key> changed = new ArrayList<>();
     private List<Key> left;
     private Optional<Attempt.Fetch> fetch = Optional.empty();
+    private Optional<Attempt.Fetch> lastRead = Optional.empty();
 
     Locking(
         List<Key> keys,
@@ -194,6 +227,7 @@ final class AttemptLocks {
               },
               whenFailed);
       fetch = claim.isPresent() ? Optional.of(request) : fetch;
+      lastRead = Optional.of(request);
       request.start(claim, untilMicros);
     }
 
@@ -204,6 +238,7 @@ final class AttemptLocks {
       if (read.differsFrom(page)) {
         changed.add(key);
       }
+      noteVersion(page, lastRead.orElseThrow(), terms);
       if (attempt.readsLatest() && read.at(key).isEmpty() && run.turns().held().contains(key)) {
         attempt.keep(page);
       }

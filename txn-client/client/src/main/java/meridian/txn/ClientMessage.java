@@ -2,6 +2,7 @@ package meridian.txn;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ChangeCursor;
@@ -88,6 +89,12 @@ public sealed interface ClientMessage extends Message {
     /// Creates a read of the latest versions.
     public Read(long id, List<Reading.Range> ranges, Reading.Mode mode, long timeoutMicros) {
       this(id, ranges, mode, timeoutMicros, Timestamp.ZERO);
+    }
+
+    /// Whether this asks for the ceiling of the ranges' shards instead of their rows (rule S19).
+    /// Releases before 0.6.0 answer it as a read of a snapshot, which is never `strong`.
+    public boolean asksForCeiling() {
+      return mode == Reading.Mode.STRICT && at.isAfter(Timestamp.ZERO);
     }
 
     /// Returns a copy that reads the latest versions at the leaders.
@@ -399,6 +406,7 @@ public sealed interface ClientMessage extends Message {
   ///   deletion
   /// @param isQuiet whether the server has recently served almost no commits or strict reads
   /// @param epochId the [ClusterEpoch#id] of a read at a timestamp, or 0
+  /// @param mapEpoch the epoch of the shard map that has routed all of a read at a timestamp
   record ReadDone(
       long id,
       List<RangeResult> results,
@@ -409,7 +417,8 @@ public sealed interface ClientMessage extends Message {
       boolean isQuiet,
       Turns.Answer turns,
       long epochId,
-      Optional<Crossing> crossing)
+      Optional<Crossing> crossing,
+      OptionalLong mapEpoch)
       implements Reply {
     public ReadDone {
       results = List.copyOf(results);
@@ -426,12 +435,38 @@ public sealed interface ClientMessage extends Message {
         boolean isQuiet,
         Turns.Answer turns,
         long epochId) {
-      this(id, results, strong, clock, at, revealed, isQuiet, turns, epochId, Optional.empty());
+      this(
+          id,
+          results,
+          strong,
+          clock,
+          at,
+          revealed,
+          isQuiet,
+          turns,
+          epochId,
+          Optional.empty(),
+          OptionalLong.empty());
     }
 
     public ReadDone after(Crossing trips) {
       return new ReadDone(
-          id, results, strong, clock, at, revealed, isQuiet, turns, epochId, Optional.of(trips));
+          id,
+          results,
+          strong,
+          clock,
+          at,
+          revealed,
+          isQuiet,
+          turns,
+          epochId,
+          Optional.of(trips),
+          mapEpoch);
+    }
+
+    public ReadDone routedBy(OptionalLong map) {
+      return new ReadDone(
+          id, results, strong, clock, at, revealed, isQuiet, turns, epochId, crossing, map);
     }
 
     /// Creates a reply that names no epoch.
@@ -450,7 +485,7 @@ public sealed interface ClientMessage extends Message {
     /// Returns this reply with the id of an epoch.
     public ReadDone inEpoch(long epoch) {
       return new ReadDone(
-          id, results, strong, clock, at, revealed, isQuiet, turns, epoch, crossing);
+          id, results, strong, clock, at, revealed, isQuiet, turns, epoch, crossing, mapEpoch);
     }
 
     /// Creates the reply to a read without a claim.

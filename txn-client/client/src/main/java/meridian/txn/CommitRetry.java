@@ -40,7 +40,7 @@ final class CommitRetry {
                             attempt.buffer().gapChecks(),
                             check -> check.page().covered().contains(key)))
             .isPresent();
-    return attempt.readsLatest()
+    return attempt.followsLocks()
         && !turns.held().isEmpty()
         && ((reason.kind() == AbortReason.Kind.LOCK_CONFLICT
                 && (reason.holder().isPresent() || mayBeUnchanged))

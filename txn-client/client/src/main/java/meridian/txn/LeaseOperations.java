@@ -103,6 +103,9 @@ public final class LeaseOperations {
       Key attachment,
       Consumer<CallbackResult<Boolean>> done) {
     attempt.requireValidatedReads("a put with a lease");
+    if (attempt.buffer().missing(LeaseSpace.state(lease)).isPresent()) {
+      attempt.requirePresent(); // The lease may be younger than the transaction.
+    }
     attempt.get(
         LeaseSpace.state(lease),
         AsyncSteps.then(

@@ -144,6 +144,7 @@ public record LockClaim(Key key, LeaseId lease, Key place) {
   public static void isHeld(
       Attempt attempt, Key key, Timestamp token, Consumer<CallbackResult<Boolean>> done) {
     attempt.requireValidatedReads("a fenced transaction");
+    attempt.readAfterLock(token);
     attempt.get(
         key,
         AsyncSteps.then(

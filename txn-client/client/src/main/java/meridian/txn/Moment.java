@@ -1,5 +1,7 @@
 package meridian.txn;
 
+import java.util.function.UnaryOperator;
+import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 
 /// The point in time at which a snapshot transaction reads.
@@ -27,6 +29,18 @@ public sealed interface Moment {
       }
     }
   }
+
+  /// A snapshot that includes every commit that was acknowledged before the transaction began,
+  /// whatever the clocks say. The first read obtains it from the leaders.
+  ///
+  /// @param isStrict whether the commit validates the reads even without writes, which makes the
+  ///   transaction strictly serializable. Its snapshot also follows the rows that it locks
+  /// @param scope extends a range that is read to the keys whose leaders are asked with it. Later
+  ///   reads of those keys cannot conflict
+  record Current(boolean isStrict, UnaryOperator<KeyRange> scope) implements Moment {}
+
+  /// The snapshot of a transaction that its caller commits or rolls back.
+  Moment CURRENT = new Current(true, UnaryOperator.identity());
 
   /// A recent snapshot that includes everything that the session has observed. Nearby replicas
   /// serve it without waiting, unless the session has observed a newer timestamp.

@@ -15,6 +15,7 @@ import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ClusterEpoch;
 import meridian.model.Digest;
+import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.NodeId;
 import meridian.model.Outcome;
@@ -210,6 +211,27 @@ public final class Session {
   /// (see [SessionConfig]), and then reported as unknown.
   public void transact(TxnOptions options, TxnBody body, Consumer<TxnResult> done) {
     transact(memory, options, body, done);
+  }
+
+  /// Reports a timestamp whose snapshot includes what a session has seen, and every commit of a
+  /// range that was acknowledged before this call (rule S19).
+  public void afterAllCommits(
+      CausalContext memory,
+      KeyRange range,
+      long timeoutMicros,
+      Consumer<CallbackResult<Timestamp>> done) {
+    CeilingRequest.sendOrWait(
+        this,
+        memory,
+        range,
+        timers.nowMicros() + timeoutMicros,
+        answer ->
+            done.accept(
+                Attempt.map(
+                    answer,
+                    ceiling ->
+                        Timestamp.max(
+                            ceiling.at(), Timestamp.max(memory.seen(), Timestamp.ZERO.next())))));
   }
 
   /// Runs a transaction with the caller's own session state.

@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import meridian.model.AbortReason;
 import meridian.model.Key;
 import meridian.model.KeyRange;
@@ -54,6 +55,13 @@ public final class StatementReads {
   /// The keys that the statement has claimed, and that the transaction did not hold before.
   private final TreeSet<Key> claimed = new TreeSet<>();
 
+  /// Selects the reads that the statement can still repeat, because the application has seen none
+  /// of its rows.
+  private Predicate<KeyRange> repeatable = _ -> false;
+
+  /// Whether the running statement has lost its reads, and mixes two snapshots.
+  private boolean isTorn;
+
   StatementReads(Attempt attempt, TxnRetryLoop run) {
     this.attempt = attempt;
     this.run = run;
@@ -62,6 +70,53 @@ public final class StatementReads {
     this.gapChecksBefore = attempt.buffer().gapChecks().size();
     this.fresh = new FreshReads(attempt, run);
     run.turns().busy().clear();
+  }
+
+  /// Begins a run of the statement. Until [#settle], a current snapshot may advance although rows
+  /// that this statement has read have changed.
+  ///
+  /// @param selected the ranges that another run reads again
+  public void beginRun(Predicate<KeyRange> selected) {
+    repeatable = selected;
+  }
+
+  /// Ends a run, and reports whether it has read one snapshot that shows the latest versions of the
+  /// locked rows, as far as the earlier statements allow. If not, it must run again (rule S22).
+  public void settle(Consumer<CallbackResult<Boolean>> then) {
+    Runnable report =
+        () -> {
+          boolean stands = !isTorn;
+          isTorn = false;
+          repeatable = _ -> false;
+          then.accept(new CallbackResult.Ok<>(stands));
+        };
+    attempt
+        .current()
+        .ifPresentOrElse(
+            snapshot ->
+                snapshot.prepare(
+                    List.of(), report, why -> then.accept(new CallbackResult.Failed<>(why))),
+            report);
+  }
+
+  /// Whether a locked row is newer than the snapshot, which earlier reads keep from advancing.
+  public boolean isBehindLocks() {
+    return attempt.isBehindLocks();
+  }
+
+  /// See [Attempt#discardStatementReads].
+  boolean discardReads(List<KeyRange> changed) {
+    Set<KeyRange> own =
+        attempt.buffer().coverage().since(start).stream()
+            .map(TxnReadSet.ReadInterval::range)
+            .filter(repeatable)
+            .collect(Collectors.toSet());
+    if (!own.containsAll(changed)) {
+      return false;
+    }
+    forget(repeatable, List.of(), List.of());
+    isTorn = true;
+    return true;
   }
 
   /// Sends further reads to the leaders, unless the transaction reads a snapshot.
@@ -357,6 +412,7 @@ public final class StatementReads {
   /// Ends the statement. Reads between statements claim nothing, and use no statement's snapshot.
   public void end() {
     isStrict = false;
+    repeatable = _ -> false;
     stopWaiting();
     claimNothingWithReads();
     redirection = redirection.map(any -> Timestamp.ZERO);
@@ -377,7 +433,7 @@ public final class StatementReads {
       }
     }
     if (keys.isEmpty()
-        || !attempt.readsLatest()
+        || !attempt.followsLocks()
         || redirection.filter(Timestamp.ZERO::isBefore).isPresent()) {
       return Optional.empty();
     }

@@ -296,7 +296,7 @@ public final class TxnBuffer {
     return reads;
   }
 
-  private static ClientMessage.ShardRead readOf(Reading.Page page) {
+  static ClientMessage.ShardRead readOf(Reading.Page page) {
     return new ClientMessage.ShardRead(
         page.shard(), page.generation(), new Observed(page.covered(), page.slot()));
   }

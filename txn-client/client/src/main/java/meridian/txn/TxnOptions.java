@@ -118,6 +118,9 @@ public record TxnOptions(
   /// Returns the name, in recorded histories, of the guarantee for a read-only transaction. A
   /// transaction that writes is validated at its isolation level, and gets at least this guarantee.
   public String level() {
+    if (moment instanceof Moment.Current current) {
+      return current.isStrict() ? isolation.label() : "session-serializable";
+    }
     boolean isOfSession = moment instanceof Moment.Recent(var ago, var after) && after;
     return switch (isolation) {
       case SNAPSHOT -> isOfSession ? "session-snapshot" : isolation.label();

@@ -10,6 +10,7 @@ import meridian.model.AbortReason.Kind;
 import meridian.model.ErrorReason;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.KeyRange;
 import meridian.model.Loops;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
@@ -181,6 +182,29 @@ final class TxnRetryLoop implements OperationHandle {
         result -> then.accept(result.end()));
   }
 
+  void askCeiling(List<KeyRange> ranges, long waitMicros, Consumer<CallbackResult<Ceiling>> then) {
+    // Leave time for the read itself.
+    long untilMicros = nowMicros() + Math.min(waitMicros, (dueMicros() - nowMicros()) / 2);
+    CeilingRequest.send(session, memory, ranges, untilMicros, then);
+  }
+
+  /// See [CeilingRequest#sendOrWait].
+  void awaitCeiling(KeyRange range, Consumer<CallbackResult<Ceiling>> then) {
+    CeilingRequest.sendOrWait(session, memory, range, dueMicros(), then);
+  }
+
+  /// Notes a timestamp that the attempt has chosen. Retaining the first also retains later ones.
+  void onSnapshot(Timestamp at) {
+    snapshotTs = hasClaim ? snapshotTs : at;
+  }
+
+  /// Returns the terms of the attempt's snapshot, if it must be a current one.
+  Optional<Moment.Current> current() {
+    return reads == TxnOptions.Reads.SNAPSHOT && options.moment() instanceof Moment.Current current
+        ? Optional.of(current)
+        : Optional.empty();
+  }
+
   boolean isClaiming() {
     return turns.isPresent() && turns.get().isClaiming();
   }
@@ -303,6 +327,7 @@ final class TxnRetryLoop implements OperationHandle {
   /// connected to a learner lets the learner choose the snapshot.
   private boolean namesItsSnapshot() {
     return options.reads() == TxnOptions.Reads.SNAPSHOT
+        && !(options.moment() instanceof Moment.Current)
         && !(options.moment() instanceof Moment.Recent recent
             && recent.isAfterSession()
             && recent.agoMicros() <= Moment.SETTLED_MICROS);
@@ -317,7 +342,7 @@ final class TxnRetryLoop implements OperationHandle {
 
   /// Whether a retry may use a later snapshot timestamp.
   boolean canReadLater() {
-    return options.moment() instanceof Moment.Recent;
+    return !(options.moment() instanceof Moment.Exactly);
   }
 
   /// Whether a coordinator's clock proves that the snapshot was older than requested when this
@@ -348,6 +373,7 @@ final class TxnRetryLoop implements OperationHandle {
   private Timestamp chooseSnapshot() {
     return switch (options.moment()) {
       case Moment.Exactly(Timestamp at) -> at;
+      case Moment.Current _ -> Timestamp.ZERO; // The first read chooses it.
       case Moment.Recent(long agoMicros, boolean isAfterSession) -> {
         Timestamp now = session.clock().at(nowMicros());
         Timestamp then = isFirst() ? earlier(now, agoMicros) : now;
@@ -374,7 +400,9 @@ final class TxnRetryLoop implements OperationHandle {
           case VALIDATED -> !attempt.buffer().hasReads();
           case STRICT -> attempt.isStrong() || !attempt.buffer().hasReads();
           case NOW -> attempt.isStrong() || attempt.snapshot().isAfter(Timestamp.ZERO);
-          case NEAREST, SNAPSHOT -> true;
+          case SNAPSHOT ->
+              current().filter(Moment.Current::isStrict).isEmpty() || !attempt.buffer().hasReads();
+          case NEAREST -> true;
         };
     if (attempt.abortReason().isPresent()) {
       end(attempt, new TxnEnd.Aborted(attempt.abortReason().get()));

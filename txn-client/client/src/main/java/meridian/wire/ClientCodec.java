@@ -2,6 +2,7 @@ package meridian.wire;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.model.ClusterEpoch;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -297,6 +298,7 @@ public final class ClientCodec {
     TurnCodec.answer(out, 8, done.turns());
     out.fixed(15, done.epochId());
     out.optional(16, done.crossing(), ClientCodec::crossing);
+    done.mapEpoch().ifPresent(epoch -> out.numberAlways(17, epoch));
   }
 
   private static ReadDone readDone(WireReader in) throws BadMessage {
@@ -310,7 +312,8 @@ public final class ClientCodec {
         in.flag(7),
         TurnCodec.answer(in, 8),
         in.fixed(15),
-        in.optional(16, ClientCodec::crossing));
+        in.optional(16, ClientCodec::crossing),
+        in.has(17) ? OptionalLong.of(in.number(17)) : OptionalLong.empty());
   }
 
   private static void crossing(WireWriter out, Crossing crossing) {

@@ -72,6 +72,41 @@ class DatabaseTest {
     assertEquals(Map.of(A, ONE, Z, TWO), db.getAll(List.of(A, Z, Key.utf8("none"))));
   }
 
+  @Test
+  void anOpenTransactionReadsOneCurrentSnapshotThoughReplicasLag() {
+    transport.lag(5);
+    db.newSession().batch(new Batch().put(A, ONE).put(A.next(), ONE));
+    try (OpenTransaction tx = db.begin()) {
+      assertEquals(Optional.of(ONE), tx.get(A));
+      db.newSession().batch(new Batch().put(A, TWO).put(A.next(), TWO));
+      assertEquals(Optional.of(ONE), tx.get(A.next()));
+    }
+  }
+
+  @Test
+  void anOpenTransactionValidatesItsReadsIfServersReportNoCeiling() {
+    transport.withoutCeilings();
+    Database writer = db.newSession();
+    writer.saw(db.now().plusMillis(1_500));
+    writer.batch(new Batch().put(A, ONE).put(Z, ONE));
+    try (OpenTransaction tx = db.begin()) {
+      assertEquals(Optional.of(ONE), tx.get(A));
+      writer.batch(new Batch().put(A, TWO).put(Z, TWO));
+      assertThrows(RetriableException.class, () -> tx.get(Z));
+    }
+  }
+
+  @Test
+  void aSnapshotOfThePresentIncludesACommitThatIsAheadOfTheClientsClock() {
+    db.get(A);
+    Database writer = db.newSession();
+    writer.saw(db.now().plusMillis(1_500));
+    writer.put(A, ONE);
+    try (Snapshot present = db.snapshot(Duration.ZERO)) {
+      assertEquals(Optional.of(ONE), present.get(A));
+    }
+  }
+
   /// Rule L19: the ledger publishes the ids of ended transactions.
   @Test
   void anIdRevealsNeitherTheNextIdNorTheNumberOfTheStream() {

@@ -227,7 +227,8 @@ final class Interpreter implements AutoCloseable {
       case SNAPSHOT ->
           switch (how.moment()) {
             case Moment.Exactly(Timestamp at) -> "read as of " + at;
-            case Moment.Recent recent -> "read at a recent timestamp, the same on all shards";
+            case Moment.Recent _, Moment.Current _ ->
+                "read at a recent timestamp, the same on all shards";
           };
     };
   }

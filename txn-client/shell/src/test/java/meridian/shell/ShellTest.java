@@ -12,6 +12,7 @@ import java.io.StringReader;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import meridian.client.Database;
@@ -499,10 +500,14 @@ class ShellTest {
   @Test
   void printsTimelinesWhileTracingIsOn() {
     shell.run("\\trace on; begin; get a; put a 1; commit; \\trace off; put a 2", "", false);
-    for (String step : List.of("read request", "commit request")) {
-      assertEquals(
-          1, out.toString().lines().filter(line -> line.contains(step)).count(), out::toString);
-    }
+    // The first read request obtains the snapshot.
+    Map.of("read request", 2L, "commit request", 1L)
+        .forEach(
+            (step, times) ->
+                assertEquals(
+                    times,
+                    out.toString().lines().filter(line -> line.contains(step)).count(),
+                    out::toString));
   }
 
   @Test

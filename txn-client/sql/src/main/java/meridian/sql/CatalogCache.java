@@ -69,6 +69,7 @@ final class CatalogCache {
       long version = catalog().version();
       boolean wasUnconfirmed = unconfirmedBy.isPresent();
       if (open.isPresent()) {
+        open.get().preferPresent(SqlKeyLayout.version(catalog().database()));
         refresh(open.get());
       } else {
         refresh(ReadOptions.STRICT);

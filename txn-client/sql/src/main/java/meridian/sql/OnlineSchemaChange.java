@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -176,7 +175,7 @@ final class OnlineSchemaChange {
   /// Writers enforce the constraint for later rows.
   private boolean validate(TableDefinition table, String guard, String subject, String state)
       throws SQLException {
-    try (Snapshot then = kv.snapshot(Duration.ZERO);
+    try (Snapshot then = kv.snapshotOfSession();
         var definitions = engine.emptyCopy()) {
       definitions.install(kv.read(then.reads(), engine.databaseId()::catalog));
       Optional<TableDefinition> found =

@@ -13,7 +13,6 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
-import meridian.client.Transaction;
 import meridian.model.Isolation;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
@@ -213,10 +212,11 @@ public final class SqlSession implements AutoCloseable {
   /// such a snapshot, returns the current time.
   public Timestamp exportSnapshot() throws SQLException {
     holdSnapshot();
-    return transaction
-        .open()
-        .flatMap(Transaction::snapshot)
-        .orElseGet(() -> Timestamp.max(kv.now(), kv.seen()));
+    try {
+      return transaction.exportSnapshot();
+    } catch (MeridianException failed) {
+      throw known.translated(failed);
+    }
   }
 
   /// Begins a transaction on a snapshot that any session of the cluster has exported. After a

@@ -93,6 +93,7 @@ record StatementRunner(Database kv, Engine engine, CatalogCache known) {
     boolean defines = job.plan().kind() == Kind.DEFINITION;
     known.reloadUnconfirmed(tx);
     if (defines) {
+      tx.requirePresent(); // It may read a sequence that an earlier statement has advanced.
       known.beginChange(writer.orElseThrow());
       checkDeferred(writer.orElseThrow(), false, Optional.empty());
     }

@@ -1,11 +1,11 @@
 package meridian.sql;
 
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
 import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.client.Snapshot;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.h2.Engine;
 
 /// Holds the session's streaming query, if any. The query reads a snapshot page by page, so its
@@ -39,8 +39,7 @@ final class StreamingQuery implements AutoCloseable {
       Snapshot then =
           asOf.isPresent()
               ? kv.snapshotAt(AsOfTimeParser.parse(asOf.get(), kv.now(), engine.timeZone()))
-              : held.map(one -> kv.snapshotAt(one.at()))
-                  .orElseGet(() -> kv.snapshot(Duration.ZERO));
+              : held.map(one -> kv.snapshotAt(one.at())).orElseGet(this::present);
       reader = Optional.of(new Reader(owner, then));
       known.refresh(then.reads());
       engine.stream(then);
@@ -52,6 +51,11 @@ final class StreamingQuery implements AutoCloseable {
       close();
       throw known.translated(failed);
     }
+  }
+
+  /// Opens a snapshot with every acknowledged commit, whichever tables the query turns out to read.
+  private Snapshot present() {
+    return kv.snapshotAt(kv.afterAllCommits(SqlKeyLayout.keysOf(engine.databaseId())));
   }
 
   /// Detaches the cursor and closes the query, because another statement needs the engine.

@@ -2,7 +2,6 @@ package meridian.sql;
 
 import java.math.BigInteger;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +89,8 @@ public record TableMaintenance(Database kv, Engine engine) {
 
   /// Runs work on a current snapshot, without a transaction or its time limit.
   public void withSnapshot(SnapshotWork work) throws SQLException {
-    try (Snapshot then = kv.snapshot(Duration.ZERO);
+    try (Snapshot then =
+            kv.snapshotAt(kv.afterAllCommits(SqlKeyLayout.keysOf(engine.databaseId())));
         var definitions = engine.emptyCopy()) {
       definitions.install(kv.read(then.reads(), engine.databaseId()::catalog));
       work.run(then, definitions);

@@ -201,15 +201,40 @@ final class UserTransaction implements AutoCloseable {
 
   /// Retains the snapshot of a READ ONLY transaction until it ends. Does nothing for other
   /// transactions.
-  void holdSnapshot() {
+  void holdSnapshot() throws SQLException {
     if (isReadOnly && held.isEmpty()) {
-      held = open.flatMap(Transaction::snapshot).map(kv::snapshotAt);
+      held = fixedSnapshot().map(kv::snapshotAt);
     }
   }
 
+  /// Returns a timestamp at which other sessions see what the open transaction sees, in any table.
+  /// For a transaction whose snapshot may change, that is the present.
+  Timestamp exportSnapshot() throws SQLException {
+    if (open.filter(tx -> !tx.followsLocks()).isEmpty()) {
+      return waits.during(() -> kv.withTimeout(storeTimeout).afterAllCommits(databaseKeys()));
+    }
+    return fixedSnapshot()
+        .orElseThrow(
+            () ->
+                new SQLTransactionRollbackException(
+                    "rows that this transaction has read have changed, so its snapshot cannot be extended to all tablespaces: export it before the first query",
+                    "40001"));
+  }
+
+  private Optional<Timestamp> fixedSnapshot() throws SQLException {
+    try {
+      return waits.during(() -> open.flatMap(tx -> tx.fixSnapshot(databaseKeys())));
+    } catch (MeridianException failed) {
+      throw translated(failed);
+    }
+  }
+
+  private KeyRange databaseKeys() {
+    return SqlKeyLayout.keysOf(engine.databaseId());
+  }
+
   void confirmSnapshot() throws SQLException {
-    if (held.isPresent()
-        && !confirmIfReadable(KeyRange.prefix(SqlKeyLayout.root(engine.databaseId())))) {
+    if (held.isPresent() && !confirmIfReadable(databaseKeys())) {
       for (TableDefinition table : engine.catalog().all(TableDefinition.class)) {
         for (KeyRange keys : table.keys().all()) {
           confirmIfReadable(keys);
@@ -263,24 +288,24 @@ final class UserTransaction implements AutoCloseable {
     }
   }
 
-  /// Begins the key-value transaction. By default it reads the latest values of nearby replicas,
-  /// and the commit validates them. A snapshot is used only on request: it is not validated unless
-  /// the transaction writes, so it may miss other sessions' commits.
+  /// Begins the key-value transaction. It reads a snapshot with every acknowledged commit, unless
+  /// SET READS allows an older one. At READ COMMITTED, each statement confirms its own reads.
   private OpenTransaction beginAtStore() {
     openedNanos = System.nanoTime();
     Database store = kv.withTimeout(storeTimeout);
     isReadCommitted = locking.isReadCommitted() && !requiresSnapshot;
     if (isReadCommitted) {
-      return store.begin(LIFETIME);
+      return store.beginUnconfirmed(LIFETIME);
     }
     if (requiresSnapshot && !lastCommitFailed) {
       return store.begin(LIFETIME, ReadOptions.SESSION);
     }
-    // If a snapshot is needed, take it at the current time. A ReadOptions.SESSION snapshot may be a
-    // second old, so a transaction that updates a frequently changed row would conflict on every
-    // retry.
+    // A ReadOptions.SESSION snapshot may be a second old, so a transaction that updates a
+    // frequently
+    // changed row would conflict on every retry. Asking the whole tablespace at once keeps later
+    // queries from conflicting, and keeps a transaction on data at home within its region.
     return requiresSnapshot || isReadOnly || hasReadOnlyHint
-        ? store.begin(LIFETIME, ReadOptions.stale(Duration.ZERO))
+        ? store.begin(LIFETIME, ReadOptions.current(SqlKeyLayout::wholeTablespace))
         : store.begin(LIFETIME);
   }
 

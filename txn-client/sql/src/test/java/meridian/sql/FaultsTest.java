@@ -43,7 +43,8 @@ class FaultsTest {
           "update t set n = 2");
       there.transport().lag(1);
       each(b, "begin");
-      assertEquals("1", rows(b, "select n from t"));
+      assertEquals("2", rows(b, "select n from t"), "a lagging replica must not hide a commit");
+      each(a, "update t set n = 3");
       assertEquals("40001", state(b, "commit"));
     }
   }

@@ -63,7 +63,7 @@ class RequestsTest {
   @Test
   void aTransactionAsksForEachReadAndCommitsOnce() throws SQLException {
     costs(
-        "2 read, 1 commit",
+        "4 read, 1 commit", // Each table is in a shard of its own, and needs that shard's ceiling.
         "begin",
         "select n from a where id = 1",
         "select n from b where id = 1",

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import meridian.commit.CoordinatorMessage;
@@ -79,6 +80,7 @@ final class InFlightRead {
   /// Taken on arrival, since a rebuild may lose one page while the read waits for another.
   final EpochMark mark;
 
+  private final long firstMapEpoch;
   private final List<Progress> ranges = new ArrayList<>();
 
   /// The number of unanswered shard requests. `asked` also includes the answered ones.
@@ -102,7 +104,9 @@ final class InFlightRead {
 
   private Turns.Answer turns = Turns.Answer.NONE;
 
-  InFlightRead(NodeId client, ClientMessage.Read request, EpochMark mark, long dueMicros) {
+  InFlightRead(
+      NodeId client, ClientMessage.Read request, ShardMap map, EpochMark mark, long dueMicros) {
+    this.firstMapEpoch = map.epoch();
     this.mark = mark;
     this.client = client;
     this.request = request;
@@ -111,7 +115,19 @@ final class InFlightRead {
         request.claim().isPresent()
             ? new LinkedHashSet<>(request.claim().get().keys())
             : Collections.emptySet();
-    request.ranges().forEach(range -> ranges.add(new Progress(range)));
+    (request.asksForCeiling() ? wholeShards(request, map) : request.ranges())
+        .forEach(range -> ranges.add(new Progress(range)));
+  }
+
+  /// Returns the keys of each shard that a request touches. All these shards are asked at once, and
+  /// each confirms that it still owns those keys (rule S19).
+  private static List<Reading.Range> wholeShards(ClientMessage.Read request, ShardMap map) {
+    return request.ranges().stream()
+        .filter(range -> !range.keys().isEmpty())
+        .flatMap(range -> map.overlapping(range.keys()).stream())
+        .map(shard -> new Reading.Range(shard.range(), 1, false))
+        .distinct()
+        .toList();
   }
 
   /// A request to one shard for the next page of some ranges. `places` are their indexes in the
@@ -205,9 +221,16 @@ final class InFlightRead {
   }
 
   /// Whether the result is strictly serializable without validation: it came from a single shard
-  /// reply that guarantees this.
+  /// reply that guarantees this. Ceilings of several shards need not be from one instant.
   boolean isStrong() {
-    return strong && asked == 1;
+    return strong && (asked == 1 || request.asksForCeiling());
+  }
+
+  /// Returns the epoch of the map that has routed all of a read at a timestamp, if one has.
+  OptionalLong mapEpoch(ShardMap current) {
+    return request.at().isAfter(Timestamp.ZERO) && current.epoch() == firstMapEpoch
+        ? OptionalLong.of(firstMapEpoch)
+        : OptionalLong.empty();
   }
 
   Timestamp revealed() {
@@ -216,8 +239,25 @@ final class InFlightRead {
 
   /// Returns the result of each range, truncated to the reply size limit.
   List<ClientMessage.RangeResult> results() {
+    if (request.asksForCeiling()) {
+      List<Reading.Page> pages =
+          ranges.stream().flatMap(one -> one.pages.stream()).map(this::withoutKeys).toList();
+      return List.of(new ClientMessage.RangeResult(pages, Optional.empty()));
+    }
     return ReadReplyLimits.truncate(
         request.ranges(),
         Loops.map(ranges, one -> new ClientMessage.RangeResult(one.pages, one.rest)));
+  }
+
+  /// Returns a page that only names its shard. The client may lack the right to read the shard's
+  /// bounds, or the row that an earlier release has answered with.
+  private Reading.Page withoutKeys(Reading.Page page) {
+    KeyRange asked =
+        request.ranges().stream()
+            .map(Reading.Range::keys)
+            .filter(page.covered()::overlaps)
+            .findFirst()
+            .orElse(KeyRange.NONE);
+    return new Reading.Page(page.shard(), page.generation(), 0, asked, List.of(), Optional.empty());
   }
 }

@@ -192,7 +192,8 @@ public final class ReadHandler {
       refuse(m.id(), client, ClientMessage.Code.RESOURCE_EXHAUSTED, message, 50_000, now, out);
     } else {
       long timeout = Math.min(m.timeoutMicros(), 1_000 * Limits.TXN_MILLIS_MAX);
-      InFlightRead fetch = new InFlightRead(client, m, mark, now.monotonicMicros() + timeout);
+      InFlightRead fetch =
+          new InFlightRead(client, m, router.map(client), mark, now.monotonicMicros() + timeout);
       fetch.isByClock = asked.mode() == Reading.Mode.NOW && m.mode() == Reading.Mode.NEAREST;
       // Do not use quorum reads under a clock bound. A quorum read could miss a delayed write whose
       // timestamp is below that of an acknowledged write. Clock-based reads show the two in
@@ -300,14 +301,15 @@ public final class ReadHandler {
       commitWait.answer(
           fetch.client,
           new ClientMessage.ReadDone(
-              fetch.request.id(),
-              fetch.mark.applyTo(fetch.results()),
-              fetch.isStrong(),
-              hlc.peek(now.wallMicros()),
-              fetch.request.at(),
-              fetch.revealed(),
-              activity.isQuiet(now),
-              fetch.turns()),
+                  fetch.request.id(),
+                  fetch.mark.applyTo(fetch.results()),
+                  fetch.isStrong(),
+                  hlc.peek(now.wallMicros()),
+                  fetch.request.at(),
+                  fetch.revealed(),
+                  activity.isQuiet(now),
+                  fetch.turns())
+              .routedBy(fetch.mapEpoch(router.map(fetch.client))),
           fetch.revealed(),
           now,
           out);
@@ -454,6 +456,7 @@ public final class ReadHandler {
     Timestamp at = ask.fetch.request.at();
     if (ask.tries != 1
         || !ask.isSnapshot()
+        || ask.fetch.request.asksForCeiling()
         || !at.plusMillis(OPEN_MILLIS).isAfter(hlc.peek(now.wallMicros()))
         || rule.bound().isKnown()
         || isFederated) {

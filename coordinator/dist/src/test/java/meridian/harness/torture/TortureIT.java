@@ -130,7 +130,7 @@ class TortureIT {
             "--in-process=3",
             "--seconds=5",
             "--clients=2",
-            "--nemesis=kill,partition",
+            "--nemesis=kill,partition,clock",
             "--workload=list-append,register");
     assertHold(said, "statements", "via gateways");
     assertGatewayWasKilled();

@@ -20,13 +20,10 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Loops;
-import meridian.model.Timestamp;
 import meridian.txn.ParkedTurns;
 
 /// Implements the Get call.
 record ReadCallHandler(Database db, CallMemoryBudget allowance) {
-  private static final long CLOCK_SKEW_MILLIS = 1_000;
-
   GetResponse get(GetRequest request) {
     List<Key> keys = keys(request);
     var pending = new PendingWrites(request.getPendingList());
@@ -131,12 +128,12 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
     return keys;
   }
 
-  /// A snapshot with every acknowledged write, as for a backup. Its first read waits until its
-  /// timestamp has passed. A learner promises no freshness.
+  /// A snapshot with every acknowledged write. Later calls may read any key at its timestamp. A
+  /// learner promises no freshness.
   private static ReadOptions freshSnapshot(Database db) {
     return db.isOnLearner()
         ? ReadOptions.stale(Duration.ZERO)
-        : ReadOptions.at(Timestamp.max(db.now().plusMillis(CLOCK_SKEW_MILLIS), db.seen()));
+        : ReadOptions.at(db.afterAllCommits(KeyRange.ALL));
   }
 
   static ReadOptions options(Database db, String text) {

@@ -13,7 +13,7 @@ import meridian.history.Op;
 
 /// An SQL-only workload of autocommit statements. They read and write registers, delete parent rows
 /// while other clients insert child rows, and alter the tables that all workloads use. Its
-/// invariant is that CHECK TABLE passes, and that the [SqlTallies] are right.
+/// invariant is that CHECK TABLE passes, and that the [SqlTallies] and [SqlPurses] are right.
 final class SqlAutocommitWorkload {
   static final String NAME = "statements";
 
@@ -51,8 +51,10 @@ final class SqlAutocommitWorkload {
 
   private final AtomicLong values = new AtomicLong();
   private final SqlTallies tallies;
+  private final SqlPurses purses;
 
-  SqlAutocommitWorkload(SqlTallies tallies) {
+  SqlAutocommitWorkload(SqlTallies tallies, SqlPurses purses) {
+    this.purses = purses;
     this.tallies = tallies;
   }
 
@@ -62,7 +64,7 @@ final class SqlAutocommitWorkload {
       return store.unrecorded(() -> store.execute(any(DEFINITIONS, random)));
     }
     String key = any(REGISTERS, random);
-    return switch (random.nextInt(7)) {
+    return switch (random.nextInt(10)) {
       case 0 -> write(store, key);
       case 1 -> read(store, List.of(key));
       case 2 -> read(store, REGISTERS);
@@ -73,6 +75,7 @@ final class SqlAutocommitWorkload {
                   store.usesGateway()
                       ? insertChildFirst(store, random)
                       : tallies.incrementInPieces(store));
+      case 5, 6, 7 -> store.unrecorded(() -> purses.step(store, random));
       default -> store.unrecorded(() -> change(store, random));
     };
   }

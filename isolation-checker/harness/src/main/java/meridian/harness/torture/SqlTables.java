@@ -22,7 +22,7 @@ record SqlTables(String run) {
   private static final int ATTEMPTS_MAX = 6;
 
   private static final List<String> NAMES =
-      List.of("parent", "even", "odd", "element", "child", "job", "tally", "census");
+      List.of("parent", "even", "odd", "element", "purse", "child", "job", "tally", "census");
 
   private static final String REGISTERS =
       "(k text primary key, alias text unique, v text, parent int default 0 references parent_$)";
@@ -33,6 +33,7 @@ record SqlTables(String run) {
           "create table if not exists even_$" + REGISTERS,
           "create table if not exists odd_$" + REGISTERS,
           "create table if not exists element_$(k text, place int, v text, primary key(k, place))",
+          SqlPurses.TABLE,
           "create table if not exists child_$(id serial primary key, n int,"
               + " parent int references parent_$ on delete cascade)",
           "drop type if exists state_$; create type state_$ as enum ('new', 'done')",
@@ -49,17 +50,19 @@ record SqlTables(String run) {
   private static final List<String> FIRST_ROWS =
       List.of(
           "insert into tally_$(id) select generate_series(0, 14) on conflict do nothing",
+          SqlPurses.ROWS,
           "insert into parent_$ values (0, 0) on conflict do nothing");
 
   /// Returns the shard boundaries for a new cluster, whose tables are numbered from 1. They lie
-  /// inside the catalog, among the rows of tables 2 and 4, and between the rows and indexes of
+  /// inside the catalog, among the rows of tables 2, 4 and 5, and between the rows and indexes of
   /// table 3.
   static List<Key> splits() {
     return Stream.of(
             within(0).integer(3),
             within(2).integer(IndexDefinition.ROWS).text("n"),
             within(3).integer(IndexDefinition.ROWS).beyond(),
-            within(4).integer(IndexDefinition.ROWS).text("n"))
+            within(4).integer(IndexDefinition.ROWS).text("n"),
+            within(5).integer(IndexDefinition.ROWS).integer(SqlPurses.COUNT / 2))
         .map(key -> Key.wrap(key.toBytes()))
         .toList();
   }
@@ -99,8 +102,9 @@ record SqlTables(String run) {
   }
 
   /// Runs CHECK TABLE on each table. Drops the tables only if all pass.
-  static Findings checkAndDrop(SqlStore store, SqlTallies tallies) {
+  static Findings checkAndDrop(SqlStore store, SqlTallies tallies, SqlPurses purses) {
     var findings = new Findings();
+    purses.report(findings);
     tallies.check(store, findings);
     SqlCensus.check(store, findings);
     NAMES.forEach(name -> check(store, name, findings));

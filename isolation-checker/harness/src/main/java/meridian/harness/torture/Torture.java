@@ -60,6 +60,7 @@ final class Torture {
 
   private final OutcomeCounters statements = new OutcomeCounters();
   private final SqlTallies tallies = new SqlTallies();
+  private final SqlPurses purses = new SqlPurses();
   private final OutcomeCounters viaGateways = new OutcomeCounters();
   private final List<TortureResult.WorkloadResult> features = new ArrayList<>();
 
@@ -200,7 +201,7 @@ final class Torture {
   }
 
   private void startStatements(Random seeds) {
-    var workload = new SqlAutocommitWorkload(tallies);
+    var workload = new SqlAutocommitWorkload(tallies, purses);
     for (int i = 0; i < settings.clients(); i++) {
       var random = new Random(seeds.nextLong());
       SqlStore store =
@@ -374,7 +375,7 @@ final class Torture {
   private Findings checkTables() {
     progress.show("checking the tables");
     try (SqlStore last = connectSql(0)) {
-      return SqlTables.checkAndDrop(last, tallies);
+      return SqlTables.checkAndDrop(last, tallies, purses);
     } catch (MeridianException unreachable) {
       var findings = new Findings();
       findings.unknown("the tables could not be checked: " + unreachable.getMessage());

@@ -153,6 +153,7 @@ public final class SqlWorkload implements Workload {
 
   private final List<String> faults = new ArrayList<>();
   private final ReadCommittedScripts readCommitted = new ReadCommittedScripts(faults::add);
+  private final PurseScripts purses = new PurseScripts(faults::add);
   private long values;
   private long steps;
 
@@ -185,7 +186,8 @@ public final class SqlWorkload implements Workload {
   public List<Script> setup() {
     Sql tables =
         together(
-            Stream.concat(SCHEMA.stream(), ReadCommittedScripts.SCHEMA.stream())
+            Stream.of(SCHEMA, ReadCommittedScripts.SCHEMA, PurseScripts.SCHEMA)
+                .flatMap(List::stream)
                 .map(SqlWorkload::statement)
                 .toList());
     Sql all =
@@ -212,6 +214,9 @@ public final class SqlWorkload implements Workload {
   }
 
   private Sql nextWork(SeededRandom chance) {
+    if (chance.percent(25)) {
+      return purses.next(chance);
+    }
     if (chance.flip()) {
       return readCommitted.next(chance);
     }
@@ -393,6 +398,7 @@ public final class SqlWorkload implements Workload {
         check("guest"),
         check("room"),
         check("meter"),
+        check("purse"),
         checkTallies(),
         readCommitted.checkBookings(),
         check("app.job"));

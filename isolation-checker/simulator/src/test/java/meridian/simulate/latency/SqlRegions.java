@@ -82,6 +82,7 @@ final class SqlRegions {
 
   private final World world;
   private final ShardLayout layout = layout();
+  private final List<SimClock> clocks = new ArrayList<>();
   private final Tuning tuning;
   private final List<Application> applications = new ArrayList<>();
 
@@ -146,7 +147,8 @@ final class SqlRegions {
   }
 
   private void add(NodeId id, Machine.Program program) {
-    world.add(id, new SimClock(0, 0), new SimDisk(new SimStores(true)), program);
+    clocks.add(new SimClock(0, 0));
+    world.add(id, clocks.getLast(), new SimDisk(new SimStores(true)), program);
   }
 
   private NodeAssembly assembly(NodeId id, List<NodeId> servers) {
@@ -154,6 +156,11 @@ final class SqlRegions {
     servers.forEach(server -> distances.put(server, 2 * oneWayMicros(id, server)));
     return NodeAssemblyFactory.assembly(
         id, new RegionId(NAMES.get(region(id))), layout, tuning, distances, ClockBound.NONE);
+  }
+
+  /// Sets the clocks of all machines forward.
+  void stepClocks(long micros) {
+    clocks.forEach(clock -> clock.step(micros));
   }
 
   void reconnect() {

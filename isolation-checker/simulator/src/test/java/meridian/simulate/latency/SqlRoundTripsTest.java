@@ -178,6 +178,31 @@ class SqlRoundTripsTest {
   }
 
   @Test
+  void aTransactionThatIsRolledBackHasReadOneSnapshot() throws SQLException {
+    String both = "update users set spent = spent + 1 where id in (1, 2)";
+    String spent = "select spent from users where id = ";
+    regions.run("oregon", both);
+    assertEquals(List.of("1"), regions.run("taiwan", "begin", spent + 1).rows());
+    regions.run("oregon", both);
+    regions.pause(3 * SqlRegions.ROUND_TRIP_MICROS);
+    assertEquals(List.of("1"), regions.run("taiwan", spent + 2, "rollback").rows());
+  }
+
+  @Test
+  void aSnapshotMissesNoCommitAfterTheClocksHaveJumped() throws SQLException {
+    String query = "select spent from users where id = 1";
+    regions.pause(10 * SqlRegions.ROUND_TRIP_MICROS);
+    regions.run("taiwan", query);
+    for (String begin : List.of("begin", "begin read only", "begin isolation level serializable")) {
+      regions.stepClocks(1_000_000);
+      regions.pause(2_000_000);
+      List<String> written =
+          regions.run("oregon", UPDATE.replace("#", "1") + " returning spent").rows();
+      assertEquals(written, regions.run("taiwan", begin, query, "commit").rows(), begin);
+    }
+  }
+
+  @Test
   void aLockWithinAFunctionWaitsAsLongAsItIsHeld() throws SQLException {
     regions.run(
         "belgium",
@@ -299,7 +324,10 @@ class SqlRoundTripsTest {
         "-- wide-area round trips: 1 (commit of orders)",
         explained("delete from orders where id = 400"));
     regions.run("taiwan", "begin");
-    assertEquals("-- wide-area round trips: 0", explained("select * from users where id = 400"));
+    assertEquals(
+        "-- wide-area round trips: 1 (read of users)",
+        explained("select * from users where id = 400"));
+    assertEquals("-- wide-area round trips: 0", explained("select * from users where id = 398"));
     regions.run("taiwan", "commit", "set meridian.read_committed = on", "begin");
     assertEquals(
         "-- wide-area round trips: 1 (read of users)",

@@ -373,7 +373,7 @@ public final class ChangesCommand implements Callable<Integer> {
         if (continuesFile && out.lacksToken() && missed.isEmpty()) {
           warnOfEmptyFile(watch.start(), err);
         }
-        copy(database, watch, feed, out, err);
+        copy(database, keys, watch, feed, out, err);
         if (feed.isPresent() && !confirmsOutput()) {
           err.println(
               "note: the feed keeps these changes until you pass their token to --confirm or --after");
@@ -385,9 +385,17 @@ public final class ChangesCommand implements Callable<Integer> {
   }
 
   private void copy(
-      Database database, Watch watch, Optional<ChangeFeed> feed, EventOutput out, PrintWriter err)
+      Database database,
+      KeyRange keys,
+      Watch watch,
+      Optional<ChangeFeed> feed,
+      EventOutput out,
+      PrintWriter err)
       throws IOException {
-    Timestamp end = follows ? Timestamp.MAX : PinnedSnapshot.next(database);
+    Timestamp end =
+        follows
+            ? Timestamp.MAX
+            : Timestamp.max(PinnedSnapshot.next(database), database.afterAllCommits(keys));
     boolean isFirst = synced.last().isEmpty();
     boolean writesSnapshot = hasSnapshot && isFirst;
     if (progress.isPresent()) {

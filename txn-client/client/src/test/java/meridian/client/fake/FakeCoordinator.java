@@ -1,8 +1,13 @@
 package meridian.client.fake;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.model.Limits;
 import meridian.model.Outcome;
 import meridian.model.RegionId;
+import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.Write;
 import meridian.txn.ClientMessage;
@@ -43,6 +48,7 @@ public final class FakeCoordinator {
   /// How far ahead its clock is, in milliseconds.
   private long clockAheadMillis;
 
+  private boolean knowsCeilings = true;
   private boolean places;
   private boolean runsPrograms = true;
 
@@ -119,7 +125,22 @@ public final class FakeCoordinator {
     return new Refused(request.id(), Code.INVALID_ARGUMENT, why, 0, clock);
   }
 
+  private Reply ceiling(Read read, Timestamp clock) {
+    List<Reading.Page> pages = new ArrayList<>();
+    for (Reading.Range range : read.ranges()) {
+      for (ShardMap.Shard shard : store.map().overlapping(range.keys())) {
+        pages.add(new Reading.Page(shard.id(), 1, 0, range.keys(), List.of(), Optional.empty()));
+      }
+    }
+    var results = List.of(new ClientMessage.RangeResult(pages, Optional.empty()));
+    return new ReadDone(read.id(), results, true, clock, read.at(), store.ceiling())
+        .routedBy(OptionalLong.of(store.map().epoch()));
+  }
+
   private Reply read(Read read, Timestamp clock) {
+    if (read.asksForCeiling() && knowsCeilings) {
+      return ceiling(read, clock);
+    }
     long lag = read.mode() == Reading.Mode.NEAREST ? lagSlots : 0;
     applied = Math.min(store.slot(), Math.max(applied + 1, store.slot() - lag));
     long newest = lag > 0 && isCatchingUp ? applied : Math.max(0, store.slot() - lag);
@@ -132,12 +153,13 @@ public final class FakeCoordinator {
                 .distinct()
                 .count()
             == 1;
-    boolean strong = read.mode() == Reading.Mode.STRICT && isOneShard;
+    boolean strong = read.mode() == Reading.Mode.STRICT && isOneShard && !read.asksForCeiling();
     Timestamp revealed =
         read.ranges().stream()
             .map(range -> store.newest(range.keys(), asOf))
             .reduce(Timestamp.ZERO, Timestamp::max);
-    return new ReadDone(read.id(), results, strong, clock, Timestamp.ZERO, revealed);
+    return new ReadDone(read.id(), results, strong, clock, read.at(), revealed)
+        .routedBy(OptionalLong.of(store.map().epoch()));
   }
 
   private Reply commit(Commit commit, Timestamp clock) {
@@ -148,5 +170,10 @@ public final class FakeCoordinator {
     }
     Outcome outcome = store.commit(commit, clock);
     return new Ended(commit.id(), commit.txn(), outcome, store.participants(commit), clock);
+  }
+
+  /// Answers requests for ceilings as release 0.5.0 does, with a row of a snapshot.
+  public void forgetCeilings() {
+    knowsCeilings = false;
   }
 }

@@ -96,6 +96,11 @@ public final class FakeStore {
     return slots.headMap(at, true).lastEntry().getValue();
   }
 
+  /// A timestamp that no commit exceeds.
+  Timestamp ceiling() {
+    return last;
+  }
+
   FakeProcedures procedures() {
     return procedures;
   }

@@ -94,6 +94,12 @@ public final class InMemoryTransport implements Transport {
         });
   }
 
+  /// See [FakeCoordinator#forgetCeilings].
+  public InMemoryTransport withoutCeilings() {
+    places.forEach(place -> place.coordinator.forgetCeilings());
+    return this;
+  }
+
   /// Makes the coordinators accept tablespaces. Call it before a client connects.
   public InMemoryTransport acceptingTablespaces() {
     places.forEach(place -> place.coordinator.acceptTablespaces());

@@ -36,6 +36,11 @@ public final class SqlKeyLayout {
     return Key.wrap(start(database).toBytes());
   }
 
+  /// Returns the keys under a database's [#root].
+  public static KeyRange keysOf(DatabaseId database) {
+    return KeyRange.prefix(root(database));
+  }
+
   /// Returns the prefix of the list of [Databases]. It lies within [#catalog] of the default
   /// database, which the grants of every release let their users read.
   public static Key databases() {
@@ -48,7 +53,7 @@ public final class SqlKeyLayout {
   }
 
   /// Returns the key of the catalog version and of the highest assigned definition number.
-  static Key version(DatabaseId database) {
+  public static Key version(DatabaseId database) {
     return Key.wrap(in(database, 0).nullValue().toBytes());
   }
 
@@ -84,6 +89,19 @@ public final class SqlKeyLayout {
   /// Returns the prefix of the keys in a tablespace other than `pg_default`.
   public static Key tablespace(long number) {
     return Key.wrap(in(DatabaseId.of(number), TABLESPACES).integer(local(number)).toBytes());
+  }
+
+  /// Extends a range of a table to the keys of all tables in the same tablespace. Those of
+  /// `pg_default` include the definitions. Other ranges stay as they are.
+  public static KeyRange wholeTablespace(KeyRange range) {
+    if (tableOf(range.start()).isEmpty()) {
+      return range;
+    }
+    Head head = Head.of(range.start());
+    return head.tablespace() == Placement.DEFAULT_TABLESPACE
+        ? KeyRange.of(
+            catalog(head.database()), Key.wrap(in(head.database(), Long.MAX_VALUE).toBytes()))
+        : KeyRange.prefix(tablespace(head.tablespace()));
   }
 
   /// Returns the place in a tablespace of a table's key or note, which may be in any other.

@@ -198,13 +198,22 @@ public final class AdvisoryLocks implements AutoCloseable {
     }
   }
 
+  /// Makes a transaction's later reads include the commits of the locks' previous holders.
+  public void orderBefore(ReadTransaction tx) {
+    acquired.values().forEach(lock -> tx.readAfterLock(new Timestamp(lock.token())));
+  }
+
   /// Lets a transaction commit only while the locks are held, by making it read their keys.
   public void fence(Transaction tx) throws SQLException {
     if (!isAnyHeld()) {
       return;
     }
-    // A snapshot cannot see a lock that is younger than itself.
-    long visible = tx.snapshot().map(Timestamp::packed).orElse(Long.MAX_VALUE);
+    orderBefore(tx);
+    // A fixed snapshot cannot see a lock that is younger than itself.
+    long visible =
+        tx.followsLocks()
+            ? Long.MAX_VALUE
+            : tx.snapshot().map(Timestamp::packed).orElse(Long.MAX_VALUE);
     List<Lock> locks = acquired.values().stream().filter(lock -> lock.token() <= visible).toList();
     tx.readAhead(locks.stream().map(lock -> Wanted.key(lock.key())).toList());
     for (Lock lock : locks) {

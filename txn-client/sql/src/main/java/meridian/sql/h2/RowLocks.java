@@ -1,6 +1,7 @@
 package meridian.sql.h2;
 
 import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -100,6 +101,7 @@ public final class RowLocks implements AutoCloseable {
     if (policy.isReadCommitted() || engine.advisoryLocks().isAnyHeld()) {
       scope.run(StatementReads::readAtLeaders);
     }
+    engine.advisoryLocks().orderBefore(tx);
     if (policy.isReadCommitted()) {
       scope.run(StatementReads::preferStrictReads);
     }
@@ -141,6 +143,7 @@ public final class RowLocks implements AutoCloseable {
   RunFootprint beginRun() {
     footprint = hasRun ? new RunFootprint() : footprint;
     hasRun = true;
+    scope.run(reads -> reads.beginRun(range -> isOfTable(range, _ -> true)));
     footprint.knownTargets.addAll(knownTargets);
     return footprint;
   }
@@ -264,6 +267,15 @@ public final class RowLocks implements AutoCloseable {
     if (policy.isReadCommitted() && !(isFresh(hasFailed) && isConsistent())) {
       readsSnapshots = true;
       return Verdict.RESTART;
+    }
+    if (!scope.settle()) {
+      chosen = Optional.empty();
+      return Verdict.RERUN;
+    }
+    if (!footprint.selections.isEmpty() && scope.query(StatementReads::isBehindLocks)) {
+      throw new SQLTransactionRollbackException(
+          "could not serialize access due to concurrent update: a locked row has changed, and so has a row that the transaction read before; retry the transaction, and lock rows before reading others",
+          "40001");
     }
     return Verdict.FINAL;
   }

@@ -166,7 +166,7 @@ public final class Statistics {
   private void analyze(Database session, TableKeys keys, long rowsMax, long bytesMax) {
     var sample = new RowSample();
     TableStatistics found;
-    try (Snapshot then = session.snapshot(Duration.ZERO)) {
+    try (Snapshot then = session.snapshotOfSession()) {
       found = sample.statistics(read(then.scan(rows(keys)), sample, rowsMax, bytesMax), then.at());
     }
     remember(keys.table(), found);

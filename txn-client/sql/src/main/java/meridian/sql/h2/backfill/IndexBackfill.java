@@ -10,7 +10,6 @@ import meridian.client.Database;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.Key;
-import meridian.model.Timestamp;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.h2.Engine;
@@ -76,7 +75,7 @@ public record IndexBackfill(
   /// row.
   private boolean hasAllEntries(KvIndex index) throws SQLException {
     long done = 0;
-    try (Snapshot then = kv.snapshotAt(Timestamp.max(kv.now(), kv.seen()))) {
+    try (Snapshot then = kv.snapshotOfSession()) {
       for (List<Entry> page : TablePages.ofRows(then, (KvTable) index.getTable())) {
         Map<Key, Row> expected = entries(index, page);
         Map<Key, Value> found = then.getAll(List.copyOf(expected.keySet()));
