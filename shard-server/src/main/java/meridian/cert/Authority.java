@@ -277,7 +277,7 @@ public final class Authority {
   }
 
   /// Issues a certificate that is valid only for one server of the cluster file, named like
-  /// `node1`.
+  /// "node1".
   ///
   /// @param more the server's host names and addresses, besides the one in the cluster file
   /// @return the name of the files

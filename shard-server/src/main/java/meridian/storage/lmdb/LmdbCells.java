@@ -256,9 +256,6 @@ final class LmdbCells implements Cells {
       if (!env.isClosed()) {
         for (ReadSlot slot : idle) {
           slot.view.close();
-          if (!unmapped) {
-            slot.txn.renew(); // Closing frees a transaction only if it is active.
-          }
           slot.txn.close();
         }
         env.close();

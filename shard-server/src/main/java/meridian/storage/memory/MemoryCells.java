@@ -164,7 +164,7 @@ final class MemoryCells {
     cells.forEach(cell -> digest.add(cell.name()).add(cell.content()));
   }
 
-  /// Finds a cell by the identity of an array from `names`, since a damaged name may equal another
+  /// Finds a cell by the identity of an array from [#names], since a damaged name may equal another
   /// or misdirect a search.
   @SuppressWarnings("ReferenceEquality")
   private int indexOf(byte[] name) {

@@ -22,7 +22,7 @@ public final class JsonOrder {
 
   private JsonOrder() {}
 
-  /// Returns a binary key that sorts in the `jsonb` order of the value.
+  /// Returns a binary key that sorts in the JSONB order of the value.
   public static byte @Nullable [] sortKey(Value json) {
     if (json.getValueType() == Value.NULL) {
       return null;
