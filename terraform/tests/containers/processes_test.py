@@ -86,7 +86,7 @@ class ChartTest(unittest.TestCase):
         self.pods.start("shop-backup-0")
         check = ["restore", "--check", f"--from={self.engine.volume('backups')}/shop", f"--key-file={self.certs}/backup.secret"]
         self.engine.wait_until("a backup is restorable", lambda: "is intact" in self.meridian(*check).stdout, pause_seconds=5)
-        self.assertIn("is encrypted", self.meridian(*check[:-1]).stderr)
+        self.assertIn("specify the --key-file", self.meridian(*check[:-1]).stderr)
 
     def scale_out(self):
         # The test moves the shard of cart/ itself, so that it knows which servers hold that key.
