@@ -29,6 +29,8 @@ class OptionsPageTest {
 
   private static final String IMPORT_OPTIONS =
       "txn-client/shell/src/main/java/meridian/shell/sql/ImportOptions.java";
+  private static final String RELEASED =
+      "coordinator/dist/src/test/compatibility/0.5.0/options.txt";
   private static final CommandLine ROOT = Main.commandLine();
 
   private final Set<String> known = new TreeSet<>(FOREIGN);
@@ -40,11 +42,14 @@ class OptionsPageTest {
 
   @Test
   void theManualNamesOnlyOptionsThatExist() throws IOException {
+    // The changelog also names the options that were removed since the last release.
+    List<String> released = optionsIn(Files.readString(Sources.root().resolve(RELEASED))).toList();
     List<String> found = new ArrayList<>();
     try (Stream<Path> docs = Files.walk(Sources.root().resolve("docs"))) {
       Stream<Path> files = Stream.concat(Stream.of(Sources.root().resolve("README.md")), docs);
       for (Path page : files.filter(file -> file.toString().endsWith(".md")).toList()) {
-        unknown(Files.readString(page))
+        unknown(Files.readString(page)).stream()
+            .filter(option -> !page.endsWith("changelog.md") || !released.contains(option))
             .forEach(option -> found.add(Sources.root().relativize(page) + ": " + option));
       }
     }

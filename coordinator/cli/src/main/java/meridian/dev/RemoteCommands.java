@@ -11,7 +11,6 @@ import java.util.stream.Collectors;
 import meridian.client.Version;
 import meridian.shell.ShellError;
 import meridian.shell.Table;
-import meridian.wire.proto.ControlMethods;
 import meridian.wire.proto.PingResponse;
 import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;

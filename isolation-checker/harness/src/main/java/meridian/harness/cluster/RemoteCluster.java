@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import meridian.dev.ControlMethods;
 import meridian.net.HostPort;
 import meridian.runtime.grpc.NodeServer;
-import meridian.wire.proto.ControlMethods;
 import meridian.wire.proto.RunRequest;
 import meridian.wire.proto.RunResponse;
 

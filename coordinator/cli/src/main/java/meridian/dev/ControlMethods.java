@@ -1,4 +1,4 @@
-package meridian.wire.proto;
+package meridian.dev;
 
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.Message;
@@ -6,16 +6,21 @@ import io.vertx.grpc.common.GrpcMessageDecoder;
 import io.vertx.grpc.common.GrpcMessageEncoder;
 import io.vertx.grpc.common.ServiceMethod;
 import io.vertx.grpc.common.ServiceName;
+import meridian.wire.proto.ControlProto;
+import meridian.wire.proto.PingRequest;
+import meridian.wire.proto.PingResponse;
+import meridian.wire.proto.RunRequest;
+import meridian.wire.proto.RunResponse;
 
 /// The methods of the service in `control.proto`, in the form that Vert.x serves and calls.
 public final class ControlMethods {
-  public static final ServiceDescriptor DESCRIPTOR =
+  static final ServiceDescriptor DESCRIPTOR =
       ControlProto.getDescriptor().findServiceByName("Control");
-  public static final ServiceName SERVICE = ServiceName.create(DESCRIPTOR.getFullName());
+  static final ServiceName SERVICE = ServiceName.create(DESCRIPTOR.getFullName());
 
-  public static final ServiceMethod<PingRequest, PingResponse> SERVE_PING =
+  static final ServiceMethod<PingRequest, PingResponse> SERVE_PING =
       served("Ping", PingRequest.getDefaultInstance());
-  public static final ServiceMethod<RunRequest, RunResponse> SERVE_RUN =
+  static final ServiceMethod<RunRequest, RunResponse> SERVE_RUN =
       served("Run", RunRequest.getDefaultInstance());
   public static final ServiceMethod<RunResponse, RunRequest> CALL_RUN =
       ServiceMethod.client(
