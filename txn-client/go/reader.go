@@ -88,7 +88,9 @@ func (r Reader) Scan(ctx context.Context, keys Range, options ScanOptions) *Rows
 		fields{"reverse": options.Reverse, "keysOnly": options.KeysOnly})
 	left := options.Limit
 	return &Rows{more: true, fetch: func() ([]wireRow, bool, error) {
-		if options.Limit != 0 && left < pageRowsMax {
+		isLast := options.Limit != 0 && left <= pageRowsMax
+		request["limitIsTotal"] = isLast
+		if isLast {
 			request["limit"] = left
 		}
 		page, err := r.send(ctx, "scan", request)
@@ -96,11 +98,6 @@ func (r Reader) Scan(ctx context.Context, keys Range, options ScanOptions) *Rows
 			return nil, false, err
 		}
 		more := page.Next != "" && (options.Limit == 0 || left > len(page.Rows))
-		if more && request["reads"] == "strict" {
-			// Strict pages would show different states, so start again at a snapshot.
-			request["reads"] = "snapshot"
-			return nil, true, nil
-		}
 		request["after"] = page.Next
 		left -= len(page.Rows)
 		return page.Rows, more, nil

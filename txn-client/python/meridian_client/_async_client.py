@@ -153,7 +153,6 @@ class AsyncClient:
             limit,
             reverse,
             keys_only,
-            reads == "strict",
         )
 
     async def count(

@@ -35,14 +35,12 @@ class Scan:
         limit: int | None,
         reverse: bool,
         keys_only: bool,
-        strict: bool = False,
     ) -> None:
         self._read = read
         self._request = (
             encode_range(keys) | ROW_FORMAT | {"reverse": reverse, "keysOnly": keys_only}
         )
         self._left = limit
-        self._strict = strict
         self._rows: deque[Json] = deque()
 
     def __aiter__(self) -> "Scan":
@@ -61,14 +59,11 @@ class Scan:
 
     async def _fetch(self) -> list[Json]:
         limit = min(self._left or PAGE_ROWS_MAX, PAGE_ROWS_MAX)
-        page = await self._read("scan", self._request | {"limit": limit})
+        size = {"limit": limit, "limitIsTotal": limit == self._left}
+        page = await self._read("scan", self._request | size)
         rows: list[Json] = page["rows"]
         if "next" not in page:
             self._left = 0
-        elif self._strict and len(rows) != self._left:
-            # Strict pages would show different states, so start again at a snapshot.
-            self._request["reads"], self._strict = "snapshot", False
-            return []
         else:
             self._request["after"] = page["next"]
             if self._left is not None:

@@ -169,10 +169,11 @@ class AsyncTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual((5, []), (await self.db.transact(double), outcomes))
         self.assertEqual(["seen"], self.requests["commit"][-1]["unchanged"])
 
-    async def test_a_long_scan_starts_again_at_a_snapshot(self) -> None:
+    async def test_a_long_scan_continues_from_its_token(self) -> None:
         self.answers["scan"] = lambda r: {"rows": [ROW]} | ({} if "after" in r else {"next": "n"})
         rows = [row async for row in self.db.scan(meridian.Range())]
-        self.assertEqual((2, "snapshot"), (len(rows), self.requests["scan"][-1]["reads"]))
+        self.assertEqual([None, "n"], [request.get("after") for request in self.requests["scan"]])
+        self.assertEqual(2, len(rows))
         with meridian.Client(self.gateway.address) as blocking:
             self.assertEqual(rows, list(blocking.scan(meridian.Range())))
 

@@ -97,12 +97,8 @@ export class Reader {
 
 async function* scanPages(read: Read, request: Fields, limit: number): AsyncGenerator<Row, void> {
   for (let left = limit; left !== 0;) {
-    const page = await read("scan", { ...request, limit: Math.min(left, PAGE_ROWS_MAX) });
-    if (request.reads === "strict" && page.next && page.rows.length < left) {
-      // Strict pages would show different states, so start again at a snapshot.
-      request.reads = "snapshot";
-      continue;
-    }
+    const size = { limit: Math.min(left, PAGE_ROWS_MAX), limitIsTotal: left <= PAGE_ROWS_MAX };
+    const page = await read("scan", { ...request, ...size });
     yield* page.rows.map(decodeRow);
     if (!page.next) return;
     request.after = page.next;

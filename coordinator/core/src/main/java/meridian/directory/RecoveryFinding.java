@@ -32,7 +32,7 @@ public record RecoveryFinding(String kind, String subject, String detail) {
   }
 
   public static List<RecoveryFinding> load(Database directory, int report) {
-    return directory.scan(KeyRange.prefix(Key.tuple(ROW, (long) report))).stream()
+    return directory.scanInPieces(KeyRange.prefix(Key.tuple(ROW, (long) report))).stream()
         .map(
             row -> {
               List<Object> parts = row.key().toTuple();

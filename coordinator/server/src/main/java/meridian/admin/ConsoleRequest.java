@@ -8,7 +8,7 @@ public sealed interface ConsoleRequest extends Request {
   /// Requests a page of keys.
   ///
   /// @param prefix the key prefix: text, or a tuple such as `("user", 7)`
-  /// @param after the last key of the previous page, in hexadecimal
+  /// @param after the position that the previous page has returned
   record Keys(String prefix, Optional<String> after) implements ConsoleRequest {}
 
   record Sql(String text) implements ConsoleRequest {}

@@ -453,10 +453,23 @@ public final class Database implements AutoCloseable {
     return scan(range, ReadOptions.STRICT);
   }
 
-  /// Returns a scan of the entries in a range. [RangeScan#list] reads at a single point in time.
-  /// Each page of a paged scan is read at its own point in time, unless the scan belongs to a
-  /// [Snapshot].
+  /// Returns a scan of the entries in a range. Except with [ReadOptions#NEAREST], all its rows show
+  /// one point in time, however many pages they take. A strict scan includes every commit that was
+  /// acknowledged before its first row was requested.
+  ///
+  /// The cluster retains that snapshot for up to a day, as long as the caller asks for a page at
+  /// least once a minute. Use a [Snapshot] for longer pauses.
   public RangeScan scan(KeyRange range, ReadOptions how) {
+    return scan(range, how, PagedRangeReader.Pages.OF_ONE_SNAPSHOT);
+  }
+
+  /// Internal: returns a strict scan whose pages each show their own point in time. It suits
+  /// background work that deletes what it reads, since it retains no old versions.
+  public RangeScan scanInPieces(KeyRange range) {
+    return scan(range, ReadOptions.STRICT, PagedRangeReader.Pages.INDEPENDENT);
+  }
+
+  private RangeScan scan(KeyRange range, ReadOptions how, PagedRangeReader.Pages pages) {
     return new RangeScan(
         range,
         (keys, limit, reverse) -> read(how, tx -> tx.rows(keys, limit, reverse)),
@@ -464,19 +477,33 @@ public final class Database implements AutoCloseable {
             new PagedRangeReader<>(
                 this,
                 how,
+                pages,
                 keys,
                 limit,
                 reverse,
                 onProgress,
-                (tx, entries) -> List.copyOf(entries)));
+                (_, entries) -> List.copyOf(entries)));
   }
 
-  /// Internal: like [RangeScan#pages(Runnable)], but each entry includes its expiry deadline or
-  /// lease. Used by backups. An empty page marks the end.
+  /// Internal: retains the snapshot of a paged scan until its next page, if that follows within a
+  /// minute.
+  public void continueScan(Timestamp at) {
+    driver.runInSession(session -> session.continueScan(at));
+  }
+
+  /// Internal: reads pages like [#scanInPieces], but with the given options, and each entry
+  /// includes its expiry deadline or lease. Used by backups. An empty page marks the end.
   public Supplier<List<EntryWithLifetime>> pagesWithLifetimes(
       KeyRange range, ReadOptions how, Runnable onProgress) {
     return new PagedRangeReader<>(
-        this, how, range, 0, false, onProgress, ReadTransaction::withLifetimes);
+        this,
+        how,
+        PagedRangeReader.Pages.INDEPENDENT,
+        range,
+        0,
+        false,
+        onProgress,
+        ReadTransaction::withLifetimes);
   }
 
   /// Whether the only address of this connection is a learner. All reads then come from consistent

@@ -546,6 +546,11 @@ public final class Session {
     keeping.requestRetention();
   }
 
+  /// Retains the snapshot of a paged scan until its next page, if that follows within a minute.
+  public void continueScan(Timestamp at) {
+    keeping.continueScan(at);
+  }
+
   public void letGo(Timestamp at) {
     keeping.end(at);
   }

@@ -17,7 +17,14 @@ final class SnapshotRetention {
   /// lost.
   private static final long RENEWAL_MICROS = 10_000_000;
 
+  /// How long a paged scan keeps its snapshot without asking for a page. Nothing tells when the
+  /// application has abandoned a scan.
+  private static final long SCAN_IDLE_MICROS = 60_000_000;
+
   private final RequestRegistry requests;
+
+  /// The timers that release the snapshots of paged scans.
+  private final NavigableMap<Timestamp, Timers.Timer> scans = new TreeMap<>();
 
   /// The number of readers of one snapshot, and when the first began.
   private record Hold(int readers, long sinceMicros) {}
@@ -46,6 +53,21 @@ final class SnapshotRetention {
     if (!isWaiting) {
       isWaiting = true;
       requests.timers().after(INITIAL_DELAY_MICROS, this::renewRetention);
+    }
+  }
+
+  /// Retains a snapshot until no scan has continued at it for a while.
+  void continueScan(Timestamp at) {
+    Runnable release =
+        () -> {
+          scans.remove(at);
+          end(at);
+        };
+    Timers.Timer earlier = scans.put(at, requests.timers().after(SCAN_IDLE_MICROS, release));
+    if (earlier == null) {
+      begin(at);
+    } else {
+      requests.timers().cancel(earlier);
     }
   }
 

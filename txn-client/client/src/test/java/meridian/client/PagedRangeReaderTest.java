@@ -1,5 +1,6 @@
 package meridian.client;
 
+import static meridian.model.Value.number;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,6 +54,19 @@ class PagedRangeReaderTest {
     assertEquals(LIVE.reversed(), keys(all.reverse()));
     assertEquals(LIVE.subList(0, 2), keys(all.limit(2)));
     assertEquals(List.of(), keys(database.scan(KeyRange.prefix(Key.utf8("b")))));
+  }
+
+  @Test
+  void allPagesShowOneSnapshot() {
+    for (ReadOptions how : List.of(ReadOptions.STRICT, ReadOptions.SESSION)) {
+      database.batch(new Batch().put(LIVE.getFirst(), number(5)).put(LIVE.getLast(), number(5)));
+      Iterator<List<Entry>> pages = database.scan(KeyRange.ALL, how).pages().iterator();
+      var rows = new ArrayList<>(pages.next());
+      database.batch(new Batch().put(LIVE.getFirst(), number(0)).put(LIVE.getLast(), number(10)));
+      pages.forEachRemaining(rows::addAll);
+      assertEquals(
+          List.of(number(5), number(1), number(5)), rows.stream().map(Entry::value).toList());
+    }
   }
 
   @Test

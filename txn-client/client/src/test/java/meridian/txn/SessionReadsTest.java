@@ -195,6 +195,24 @@ class SessionReadsTest extends SessionFixture {
     assertEquals(0, holdsSince(sent));
   }
 
+  @Test
+  void aPagedScanHoldsItsSnapshotUntilItIsIdle() {
+    session.connect(SECOND, () -> {});
+    world.run(SECOND);
+    Timestamp at = session.now();
+    for (int page = 0; page < 4; page++) {
+      session.continueScan(at);
+      world.run(30 * SECOND);
+      int sent = client.sent().size();
+      world.run(25 * SECOND);
+      assertTrue(holdsSince(sent) > 0);
+    }
+    world.run(10 * SECOND);
+    int sent = client.sent().size();
+    world.run(120 * SECOND);
+    assertEquals(0, holdsSince(sent));
+  }
+
   private long holdsSince(int sent) {
     return client.sent().stream()
         .skip(sent)

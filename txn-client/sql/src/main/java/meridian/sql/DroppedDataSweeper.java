@@ -76,7 +76,7 @@ final class DroppedDataSweeper {
     long deleted = 0;
     long bytes = 0;
     var keys = new ArrayList<Key>();
-    for (List<Entry> page : kv.scan(range).pages()) {
+    for (List<Entry> page : kv.scanInPieces(range).pages()) {
       for (Entry entry : page) {
         keys.add(entry.key());
         bytes += entry.key().size();

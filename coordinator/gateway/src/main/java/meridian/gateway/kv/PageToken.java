@@ -9,7 +9,7 @@ import meridian.model.Timestamp;
 /// Where a scan continues.
 ///
 /// @param rest the keys that remain
-/// @param snapshot the timestamp of the first page, if that was a snapshot read
+/// @param snapshot the timestamp of all pages; only reads of the nearest replicas have none
 record PageToken(KeyRange rest, Optional<Timestamp> snapshot) {
   static PageToken parse(String text, KeyRange scanned, boolean isReverse) {
     RangeToken token =

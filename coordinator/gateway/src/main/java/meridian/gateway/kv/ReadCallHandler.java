@@ -130,19 +130,24 @@ record ReadCallHandler(Database db, CallMemoryBudget allowance) {
 
   /// A snapshot with every acknowledged write. Later calls may read any key at its timestamp. A
   /// learner promises no freshness.
-  private static ReadOptions freshSnapshot(Database db) {
+  private static ReadOptions freshSnapshot(Database db, KeyRange keys) {
     return db.isOnLearner()
         ? ReadOptions.stale(Duration.ZERO)
-        : ReadOptions.at(db.afterAllCommits(KeyRange.ALL));
+        : ReadOptions.at(db.afterAllCommits(keys));
   }
 
   static ReadOptions options(Database db, String text) {
+    return options(db, text, KeyRange.ALL);
+  }
+
+  /// @param keys all that will be read with the options
+  static ReadOptions options(Database db, String text, KeyRange keys) {
     String[] words = text.toLowerCase(Locale.ROOT).split(" ", 2);
     return switch (words.length == 1 ? words[0] : words[0] + " _") {
       case "", "strict" -> ReadOptions.STRICT;
       case "now" -> ReadOptions.NOW;
       case "session" -> ReadOptions.SESSION;
-      case "snapshot" -> freshSnapshot(db);
+      case "snapshot" -> freshSnapshot(db, keys);
       case "nearest" -> ReadOptions.NEAREST;
       case "stale _" -> ReadOptions.stale(MessageFields.duration("reads", words[1]));
       case "max-staleness _" -> ReadOptions.maxStaleness(MessageFields.duration("reads", words[1]));

@@ -26,22 +26,39 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
   private static final int COUNT_PAGES_MAX = 256;
 
   ScanResponse scan(ScanRequest request) {
-    boolean isReverse = request.getReverse();
-    PageToken from = start(request, isReverse);
-    ReadOptions how = from.reads(ReadCallHandler.options(db, request.getReads()));
+    PageToken from = start(request, request.getReverse());
+    ReadOptions how = options(from, request.getReads());
+    Answer answer = answer(request, from.rest(), how);
+    if (answer.next().filter(next -> next.snapshot().isEmpty()).isPresent()
+        && how.reads() != TxnOptions.Reads.NEAREST) {
+      // No timestamp is known to show a strict page together with the rest, so read it again at one
+      // that the leaders supply (rule S23).
+      answer = answer(request, from.rest(), ReadOptions.at(db.afterAllCommits(from.rest())));
+    }
+    allowance.hold(answer.bytes());
+    ScanResponse.Builder response = answer.response();
+    answer.next().ifPresent(next -> response.setNext(continued(next, request.getReverse())));
+    return response.setSession(db.sessionToken()).build();
+  }
+
+  /// @param bytes the size of the rows
+  private record Answer(ScanResponse.Builder response, long bytes, Optional<PageToken> next) {}
+
+  private Answer answer(ScanRequest request, KeyRange range, ReadOptions how) {
     int limit = limit(request);
     var pending = new PendingWrites(request.getPendingList());
-    int rows = pending.rowsToRead(from.rest(), limit);
+    int rows = pending.rowsToRead(range, limit);
     ScanPage page =
         db.reading(
-            how, tx -> ScanPage.read(tx, from.rest(), rows, isReverse, request.getLifetimes()));
+            how,
+            tx -> ScanPage.read(tx, range, rows, request.getReverse(), request.getLifetimes()));
     var format =
         new ReadRow.Format(
             request.getBinary(),
             request.getTuples(),
             !request.getKeysOnly(),
             request.getLifetimes() ? Optional.of(db.now()) : Optional.empty());
-    var response = ScanResponse.newBuilder().setSession(db.sessionToken());
+    var response = ScanResponse.newBuilder();
     List<ReadRow> visible = page.after(pending);
     long bytes = 0;
     for (int i = 0; i < visible.size(); i++) {
@@ -53,14 +70,28 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
       bytes += row.getSerializedSize();
       response.addRows(row);
     }
-    allowance.hold(bytes);
-    page.next(how).ifPresent(next -> response.setNext(next.format(isReverse)));
-    return response.addSeen(page.seen()).build();
+    boolean hasAll =
+        request.getLimitIsTotal()
+            && request.hasLimit()
+            && response.getRowsCount() == request.getLimit();
+    return new Answer(response.addSeen(page.seen()), bytes, page.next().filter(_ -> !hasAll));
+  }
+
+  private ReadOptions options(PageToken from, String reads) {
+    return from.snapshot()
+        .map(ReadOptions::at)
+        .orElseGet(() -> ReadCallHandler.options(db, reads, from.rest()));
+  }
+
+  /// Returns the text of a token, and retains its snapshot until the caller comes back.
+  private String continued(PageToken next, boolean isReverse) {
+    next.snapshot().ifPresent(db::continueScan);
+    return next.format(isReverse);
   }
 
   CountResponse count(CountRequest request) {
     PageToken from = start(request, false);
-    ReadOptions how = from.reads(ReadCallHandler.options(db, request.getReads()));
+    ReadOptions how = options(from, request.getReads());
     var pending = new PendingWrites(request.getPendingList());
     CountResponse.Builder response =
         how.reads() == TxnOptions.Reads.SNAPSHOT
@@ -73,7 +104,7 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
       PageToken from, ReadOptions how, PendingWrites pending) {
     try {
       return db.reading(
-          how, tx -> countPages(from, how, pending, next -> fullPage(tx, next), _ -> true));
+          how, tx -> countPages(from, pending, next -> fullPage(tx, next), _ -> true));
     } catch (PermanentException failed) {
       throw failed.errorReason() == ErrorReason.LIMIT_EXCEEDED
           ? new CallFailure(
@@ -89,16 +120,14 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
     Timestamp until = db.now().plusMillis(db.options().timeout().toMillis() / 2);
     return countPages(
         from,
-        how,
         pending,
         next -> db.reading(next.reads(how), tx -> fullPage(tx, next)),
         pages -> pages < COUNT_PAGES_MAX && db.now().isBefore(until));
   }
 
   /// @param continues whether to read on after this many pages
-  private static CountResponse.Builder countPages(
+  private CountResponse.Builder countPages(
       PageToken from,
-      ReadOptions how,
       PendingWrites pending,
       Function<PageToken, ScanPage> reader,
       IntPredicate continues) {
@@ -107,9 +136,9 @@ record ScanCallHandler(Database db, CallMemoryBudget allowance) {
     do {
       ScanPage page = reader.apply(next.orElseThrow());
       response.setCount(response.getCount() + page.after(pending).size()).addSeen(page.seen());
-      next = page.next(how);
+      next = page.next();
     } while (next.isPresent() && continues.test(response.getSeenCount()));
-    next.ifPresent(rest -> response.setNext(rest.format(false)));
+    next.ifPresent(rest -> response.setNext(continued(rest, false)));
     return response;
   }
 

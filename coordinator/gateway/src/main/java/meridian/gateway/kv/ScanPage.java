@@ -4,13 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.client.RangeScan;
-import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
 import meridian.txn.Entry;
-import meridian.txn.TxnOptions;
 
 /// The stored rows at one end of a range.
 ///
@@ -69,15 +67,11 @@ record ScanPage(
   }
 
   /// Returns where the scan continues, if keys remain.
-  Optional<PageToken> next(ReadOptions how) {
+  Optional<PageToken> next() {
     Optional<KeyRange> rest =
         isReverse
             ? Optional.of(KeyRange.of(range.start(), covered.start()))
             : covered.end().map(cut -> new KeyRange(cut, range.end()));
-    return rest.filter(keys -> !keys.isEmpty())
-        .map(
-            keys ->
-                new PageToken(
-                    keys, snapshot.filter(_ -> how.reads() == TxnOptions.Reads.SNAPSHOT)));
+    return rest.filter(keys -> !keys.isEmpty()).map(keys -> new PageToken(keys, snapshot));
   }
 }

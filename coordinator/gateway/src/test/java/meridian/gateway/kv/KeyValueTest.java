@@ -29,6 +29,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Database;
@@ -115,6 +117,37 @@ class KeyValueTest {
         "same range and direction",
         "scan",
         "{'prefix': 'p/', 'after': '" + first.getString("next") + "'}");
+  }
+
+  @Test
+  void allPagesOfAScanShowOneSnapshot() {
+    for (int from = 0; from < 1_500; from += 500) {
+      String puts =
+          IntStream.range(from, from + 500)
+              .mapToObj("{'key': 'sum/%04d', 'value': '100'}"::formatted)
+              .collect(Collectors.joining(","));
+      api.ok("commit", "{'put': [" + puts + "]}");
+    }
+    JsonObject first = api.ok("scan", "{'prefix': 'sum/'}");
+    api.ok(
+        "commit",
+        "{'put': [{'key': 'sum/0000', 'value': '50'}, {'key': 'sum/1499', 'value': '150'}]}");
+    JsonObject second =
+        api.ok("scan", "{'prefix': 'sum/', 'after': '" + first.getString("next") + "'}");
+    assertEquals(
+        150_000,
+        Stream.of(first, second)
+            .flatMap(page -> column(page, "value").stream())
+            .mapToInt(Integer::parseInt)
+            .sum());
+
+    JsonObject head = api.ok("scan", "{'prefix': 'sum/', 'limit': 1}");
+    assertEquals(List.of("50"), column(head, "value"));
+    assertTrue(head.containsKey("next"));
+    JsonObject only = api.ok("scan", "{'prefix': 'sum/', 'limit': 1, 'limitIsTotal': true}");
+    assertEquals(List.of("50"), column(only, "value"));
+    assertFalse(only.containsKey("next"));
+    api.ok("deleterange", "{'prefix': 'sum/'}");
   }
 
   private static String unchanged(JsonObject read) {

@@ -75,7 +75,7 @@ public final class RevocationCleanup {
       var pass = new ShardFailureIsolator(map.get());
       pass.attempt(
           KeyRange.prefix(UserSpace.LEASED_KEYS.root()),
-          part -> data.get().scan(part).pages().forEach(page -> check(page, pass)));
+          part -> data.get().scanInPieces(part).pages().forEach(page -> check(page, pass)));
       removed.removeIf(
           user ->
               pass.attempt(KeyRange.prefix(UserSpace.RECEIPTS.key(user)), this::deleteReceipts));
@@ -155,7 +155,7 @@ public final class RevocationCleanup {
   }
 
   private void deleteReceipts(KeyRange receipts) {
-    for (List<Entry> page : data.get().scan(receipts).pages()) {
+    for (List<Entry> page : data.get().scanInPieces(receipts).pages()) {
       var batch = new Batch();
       page.forEach(receipt -> batch.delete(receipt.key()));
       data.get().withReservedKeys().batch(batch);

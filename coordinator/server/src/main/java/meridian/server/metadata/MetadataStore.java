@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.client.RangeScan;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.directory.ChangeRefusedException;
@@ -51,11 +53,15 @@ public final class MetadataStore {
   ///
   /// @param at the read timestamp, or zero for the latest state
   List<MetadataRow> page(Timestamp at, Key from) {
-    ReadOptions how = at.equals(Timestamp.ZERO) ? ReadOptions.STRICT : ReadOptions.at(at);
+    Database directory = users.database();
     for (MetadataRowFamily family : MetadataRowFamily.ALL) {
       if (family.keys().isBelowEnd(from)) {
         KeyRange left = family.keys().intersect(KeyRange.from(from));
-        Iterator<List<Entry>> pages = users.database().scan(left, how).pages().iterator();
+        RangeScan scan =
+            at.equals(Timestamp.ZERO)
+                ? directory.scanInPieces(left)
+                : directory.scan(left, ReadOptions.at(at));
+        Iterator<List<Entry>> pages = scan.pages().iterator();
         while (pages.hasNext()) {
           List<MetadataRow> rows =
               pages.next().stream()

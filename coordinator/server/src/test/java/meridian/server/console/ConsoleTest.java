@@ -150,6 +150,7 @@ class ConsoleTest {
         });
     JsonObject request = JsonObject.of("prefix", "(\"p\")");
     Rows first = read("keys", request);
+    database.delete(Key.tuple("p", 25)); // Later pages still show the first one's snapshot.
     Rows second = read("keys", request.put("after", first.last().orElseThrow()));
     assertEquals(List.of("(\"p\",24)", "0x18"), first.rows().getLast());
     assertEquals(List.of("(\"p\",25)", "0x19"), second.rows().getFirst());

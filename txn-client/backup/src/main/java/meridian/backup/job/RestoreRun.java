@@ -184,7 +184,7 @@ public final class RestoreRun {
   }
 
   private boolean isTargetEmpty() {
-    return database.scan(target).limit(1).stream().findAny().isEmpty();
+    return database.scanInPieces(target).limit(1).stream().findAny().isEmpty();
   }
 
   private void putAll(BatchWriter writer, Consumer<Row> put) throws IOException {

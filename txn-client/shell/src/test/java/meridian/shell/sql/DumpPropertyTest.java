@@ -7,6 +7,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -110,6 +111,7 @@ class DumpPropertyTest {
         var second = new TestShell(false)) {
       List<String> relations = fill(first.shell().connection(), new Random(seed));
       first.run(".output " + file + "\n.dump\n.output");
+      assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
       // With such small steps the tables count as large, so their indexes and foreign keys are
       // added in steps.
       second.shell().session().engine().steps().setRows(5);

@@ -143,7 +143,7 @@ public final class Databases {
   /// Each deletion reads the record of the drop, which a rebuild may have lost (rule N40).
   private static void sweep(Database kv, KeyRange range, Key record) {
     boolean mayDeleteRange = true;
-    for (List<Entry> page : kv.scan(range).pages()) {
+    for (List<Entry> page : kv.scanInPieces(range).pages()) {
       // A shard can hold only a few range tombstones, so they are kept for large databases.
       if (mayDeleteRange && page.size() >= SWEPT_KEYS) {
         try {
