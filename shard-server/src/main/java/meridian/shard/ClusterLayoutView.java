@@ -64,8 +64,8 @@ final class ClusterLayoutView {
     return host.isInUse(feature);
   }
 
-  boolean allowsParcels() {
-    return host.allowsParcels();
+  boolean allowsReferences() {
+    return host.allowsReferences();
   }
 
   ProtectedTimestamps protectedTimestamps() {

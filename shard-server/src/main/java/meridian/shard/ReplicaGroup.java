@@ -56,8 +56,8 @@ final class ReplicaGroup implements Group {
   }
 
   @Override
-  public boolean allowsParcels() {
-    return layout.allowsParcels();
+  public boolean allowsReferences() {
+    return layout.allowsReferences();
   }
 
   @Override

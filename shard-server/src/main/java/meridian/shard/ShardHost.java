@@ -11,9 +11,9 @@ import meridian.storage.Feature;
 public interface ShardHost {
   boolean isInUse(Feature feature);
 
-  /// Whether a migration may pass its keys by reference (rule H16). That needs a state store, which
-  /// the nodes of an exploration lack.
-  boolean allowsParcels();
+  /// Whether a migration may pass and discard whole ranges without logging their rows (rule H16).
+  /// That needs a state store, which the nodes of an exploration lack.
+  boolean allowsReferences();
 
   /// The server that runs a node, which may be this one (rule N25).
   NodeId serverOf(NodeId node);

@@ -37,7 +37,7 @@ class RepeatedCopyTest {
 
   @Test
   void aLatePieceBringsNoDeletedKeyBackAfterATransfer() {
-    fixture.machines.values().forEach(machine -> machine.host.allowsParcels = false);
+    fixture.machines.values().forEach(machine -> machine.host.allowsReferences = false);
     fixture.run(1_000_000, A, B, C);
     for (int i = 0; i < 100; i++) {
       fixture.write(A, "n" + i, 100, A, B, C);

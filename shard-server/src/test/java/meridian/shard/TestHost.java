@@ -12,7 +12,7 @@ public final class TestHost extends StaticShardHost {
   Predicate<NodeId> replacedDisks = _ -> false;
   boolean hasLostStores;
   boolean allowsDormancy;
-  boolean allowsParcels = true;
+  boolean allowsReferences = true;
   public IdleShards.Policy idlePolicy = super.idlePolicy();
   GatheringHost gathering = super.gathering();
 
@@ -22,8 +22,8 @@ public final class TestHost extends StaticShardHost {
   }
 
   @Override
-  public boolean allowsParcels() {
-    return allowsParcels;
+  public boolean allowsReferences() {
+    return allowsReferences;
   }
 
   @Override

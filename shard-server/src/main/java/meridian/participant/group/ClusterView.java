@@ -15,8 +15,8 @@ public interface ClusterView {
   /// Whether all servers support a feature, as far as this one knows.
   boolean isInUse(Feature feature);
 
-  /// Whether this node can store parcels (rule H16).
-  boolean allowsParcels();
+  /// Whether this node can pass and discard whole ranges without logging their rows (rule H16).
+  boolean allowsReferences();
 
   /// Whether a policy asks for leaderless commits. Empty until this node has read the policies.
   Optional<Boolean> hasLeaderlessPolicy();

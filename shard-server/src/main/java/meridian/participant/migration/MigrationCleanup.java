@@ -66,7 +66,7 @@ final class MigrationCleanup {
     }
     dueMicros = now.monotonicMicros() + STEP_MICROS;
 
-    if (!needsLedgerRecords()) {
+    if (group.allowsReferences() && !needsLedgerRecords()) {
       trim(voter, out);
       return;
     }

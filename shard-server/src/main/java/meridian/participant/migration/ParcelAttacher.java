@@ -37,7 +37,9 @@ final class ParcelAttacher {
   /// Returns whether a shard's keys may change without their rows passing through its log. A ledger
   /// records every row.
   static boolean mayUseReferences(Group group, ShardState shardState) {
-    return group.allowsParcels() && !group.isInUse(Feature.LEDGER) && shardState.chain().isEmpty();
+    return group.allowsReferences()
+        && !group.isInUse(Feature.LEDGER)
+        && shardState.chain().isEmpty();
   }
 
   /// Returns the offered parcel, if all members can attach it. One without it would accept entries

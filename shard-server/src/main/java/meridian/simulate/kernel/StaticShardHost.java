@@ -31,7 +31,7 @@ public class StaticShardHost implements ShardHost {
   }
 
   @Override
-  public boolean allowsParcels() {
+  public boolean allowsReferences() {
     return true;
   }
 

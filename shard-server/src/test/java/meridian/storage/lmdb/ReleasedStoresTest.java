@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Kills the migration of each release's data directory at each step (rules M20, M30). A copy of
 /// the files at that moment stands for what the killed process leaves.
@@ -55,17 +55,9 @@ class ReleasedStoresTest {
   private Map<String, Object> expected = Map.of();
   private int crashes;
 
-  static List<String> releases() throws IOException {
-    try (Stream<Path> all = Files.list(RELEASES)) {
-      return all.filter(Files::isDirectory)
-          .map(one -> one.getFileName().toString())
-          .sorted()
-          .toList();
-    }
-  }
-
+  /// The directories of later releases need no migration.
   @ParameterizedTest
-  @MethodSource("releases")
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0"})
   void aCrashAtAnyStepOfTheMigrationLosesNothing(String release) throws Exception {
     Path data = unpack(release);
     Path whole = copy(data, "whole");

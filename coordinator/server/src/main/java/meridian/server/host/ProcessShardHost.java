@@ -28,7 +28,7 @@ record ProcessShardHost(
   }
 
   @Override
-  public boolean allowsParcels() {
+  public boolean allowsReferences() {
     return true;
   }
 

@@ -48,7 +48,7 @@ final class SimShardHost implements ShardHost {
   }
 
   @Override
-  public boolean allowsParcels() {
+  public boolean allowsReferences() {
     return true;
   }
 

@@ -48,11 +48,11 @@ abstract sealed class NodeProcess {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final Timestamp START = Timestamp.ofMicros(START_MICROS);
 
-  /// Makes migrations copy their keys, since a parcel needs a state store.
+  /// Makes migrations copy and delete their keys one by one, since there is no state store.
   private static final StaticShardHost COPYING_HOST =
       new StaticShardHost() {
         @Override
-        public boolean allowsParcels() {
+        public boolean allowsReferences() {
           return false;
         }
       };
