@@ -1,5 +1,6 @@
 package meridian.txn;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -27,7 +28,14 @@ record Ceiling(
     boolean isDistant) {
   /// Returns the ceiling of leaders that have not answered.
   static Ceiling unknown(List<KeyRange> ranges, Timestamp clock) {
-    return new Ceiling(Timestamp.ZERO, false, clock, ranges, Set.of(), OptionalLong.empty(), false);
+    return new Ceiling(
+        Timestamp.ZERO,
+        false,
+        clock,
+        ranges,
+        Collections.emptySortedSet(),
+        OptionalLong.empty(),
+        false);
   }
 
   /// Returns a proven ceiling of the same keys.

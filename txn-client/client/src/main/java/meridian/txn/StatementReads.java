@@ -106,12 +106,13 @@ public final class StatementReads {
 
   /// See [Attempt#discardStatementReads].
   boolean discardReads(List<KeyRange> changed) {
-    Set<KeyRange> own =
+    Set<Key> ownStarts =
         attempt.buffer().coverage().since(start).stream()
             .map(TxnReadSet.ReadInterval::range)
             .filter(repeatable)
-            .collect(Collectors.toSet());
-    if (!own.containsAll(changed)) {
+            .map(KeyRange::start)
+            .collect(Collectors.toCollection(TreeSet::new));
+    if (Loops.any(changed, range -> !ownStarts.contains(range.start()))) {
       return false;
     }
     forget(repeatable, List.of(), List.of());
