@@ -656,7 +656,7 @@ class AccessTest {
       assertTrue(
           root.tryLock(Key.utf8("tmp/leader"), successor, Duration.ofSeconds(30)).isPresent());
       assertTrue(
-          root.tryLock(receipt, successor, Duration.ofSeconds(30)).isPresent(),
+          root.withReservedKeys().tryLock(receipt, successor, Duration.ofSeconds(30)).isPresent(),
           "the receipt is deleted");
     }
   }
