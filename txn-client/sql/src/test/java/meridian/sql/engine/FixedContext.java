@@ -9,16 +9,25 @@ import java.util.random.RandomGenerator;
 import meridian.sql.engine.types.Context;
 
 /// A context whose clocks stand still.
-public record FixedContext(ZoneId zone, Instant transactionTime, RandomGenerator random)
+public record FixedContext(ZoneId zone, Instant transactionTime, RandomGenerator random, Map<String, String> settings)
     implements Context {
   private static final Map<String, String> SETTINGS = Map.of("app.audit", "on");
 
   public FixedContext(String zone, Instant time) {
-    this(ZoneId.of(zone), time, new SplittableRandom(1));
+    this(ZoneId.of(zone), time, new SplittableRandom(1), SETTINGS);
   }
 
   public FixedContext() {
     this("UTC", Instant.parse("2026-01-02T03:04:05.678901Z"));
+  }
+
+  public FixedContext with(Map<String, String> others) {
+    return new FixedContext(zone, transactionTime, random, others);
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return random;
   }
 
   @Override
@@ -33,7 +42,7 @@ public record FixedContext(ZoneId zone, Instant transactionTime, RandomGenerator
 
   @Override
   public Optional<String> setting(String name) {
-    return Optional.ofNullable(SETTINGS.get(name));
+    return Optional.ofNullable(settings.get(name));
   }
 
   @Override

@@ -45,7 +45,8 @@ final class Oracle implements AutoCloseable {
     }
     define(
         TestCatalog.DEFINITIONS
-            + "SET statement_timeout = '2s'; SET app.audit = 'on'; SET TIME ZONE 'UTC'");
+            + "CREATE EXTENSION \"uuid-ossp\";"
+ + "SET statement_timeout = '2s'; SET app.audit = 'on'; SET TIME ZONE 'UTC'");
   }
 
   /// Runs statements that may create types.

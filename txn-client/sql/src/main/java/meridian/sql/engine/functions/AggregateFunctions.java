@@ -1,6 +1,7 @@
 package meridian.sql.engine.functions;
 
 import static java.util.Objects.requireNonNull;
+import static meridian.sql.engine.time.IntervalType.INTERVAL;
 import static meridian.sql.engine.types.FloatType.FLOAT8;
 import static meridian.sql.engine.types.IntegerType.INT2;
 import static meridian.sql.engine.types.IntegerType.INT4;
@@ -16,6 +17,7 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import meridian.sql.engine.time.Interval;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.Members;
@@ -59,6 +61,7 @@ final class AggregateFunctions {
         (values, share) -> values.get(Math.max(0, (int) Math.ceil(share * values.size()) - 1)));
     declarePercentile(
         rows, "percentile_cont", FLOAT8, FLOAT8.array(), AggregateFunctions::interpolated);
+    declarePercentile(rows, "percentile_cont", INTERVAL, INTERVAL.array(), AggregateFunctions::interpolatedInterval);
   }
 
   private static Number average(Number sum, long count) {
@@ -113,6 +116,13 @@ final class AggregateFunctions {
           "percentile value %s is not between 0 and 1", fraction);
     }
     return percentile.of(sorted, fraction);
+  }
+
+  private static Object interpolatedInterval(List<@Nullable Object> sorted, double share) {
+    double place = share * (sorted.size() - 1);
+    var below = (Interval) requireNonNull(sorted.get((int) place));
+    var above = (Interval) requireNonNull(sorted.get((int) Math.ceil(place)));
+    return below.plus(above.minus(below).times(place - Math.floor(place)));
   }
 
   private static Object interpolated(List<@Nullable Object> sorted, double share) {

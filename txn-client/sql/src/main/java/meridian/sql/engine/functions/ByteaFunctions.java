@@ -2,6 +2,7 @@ package meridian.sql.engine.functions;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.ByteaType.BYTEA;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.IntegerType.INT8;
@@ -59,6 +60,9 @@ final class ByteaFunctions {
     rows.function("set_byte", BYTEA, INT4, INT4)
         .returns(BYTEA, (bytes, n, value) -> with(bytes, index(bytes, n, 1), value));
     rows.function("set_bit", BYTEA, INT8, INT4).returns(BYTEA, ByteaFunctions::withBit);
+    rows.operator("~~", BYTEA, BYTEA).computes(BOOL, ByteaFunctions::isLike);
+    rows.operator("!~~", BYTEA, BYTEA).computes(BOOL, call -> !isLike(call));
+    rows.function("like_escape", BYTEA, BYTEA).returns(BYTEA, (pattern, escape) -> LikePattern.withBackslashes(latin(pattern), latin(escape)).getBytes(ISO_8859_1));
     rows.function("string_agg", BYTEA, BYTEA).aggregates(BYTEA, Joiner::new).acceptsNulls();
 
     rows.function("encode", BYTEA, TEXT).returns(TEXT, ByteaFunctions::encode);
@@ -78,6 +82,10 @@ final class ByteaFunctions {
   /// Returns the text that has one character for each byte.
   private static String latin(byte[] bytes) {
     return new String(bytes, ISO_8859_1);
+  }
+
+  private static boolean isLike(Call call) {
+    return LikePattern.matches(latin(call.get(0, BYTEA)), latin(call.get(1, BYTEA)), call.context());
   }
 
   private static byte[] concat(byte[] a, byte[] b) {
@@ -193,7 +201,12 @@ final class ByteaFunctions {
     private @Nullable ByteArrayOutputStream joined;
 
     @Override
-    public void add(Call row) {
+    public boolean keepsArguments() {
+      return true;
+    }
+
+    @Override
+ public void add(Call row) {
       if (row.isNull(0)) {
         return;
       }

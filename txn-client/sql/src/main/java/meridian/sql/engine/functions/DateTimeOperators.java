@@ -75,7 +75,7 @@ final class DateTimeOperators {
         TIMESTAMP,
         TIME,
         time -> time.isFinite() ? time.time(UTC).time() : null);
-    cast(rows, ASSIGNMENT_CAST, INTERVAL, TIME, span -> Time.wrapping(span.micros()));
+    cast(rows, ASSIGNMENT_CAST, INTERVAL, TIME, Interval::toTime);
     cast(rows, ASSIGNMENT_CAST, TIMETZ, TIME, TimeTz::time);
 
     stableCast(

@@ -132,7 +132,7 @@ final class JsonBuilders {
 
     abstract J build();
 
-    abstract SqlState stateOfNullKey();
+    
 
     final Builder<J> addArguments(Call call) {
       if (shape.hasKeys() && call.count() % 2 != 0) {
@@ -148,7 +148,7 @@ final class JsonBuilders {
 
     private String key(Call call, int index) {
       if (call.isNull(index)) {
-        throw stateOfNullKey().error("null value not allowed for object key");
+        throw SqlState.INVALID_PARAMETER_VALUE.error("null value not allowed for object key");
       }
       return ToJson.key(call.get(index, ANY), call.type(index), call.context());
     }
@@ -161,7 +161,12 @@ final class JsonBuilders {
     }
 
     @Override
-    public final void add(Call row) {
+    public boolean keepsArguments() {
+      return true;
+    }
+
+    @Override
+ public final void add(Call row) {
       hasRows = true;
       addArguments(row);
     }
@@ -196,10 +201,7 @@ final class JsonBuilders {
       return new JsonText(shape.open + content + shape.close);
     }
 
-    @Override
-    SqlState stateOfNullKey() {
-      return SqlState.NULL_VALUE_NOT_ALLOWED;
-    }
+    
   }
 
   private static final class TreeBuilder extends Builder<Jsonb> {
@@ -222,9 +224,6 @@ final class JsonBuilders {
           : Jsonb.array(members.stream().map(Json.Member::value).toList());
     }
 
-    @Override
-    SqlState stateOfNullKey() {
-      return SqlState.INVALID_PARAMETER_VALUE;
-    }
+    
   }
 }

@@ -83,21 +83,18 @@ final class JsonFunctions {
     rows.function(prefix + "object_keys", type)
         .returnsSet(TEXT, call -> members(call, type).map(Json.Member::key).iterator());
     rows.function(prefix + "array_elements", type)
-        .returnsSet(type, call -> expect(Kind.ARRAY, call.get(0, type)).elements().iterator())
-        .named("from_json");
+        .returnsSet(type, call -> expect(Kind.ARRAY, call.get(0, type)).elements().iterator()).named("from_json", "value");
     rows.function(prefix + "array_elements_text", type)
         .returnsSet(
             TEXT,
             call ->
-                expect(Kind.ARRAY, call.get(0, type)).decodable().elements().stream()
-                    .map(Json::asText)
-                    .iterator())
-        .named("from_json");
+                decoded(Kind.ARRAY, call.get(0, type)).elements().stream()
+                    .map(Json::asText).iterator()).named("from_json", "value");
     declareEach(rows, prefix + "each", type, type, json -> json);
     declareEach(rows, prefix + "each_text", type, TEXT, Json::asText);
 
     rows.function(prefix + "to_record", type)
-        .computes(RECORD, call -> record(call, call.get(0, type).decodable(), null))
+        .computes(RECORD, call -> record(call, call.get(0, type), null))
         .stable();
     rows.function(prefix + "to_recordset", type)
         .returnsSet(RECORD, call -> populateAll(call, type, 0))
@@ -122,7 +119,7 @@ final class JsonFunctions {
   }
 
   private static <J extends Json<J>> Stream<Json.Member<J>> members(Call call, Type<J> type) {
-    return expect(Kind.OBJECT, call.get(0, type)).decodable().members().stream();
+    return decoded(Kind.OBJECT, call.get(0, type)).members().stream();
   }
 
   private static <J extends Json<J>> @Nullable J find(J json, ArrayValue path) {
@@ -139,6 +136,11 @@ final class JsonFunctions {
     return json == null ? null : json.asText();
   }
 
+  /// Checks the kind and the strings of a value, in the order in which a parser meets them.
+  private static <J extends Json<J>> J decoded(Kind kind, J json) {
+    return expect(kind, json.kind().isScalar() ? json.decodable() : json).decodable();
+  }
+
   private static <J extends Json<J>> J expect(Kind kind, J json) {
     if (json.kind() != kind) {
       throw SqlState.INVALID_PARAMETER_VALUE.error(
@@ -149,19 +151,20 @@ final class JsonFunctions {
 
   private static <J extends Json<J>> @Nullable Object populate(Call call, Type<J> type) {
     RecordValue base = base(call);
-    return call.isNull(1) ? base : record(call, call.get(1, type).decodable(), base);
+    return call.isNull(1) ? base : record(call, call.get(1, type), base);
   }
 
   private static <J extends Json<J>> Iterator<RecordValue> populateAll(
       Call call, Type<J> type, int index) {
-    RecordValue base = index == 0 ? null : base(call);
+    RecordValue base = base(call);
     List<J> objects =
         call.isNull(index)
             ? List.of()
-            : expect(Kind.ARRAY, call.get(index, type)).decodable().elements();
+            : decoded(Kind.ARRAY, call.get(index, type)).elements();
     return objects.stream().map(object -> record(call, object, base)).iterator();
   }
 
+  /// Returns the record that supplies defaults, and refuses a result whose fields are unknown.
   private static @Nullable RecordValue base(Call call) {
     RecordValue base = call.value(0) instanceof RecordValue record ? record : null;
     List<Field> _ = FromJson.fields(call.resultType(), base);
@@ -170,6 +173,7 @@ final class JsonFunctions {
 
   private static <J extends Json<J>> RecordValue record(
       Call call, J object, @Nullable RecordValue base) {
-    return FromJson.record(object, FromJson.fields(call.resultType(), base), base, call.context());
+    List<Field> fields = FromJson.fields(call.resultType(), base);
+ return FromJson.record(decoded(Kind.OBJECT, object), fields, base, call.context());
   }
 }

@@ -33,9 +33,9 @@ final class JsonbFunctions {
   static void declare(Rows rows) {
     ArrayType path = TEXT.array();
     rows.comparisons(JSONB);
-    rows.operator("@>", JSONB, JSONB).returns(BOOL, JsonbOrder::contains);
+    rows.operator("@>", JSONB, JSONB).computes(BOOL, call -> contains(call, 0, 1));
     rows.operator("<@", JSONB, JSONB)
-        .returns(BOOL, (inner, outer) -> JsonbOrder.contains(outer, inner));
+        .computes(BOOL, call -> contains(call, 1, 0));
     Body.Binary<Jsonb, ArrayValue, Boolean> hasAny =
         (json, keys) -> texts(keys).stream().anyMatch(json::has);
     Body.Binary<Jsonb, ArrayValue, Boolean> hasAll =
@@ -43,10 +43,13 @@ final class JsonbFunctions {
     rows.operator("?", JSONB, TEXT).returns(BOOL, Jsonb::has);
     rows.operator("?|", JSONB, path).returns(BOOL, hasAny);
     rows.operator("?&", JSONB, path).returns(BOOL, hasAll);
-    // Applications call these where a driver would take the question mark for a parameter.
+    // Applications call these where a driver or a query language lacks the operators.
     rows.function("jsonb_exists", JSONB, TEXT).returns(BOOL, Jsonb::has);
     rows.function("jsonb_exists_any", JSONB, path).returns(BOOL, hasAny);
     rows.function("jsonb_exists_all", JSONB, path).returns(BOOL, hasAll);
+
+    rows.function("jsonb_contains", JSONB, JSONB).computes(BOOL, call -> contains(call, 0, 1));
+    rows.function("jsonb_contained", JSONB, JSONB).computes(BOOL, call -> contains(call, 1, 0));
 
     rows.operator("||", JSONB, JSONB).returns(JSONB, JsonbEdit::concat);
     rows.operator("-", JSONB, TEXT)
@@ -99,6 +102,10 @@ final class JsonbFunctions {
     rows.cast(EXPLICIT_CAST, JSONB)
         .computes(
             type, call -> type.parse(number(call.get(0, JSONB), type).toString(), call.context()));
+  }
+
+  private static boolean contains(Call call, int outer, int inner) {
+    return JsonbOrder.contains(call.get(outer, JSONB), call.get(inner, JSONB), call.context());
   }
 
   private static BigDecimal number(Jsonb json, Type<?> target) {

@@ -16,6 +16,7 @@ import meridian.sql.engine.time.Time;
 import meridian.sql.engine.time.Timestamp;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 
 /// The functions `in_range(value, base, offset, subtracts, isLess)` of times, which find the bounds
 /// of a window frame such as `RANGE '1 day' PRECEDING`.
@@ -65,8 +66,8 @@ final class TimeFrames {
   /// A frame of times ignores days and months, and does not wrap around at midnight.
   private static Time shift(Call call, Time base) {
     long micros = notNegative(new Interval(0, 0, call.get(2, INTERVAL).micros())).micros();
-    long distance = Math.min(micros, 3 * Micros.DAY);
-    return new Time(base.micros() + (subtracts(call) ? -distance : distance));
+    if (micros > Long.MAX_VALUE - 2 * Micros.DAY) { throw SqlError.unsupported("a frame of times beyond 292,000 years", "use UNBOUNDED"); }
+    return new Time(base.micros() + (subtracts(call) ? -micros : micros));
   }
 
   private static boolean subtracts(Call call) {

@@ -12,8 +12,9 @@ final class UuidFunctions {
 
   static void declare(Rows rows) {
     rows.comparisons(UUID);
-    rows.function("gen_random_uuid")
-        .computes(UUID, call -> version4(call.context().random()))
+    // The second name is that of the extension uuid-ossp, which need not be created.
+    rows.function("gen_random_uuid uuid_generate_v4")
+        .computes(UUID, call -> version4(call.context().secureRandom()))
         .volatility(VOLATILE);
   }
 

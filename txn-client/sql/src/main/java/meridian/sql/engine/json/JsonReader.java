@@ -3,6 +3,7 @@ package meridian.sql.engine.json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import tools.jackson.core.JacksonException;
@@ -40,29 +41,49 @@ final class JsonReader {
     this.parser = parser;
   }
 
+  /// PostgreSQL decodes a string before it sees that the string is misplaced or unfinished.
+  static Jsonb parse(String text) {
+    return read(text, JsonReader::tree, offset -> {
+      int zero = text.indexOf("\\u0000");
+      int quote = text.lastIndexOf('"', zero);
+      boolean opensString = text.chars().limit(quote + 1).filter(c -> c == '"').count() % 2 == 1;
+      return opensString && quote <= offset ? untranslatable() : unexpected(offset);
+    });
+  }
+
   /// Applies `reading` to the value that `text` must consist of.
   static <T> T read(String text, Function<JsonReader, T> reading) {
-    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text.toCharArray())) {
+    return read(text, reading, JsonReader::unexpected);
+  }
+
+  private static <T> T read(String text, Function<JsonReader, T> reading, IntFunction<SqlError> malformedAt) {
+ try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text.toCharArray())) {
       if (parser.nextToken() == null) {
         throw invalid("the text is empty");
       }
       T result = reading.apply(new JsonReader(text, parser));
       if (parser.nextToken() != null) {
-        throw invalid("more text follows the value");
+        throw malformedAt.apply((int) parser.currentTokenLocation().getCharOffset());
       }
       return result;
     } catch (StreamConstraintsException _) {
       throw tooDeep();
     } catch (JacksonException malformed) {
-      throw invalid(
-          "unexpected text near character "
-              + Math.min(text.length(), malformed.getLocation().getCharOffset() + 1));
+      throw malformedAt.apply((int) malformed.getLocation().getCharOffset());
     }
   }
 
   static SqlError tooDeep() {
     return SqlState.STATEMENT_TOO_COMPLEX.error(
         "a JSON value cannot be nested more than %d levels deep", DEPTH_MAX);
+  }
+
+  private static SqlError untranslatable() {
+    return SqlState.UNTRANSLATABLE_CHARACTER.error("unsupported Unicode escape sequence: \\u0000 cannot be converted to text");
+  }
+
+  private static SqlError unexpected(int offset) {
+    return invalid("unexpected text near character " + (offset + 1));
   }
 
   private static SqlError invalid(String reason) {
@@ -140,8 +161,7 @@ final class JsonReader {
     for (int i = 0; i < content.length(); ) {
       int c = content.codePointAt(i);
       if (c == 0) {
-        throw SqlState.UNTRANSLATABLE_CHARACTER.error(
-            "unsupported Unicode escape sequence: \\u0000 cannot be converted to text");
+        throw untranslatable();
       }
       if (c >= Character.MIN_SURROGATE && c <= Character.MAX_SURROGATE) {
         throw invalid("a Unicode surrogate lacks its other half");

@@ -1,8 +1,12 @@
 package meridian.sql.engine.json;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import meridian.sql.engine.types.Ascii;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// A value of `json`: a valid text, whose blanks, key order and repeated keys are kept.
@@ -44,25 +48,46 @@ public record JsonText(String text) implements Json<JsonText> {
 
   @Override
   public @Nullable JsonText get(String key) {
-    return kind() == Kind.OBJECT ? find(List.of(key)) : null;
+    return kind() == Kind.OBJECT ? follow(List.of(key)) : null;
+  }
+
+  /// PostgreSQL 15 counts a negative index back from the length of the first array at its depth,
+  /// even if that array is not on the path. Where this gives another value, the path is refused.
+  @Override
+  public @Nullable JsonText find(List<String> path) {
+    JsonText found = follow(path);
+    if (path.stream().skip(1).anyMatch(step -> step.contains("-")) && !Objects.equals(found, follow(withoutNegativeIndexes(path)))) {
+      throw SqlError.unsupported("a negative index into one of several arrays of a json value", "cast the value to jsonb");
+    }
+    return found;
+  }
+
+  private List<String> withoutNegativeIndexes(List<String> path) {
+    var steps = new ArrayList<String>();
+    List<JsonText> level = List.of(this);
+    for (String step : path) {
+      long index = Json.index(step).orElse(0);
+      steps.add(level.stream().map(value -> value.elements().size() + index).filter(position -> index < 0 && position >= 0).findFirst().map(String::valueOf).orElse(step));
+      level = level.stream().flatMap(value -> Stream.concat(value.elements().stream(), value.members().stream().map(Member::value))).toList();
+    }
+    return steps;
   }
 
   /// Of repeated keys, the last one that has the rest of the path counts.
-  @Override
-  public @Nullable JsonText find(List<String> path) {
+  private @Nullable JsonText follow(List<String> path) {
     if (path.isEmpty()) {
       return new JsonText(Ascii.strip(text));
     }
     List<String> rest = path.subList(1, path.size());
     for (Member<JsonText> member : members().reversed()) {
-      JsonText found = member.key().equals(path.getFirst()) ? member.value().find(rest) : null;
+      JsonText found = member.key().equals(path.getFirst()) ? member.value().follow(rest) : null;
       if (found != null) {
         return found;
       }
     }
     OptionalInt index = kind() == Kind.ARRAY ? Json.index(path.getFirst()) : OptionalInt.empty();
     JsonText element = index.isPresent() ? get(index.getAsInt()) : null;
-    return element == null ? null : element.find(rest);
+    return element == null ? null : element.follow(rest);
   }
 
   @Override

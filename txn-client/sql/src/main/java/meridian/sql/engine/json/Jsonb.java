@@ -22,7 +22,7 @@ public abstract sealed class Jsonb implements Json<Jsonb> {
       Comparator.comparingInt(Jsonb::utf8Length).thenComparing(TextType.TEXT);
 
   public static Jsonb parse(String text) {
-    return JsonReader.read(text, JsonReader::tree);
+    return JsonReader.parse(text);
   }
 
   /// Takes over the list, which the caller must not change afterwards.

@@ -2,6 +2,7 @@ package meridian.sql.engine.json;
 
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.json.Json.Kind;
+import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.NumericType;
 import meridian.sql.engine.types.TextType;
 import meridian.sql.engine.types.Type;
@@ -90,29 +91,30 @@ public final class JsonbOrder {
   }
 
   /// Implements `@>`. Only a whole array can contain a scalar that is not in an array itself.
-  public static boolean contains(Jsonb outer, Jsonb inner) {
+  public static boolean contains(Jsonb outer, Jsonb inner, Context context) {
     return (inner.kind().isScalar() && outer.kind() == Kind.ARRAY)
-        ? hasElement(outer, inner)
-        : covers(outer, inner);
+        ? hasElement(outer, inner, context)
+        : covers(outer, inner, context);
   }
 
-  private static boolean covers(Jsonb outer, Jsonb inner) {
+  private static boolean covers(Jsonb outer, Jsonb inner, Context context) {
     if (inner.kind().isScalar() || outer.kind() != inner.kind()) {
       return compareParts(outer, inner) == 0;
     }
     for (int i = 0; i < inner.values().size(); i++) {
       Jsonb part = inner.values().get(i);
       Jsonb value = inner.kind() == Kind.OBJECT ? outer.get(inner.keys().get(i)) : null;
-      if (value != null ? !covers(value, part) : !hasElement(outer, part)) {
+      if (value != null ? !covers(value, part, context) : !hasElement(outer, part, context)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean hasElement(Jsonb array, Jsonb part) {
+  private static boolean hasElement(Jsonb array, Jsonb part, Context context) {
+ context.checkCanceled();
     for (Jsonb element : array.elements()) {
-      if (covers(element, part)) {
+      if (covers(element, part, context)) {
         return true;
       }
     }

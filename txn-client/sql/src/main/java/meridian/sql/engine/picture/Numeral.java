@@ -11,6 +11,7 @@ import meridian.sql.engine.types.FloatType;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 
 /// A number that has been rounded for a [Picture], but not yet laid out.
 ///
@@ -47,11 +48,11 @@ record Numeral(String digits, boolean isNegative, int padding, int fractionDigit
 
   private static Number shift(Number value, Type<?> type, int places) {
     if (type instanceof IntegerType<?> integers) {
-      long factor = integers.of((long) Math.pow(10, places)).longValue();
-      BigInteger product =
-          BigInteger.valueOf(value.longValue()).multiply(BigInteger.valueOf(factor));
-      if (places > 18 || product.bitLength() >= integers.bits()) {
-        throw integers.outOfRange();
+      BigInteger factor = BigInteger.TEN.pow(places);
+      BigInteger product = factor.multiply(BigInteger.valueOf(value.longValue()));
+      if (Math.max(factor.bitLength(), product.bitLength()) >= integers.bits()) {
+        // PostgreSQL 15 lets an integer wrap around, but not a bigint.
+        throw type.equals(IntegerType.INT8) ? integers.outOfRange() : SqlError.unsupported("V beyond the range of an integer", "cast the number to numeric");
       }
       return product.longValue();
     }

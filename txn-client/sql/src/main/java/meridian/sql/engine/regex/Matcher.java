@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the matches of a [Regex] in one text, from left to right. Positions are indexes of
@@ -61,7 +62,7 @@ public final class Matcher {
     if (starts == null) {
       starts = regex.starts.scan(this, text.length(), 0, false);
     }
-    while (from <= text.length()) {
+    for (boolean isFirst = true; from <= text.length(); isFirst = false) {
       int distance = starts.previousSetBit(text.length() - from);
       if (distance < 0) {
         break;
@@ -69,6 +70,10 @@ public final class Matcher {
       int start = text.length() - distance;
       boolean isFound = matchesAt(start);
       from = isFound && end(0) > start ? end(0) : start + 1;
+      if (isFound && !isFirst && start == text.length()) {
+        // After a candidate that a back reference rejected, PostgreSQL 15 may overlook this match.
+        throw SqlError.unsupported("a pattern with back references that matches only the empty end of a text", "make the pattern match at least one character");
+      }
       if (isFound) {
         return true;
       }
@@ -212,8 +217,7 @@ public final class Matcher {
           (long) at << 32 | (repeat.max() == Node.UNBOUNDED ? Math.min(count, min) : count);
       boolean isComplete = at == end && count >= min;
       boolean continues =
-          count < repeat.max()
-              && (length > 0 || min - count >= Math.max(end - at, 1))
+          at < end && count < repeat.max() && (length > 0 || (count < min && min - count >= text.codePointCount(at, end)))
               && !tried.contains(place);
       if (isComplete || continues) {
         forget(body);

@@ -3,6 +3,7 @@ package meridian.sql.engine.time;
 import java.time.LocalDate;
 import java.time.Month;
 import java.time.Year;
+import java.time.ZoneOffset;
 import meridian.sql.engine.types.SqlState;
 
 /// A day of the proleptic Gregorian calendar from 4714 BC to 5874897 AD, or an infinity.
@@ -92,7 +93,7 @@ public record Date(int days) implements Comparable<Date> {
   }
 
   public Timestamp at(TimeTz time) {
-    return isFinite() ? Timestamp.of(days, time.utcMicros()) : toTimestamp();
+    return toTimestamp().plus(new Interval(0, 0, time.utcMicros()), ZoneOffset.UTC);
   }
 
   @Override

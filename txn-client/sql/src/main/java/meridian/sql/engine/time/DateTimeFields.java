@@ -32,7 +32,7 @@ final class DateTimeFields {
   private int day;
   private int dayOfYear;
   private boolean shortYear;
-  private boolean computedYear;
+  private boolean isJulian;
   private boolean namedMonth;
   private boolean beforeChrist;
 
@@ -59,12 +59,18 @@ final class DateTimeFields {
     given |= fields;
   }
 
+  /// Takes a Julian day, to which no era applies.
+  void julian(int number) {
+    date(Date.calendar((long) number - Date.JULIAN_DAYS));
+    isJulian = true;
+  }
+
   void date(LocalDate date) {
     give(DATE);
     year = date.getYear();
     month = date.getMonthValue();
     day = date.getDayOfMonth();
-    computedYear = true;
+    
   }
 
   void time(long microsOfDay) {
@@ -220,7 +226,7 @@ final class DateTimeFields {
 
   /// Interprets the year and the hour, now that the era and the half of the day are known.
   void finish() {
-    if (has(YEAR) && !computedYear) {
+    if (has(YEAR) && !isJulian) {
       if (shortYear && !beforeChrist) {
         year += year < 70 ? 2000 : 1900;
       }

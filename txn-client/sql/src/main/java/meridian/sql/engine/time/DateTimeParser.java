@@ -152,7 +152,7 @@ public final class DateTimeParser {
   }
 
   private void clock(String text) {
-    require(takeLabel() != Label.JULIAN || timeOnly);
+    require(takeLabel() != Label.JULIAN);
     Digits.Clock clock = new Digits(text).clock(false);
     if (!timeOnly) {
       BadInput.requireInRange(
@@ -177,8 +177,9 @@ public final class DateTimeParser {
     Label before = takeLabel();
     if (before == Label.JULIAN) {
       var digits = new Digits(text);
-      julian(digits.intValue());
-      offset(digits.offsetSeconds());
+      int day = digits.intValue();
+ offset(digits.offsetSeconds());
+ fields.julian(day);
       fields.time(0);
     } else if (timeOnly
         ? startsWithDate(index)
@@ -206,7 +207,7 @@ public final class DateTimeParser {
     int point = text.indexOf('.');
     if (before == Label.JULIAN) {
       var digits = new Digits(text);
-      julian(digits.intValue());
+      fields.julian(digits.intValue());
       if (point >= 0) {
         fields.time((long) (digits.fraction() * Micros.DAY));
       }
@@ -235,9 +236,7 @@ public final class DateTimeParser {
     }
   }
 
-  private void julian(int day) {
-    fields.date(Date.calendar((long) day - Date.JULIAN_DAYS));
-  }
+  
 
   private Label takeLabel() {
     Label taken = label;
@@ -250,7 +249,12 @@ public final class DateTimeParser {
       case "at", "on" -> {}
       case "am", "pm" -> fields.meridiem(word.equals("pm"));
       case "ad", "bc" -> fields.era(word.equals("bc"));
-      case "j", "jd", "julian" -> label = Label.JULIAN;
+      case "j", "jd", "julian" -> {
+        if (timeOnly) {
+          throw SqlError.unsupported("a Julian day in a time", "cast it to a timestamp first");
+        }
+        label = Label.JULIAN;
+      }
       case "t" -> {
         require((timeOnly || fields.has(DATE)) && index + 1 < tokens.size());
         Shape next = tokens.get(index + 1).shape();

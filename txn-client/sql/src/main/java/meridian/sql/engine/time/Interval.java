@@ -50,6 +50,14 @@ public record Interval(int months, int days, long micros) implements Comparable<
                 Math.subtractExact(micros, other.micros)));
   }
 
+  /// Returns the time of day that lies this long after some midnight.
+  public Time toTime() {
+    if (micros < Long.MIN_VALUE + Micros.DAY) {
+      throw TimeErrors.wrapsAround("the time of day of an interval");
+    }
+    return Time.wrapping(micros);
+  }
+
   public Interval negate() {
     return ZERO.minus(this);
   }

@@ -52,7 +52,7 @@ public enum IntervalFields {
     try {
       return new Interval(value.months(), value.days(), Micros.round(value.micros(), precision));
     } catch (ArithmeticException _) {
-      throw TimeErrors.outOfRange("interval");
+      throw TimeErrors.wrapsAround("rounding an interval");
     }
   }
 }

@@ -115,12 +115,12 @@ final class TemplateReader {
         at++;
         skipBlanks();
         long year = thousands * 1000 + integer(slot, Math.min(text.length(), at + 3));
-        fields.number(Keyword.YYYY, inRange(slot, year), 4);
+        fields.number(Keyword.YYYY, Math.clamp(year, Integer.MIN_VALUE, Integer.MAX_VALUE), 4);
         skipOrdinal(slot);
       }
       default -> {
         int start = at;
-        int value = number(slot, key.digits, isOpen);
+        int value = number(slot, key == Keyword.SSSS ? slot.spelling().length() : key.digits, isOpen);
         fields.number(key, value, at - start);
         skipOrdinal(slot);
       }
@@ -165,12 +165,7 @@ final class TemplateReader {
     }
   }
 
-  private static int inRange(Slot slot, long value) {
-    if (value != (int) value) {
-      throw outOfRange(slot);
-    }
-    return (int) value;
-  }
+  
 
   /// Reads the longest of the words in any letter case, and returns its index.
   private int word(Slot slot, List<String> words) {

@@ -6,7 +6,6 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.syntax.SqlError;
 
 /// A value of `timestamp` or of `timestamptz`: a time from 4714 BC to 294276 AD, or an infinity.
 /// The first type counts on a local clock, and the second in UTC. A method that takes a zone treats
@@ -155,16 +154,14 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
     }
     long elapsed = micros - other.micros;
     if ((elapsed < 0) != (micros < other.micros)) {
-      throw SqlError.unsupported("a difference of over 292,000 years", "subtract dates instead");
+      throw TimeErrors.wrapsAround("a difference");
     }
     return new Interval(0, 0, elapsed).justifyHours();
   }
 
   /// Returns the years, months, days and time from `other` to this value, as `age` counts them.
   public Interval age(Timestamp other, ZoneId zone) {
-    if (!isFinite() || !other.isFinite()) {
-      throw TimeErrors.outOfRange("timestamp");
-    }
+    if (!isFinite() || !other.isFinite()) { throw equals(MINUS_INFINITY) || other.equals(MINUS_INFINITY) ? TimeErrors.outOfRange("timestamp") : TimeErrors.wrapsAround("an age"); }
     if (micros < other.micros) {
       return other.age(this, zone).negate();
     }

@@ -21,6 +21,9 @@ public interface Context {
 
   RandomGenerator random();
 
+  /// The source of UUIDs, which applications use as secrets. It must not be predictable.
+  RandomGenerator secureRandom();
+
   /// Returns the value of a run-time parameter, given its name in lower case.
   Optional<String> setting(String name);
 

@@ -44,6 +44,11 @@ public final class DomainType<T> extends Type<T> {
     return parent.base();
   }
 
+  @Override
+  public boolean hasOrderedKeys() {
+    return parent.hasOrderedKeys();
+  }
+
   /// The modifier of the base type.
   public int baseModifier() {
     return modifier;
