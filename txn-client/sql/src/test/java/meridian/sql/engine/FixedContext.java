@@ -9,7 +9,8 @@ import java.util.random.RandomGenerator;
 import meridian.sql.engine.types.Context;
 
 /// A context whose clocks stand still.
-public record FixedContext(ZoneId zone, Instant transactionTime, RandomGenerator random, Map<String, String> settings)
+public record FixedContext(
+    ZoneId zone, Instant transactionTime, RandomGenerator random, Map<String, String> settings)
     implements Context {
   private static final Map<String, String> SETTINGS = Map.of("app.audit", "on");
 

@@ -20,9 +20,12 @@ class LanguageJudgeTest {
   private static final int ROUNDS = Integer.getInteger("engine.rounds", 4);
   private static final int QUERIES_PER_ROUND = 500;
 
-  private static final List<String> ZONES = List.of("UTC", "America/New_York", "Australia/Lord_Howe", "America/Sao_Paulo", "Europe/London");
+  private static final List<String> ZONES =
+      List.of(
+          "UTC", "America/New_York", "Australia/Lord_Howe", "America/Sao_Paulo", "Europe/London");
   private static final List<String> DATE_STYLES = List.of("ISO, MDY", "ISO, DMY", "ISO, YMD");
-  private static final List<String> INTERVAL_STYLES = List.of("postgres", "iso_8601", "sql_standard", "postgres_verbose");
+  private static final List<String> INTERVAL_STYLES =
+      List.of("postgres", "iso_8601", "sql_standard", "postgres_verbose");
 
   private static Oracle oracle;
 
@@ -45,14 +48,21 @@ class LanguageJudgeTest {
     var verdicts = new Verdicts();
     for (int round = 0; round < ROUNDS; round++) {
       Map<String, String> settings =
-          Map.of("datestyle", DATE_STYLES.get(round % DATE_STYLES.size()), "intervalstyle", INTERVAL_STYLES.get(round % INTERVAL_STYLES.size()));
+          Map.of(
+              "datestyle",
+              DATE_STYLES.get(round % DATE_STYLES.size()),
+              "intervalstyle",
+              INTERVAL_STYLES.get(round % INTERVAL_STYLES.size()));
       settings.forEach((name, value) -> oracle.define("SET " + name + " = '" + value + "'"));
       oracle.setZone(ZONES.get(round % ZONES.size()));
       for (int i = 0; i < QUERIES_PER_ROUND; i++) {
         String sql = generator.query(language);
         Outcome expected = oracle.answer(sql);
         if (!expected.header().equals("ERROR 57014")) {
-          verdicts.add(sql + " -- round " + round, expected, Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, oracle.context().with(settings)));
+          verdicts.add(
+              sql + " -- round " + round,
+              expected,
+              Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, oracle.context().with(settings)));
         }
       }
     }

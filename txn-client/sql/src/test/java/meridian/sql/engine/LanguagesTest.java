@@ -33,7 +33,8 @@ class LanguagesTest {
     for (int i = 0; i < QUERIES; i++) {
       String sql = generator.query(language);
       Outcome outcome = Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, context);
-      assertNotEquals("ERROR XX000", outcome.header(), () -> "seed " + SEED + ": " + sql + ": " + outcome);
+      assertNotEquals(
+          "ERROR XX000", outcome.header(), () -> "seed " + SEED + ": " + sql + ": " + outcome);
     }
   }
 
@@ -61,7 +62,12 @@ class LanguagesTest {
 
   @Test
   void aHugePatternIsRefused() {
-    for (String pattern : List.of("((a{255}){255}){255}", "(".repeat(10_000), "(a)".repeat(10_000), "(?:(?:(?:(?:){255}){255}){255}){255}")) {
+    for (String pattern :
+        List.of(
+            "((a{255}){255}){255}",
+            "(".repeat(10_000),
+            "(a)".repeat(10_000),
+            "(?:(?:(?:(?:){255}){255}){255}){255}")) {
       assertFails("0A000", () -> new Regex(pattern, new Options(Alphabet.UNICODE)));
     }
   }

@@ -46,7 +46,7 @@ final class Oracle implements AutoCloseable {
     define(
         TestCatalog.DEFINITIONS
             + "CREATE EXTENSION \"uuid-ossp\";"
- + "SET statement_timeout = '2s'; SET app.audit = 'on'; SET TIME ZONE 'UTC'");
+            + "SET statement_timeout = '2s'; SET app.audit = 'on'; SET TIME ZONE 'UTC'");
   }
 
   /// Runs statements that may create types.

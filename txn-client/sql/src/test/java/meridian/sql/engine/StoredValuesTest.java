@@ -23,7 +23,10 @@ class StoredValuesTest {
   private final FixedContext context = new FixedContext();
 
   static Stream<Type<?>> types() {
-    return Stream.of("date time timetz timestamp timestamptz interval json jsonb bytea uuid inet cidr".split(" ")).map(StoredValuesTest::type);
+    return Stream.of(
+            "date time timetz timestamp timestamptz interval json jsonb bytea uuid inet cidr"
+                .split(" "))
+        .map(StoredValuesTest::type);
   }
 
   private static Type<Object> type(String name) {
@@ -48,7 +51,9 @@ class StoredValuesTest {
       for (Object b : values) {
         int order = Integer.signum(type.compare(a, b));
         int ofKeys = Integer.signum(Arrays.compareUnsigned(key(type, a), key(type, b)));
-        assertTrue(type.hasOrderedKeys() ? order == ofKeys : (order == 0) == (ofKeys == 0), () -> a + " and " + b);
+        assertTrue(
+            type.hasOrderedKeys() ? order == ofKeys : (order == 0) == (ofKeys == 0),
+            () -> a + " and " + b);
         assertTrue(order != 0 || type.hash(a) == type.hash(b), () -> a + " and " + b);
       }
     }
@@ -59,17 +64,24 @@ class StoredValuesTest {
     assertStored("date", "1969-12-30", new TupleWriter().integer(-2));
     assertStored("time", "00:00:01.5", new TupleWriter().integer(1_500_000_000));
     assertStored("timestamp", "1969-12-31 23:59:59.999999", new TupleWriter().integer(-1000));
-    assertStored("timestamp", "9999-12-31", new TupleWriter().integer(new BigInteger("253402214400000000000")));
+    assertStored(
+        "timestamp",
+        "9999-12-31",
+        new TupleWriter().integer(new BigInteger("253402214400000000000")));
     assertStored("uuid", "00000000-0000-0001-0000-000000000002", new TupleWriter().uuid(1, 2));
     assertStored("inet", "192.0.2.1/32", new TupleWriter().text("192.0.2.1"));
     assertStored("cidr", "192.0.2.1", new TupleWriter().text("192.0.2.1/32"));
-    assertStored("json", "[1,2]", new TupleWriter().bytes("[1,2]".getBytes(StandardCharsets.UTF_8)));
+    assertStored(
+        "json", "[1,2]", new TupleWriter().bytes("[1,2]".getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
   void anInstantThatWasStoredWithAnOffsetKeepsItsKey() {
     Type<Object> type = type("timestamptz");
-    byte[] row = new TupleWriter().bytes(new TupleWriter().integer(1_000_000_000).integer(3600).toBytes()).toBytes();
+    byte[] row =
+        new TupleWriter()
+            .bytes(new TupleWriter().integer(1_000_000_000).integer(3600).toBytes())
+            .toBytes();
     Object value = type.load(new TupleReader(row), NO_MODIFIER);
     assertEquals("1970-01-01 00:00:01+00", type.format(value, context));
     assertArrayEquals(new TupleWriter().integer(1_000_000_000).toBytes(), key(type, value));

@@ -61,7 +61,12 @@ final class AggregateFunctions {
         (values, share) -> values.get(Math.max(0, (int) Math.ceil(share * values.size()) - 1)));
     declarePercentile(
         rows, "percentile_cont", FLOAT8, FLOAT8.array(), AggregateFunctions::interpolated);
-    declarePercentile(rows, "percentile_cont", INTERVAL, INTERVAL.array(), AggregateFunctions::interpolatedInterval);
+    declarePercentile(
+        rows,
+        "percentile_cont",
+        INTERVAL,
+        INTERVAL.array(),
+        AggregateFunctions::interpolatedInterval);
   }
 
   private static Number average(Number sum, long count) {

@@ -62,7 +62,11 @@ final class ByteaFunctions {
     rows.function("set_bit", BYTEA, INT8, INT4).returns(BYTEA, ByteaFunctions::withBit);
     rows.operator("~~", BYTEA, BYTEA).computes(BOOL, ByteaFunctions::isLike);
     rows.operator("!~~", BYTEA, BYTEA).computes(BOOL, call -> !isLike(call));
-    rows.function("like_escape", BYTEA, BYTEA).returns(BYTEA, (pattern, escape) -> LikePattern.withBackslashes(latin(pattern), latin(escape)).getBytes(ISO_8859_1));
+    rows.function("like_escape", BYTEA, BYTEA)
+        .returns(
+            BYTEA,
+            (pattern, escape) ->
+                LikePattern.withBackslashes(latin(pattern), latin(escape)).getBytes(ISO_8859_1));
     rows.function("string_agg", BYTEA, BYTEA).aggregates(BYTEA, Joiner::new).acceptsNulls();
 
     rows.function("encode", BYTEA, TEXT).returns(TEXT, ByteaFunctions::encode);
@@ -85,7 +89,8 @@ final class ByteaFunctions {
   }
 
   private static boolean isLike(Call call) {
-    return LikePattern.matches(latin(call.get(0, BYTEA)), latin(call.get(1, BYTEA)), call.context());
+    return LikePattern.matches(
+        latin(call.get(0, BYTEA)), latin(call.get(1, BYTEA)), call.context());
   }
 
   private static byte[] concat(byte[] a, byte[] b) {
@@ -206,7 +211,7 @@ final class ByteaFunctions {
     }
 
     @Override
- public void add(Call row) {
+    public void add(Call row) {
       if (row.isNull(0)) {
         return;
       }

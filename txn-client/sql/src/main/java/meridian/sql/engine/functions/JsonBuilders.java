@@ -132,8 +132,6 @@ final class JsonBuilders {
 
     abstract J build();
 
-    
-
     final Builder<J> addArguments(Call call) {
       if (shape.hasKeys() && call.count() % 2 != 0) {
         throw SqlState.INVALID_PARAMETER_VALUE.error(
@@ -166,7 +164,7 @@ final class JsonBuilders {
     }
 
     @Override
- public final void add(Call row) {
+    public final void add(Call row) {
       hasRows = true;
       addArguments(row);
     }
@@ -200,8 +198,6 @@ final class JsonBuilders {
     JsonText build() {
       return new JsonText(shape.open + content + shape.close);
     }
-
-    
   }
 
   private static final class TreeBuilder extends Builder<Jsonb> {
@@ -223,7 +219,5 @@ final class JsonBuilders {
           ? Jsonb.object(members)
           : Jsonb.array(members.stream().map(Json.Member::value).toList());
     }
-
-    
   }
 }

@@ -83,13 +83,16 @@ final class JsonFunctions {
     rows.function(prefix + "object_keys", type)
         .returnsSet(TEXT, call -> members(call, type).map(Json.Member::key).iterator());
     rows.function(prefix + "array_elements", type)
-        .returnsSet(type, call -> expect(Kind.ARRAY, call.get(0, type)).elements().iterator()).named("from_json", "value");
+        .returnsSet(type, call -> expect(Kind.ARRAY, call.get(0, type)).elements().iterator())
+        .named("from_json", "value");
     rows.function(prefix + "array_elements_text", type)
         .returnsSet(
             TEXT,
             call ->
                 decoded(Kind.ARRAY, call.get(0, type)).elements().stream()
-                    .map(Json::asText).iterator()).named("from_json", "value");
+                    .map(Json::asText)
+                    .iterator())
+        .named("from_json", "value");
     declareEach(rows, prefix + "each", type, type, json -> json);
     declareEach(rows, prefix + "each_text", type, TEXT, Json::asText);
 
@@ -158,9 +161,7 @@ final class JsonFunctions {
       Call call, Type<J> type, int index) {
     RecordValue base = base(call);
     List<J> objects =
-        call.isNull(index)
-            ? List.of()
-            : decoded(Kind.ARRAY, call.get(index, type)).elements();
+        call.isNull(index) ? List.of() : decoded(Kind.ARRAY, call.get(index, type)).elements();
     return objects.stream().map(object -> record(call, object, base)).iterator();
   }
 
@@ -174,6 +175,6 @@ final class JsonFunctions {
   private static <J extends Json<J>> RecordValue record(
       Call call, J object, @Nullable RecordValue base) {
     List<Field> fields = FromJson.fields(call.resultType(), base);
- return FromJson.record(decoded(Kind.OBJECT, object), fields, base, call.context());
+    return FromJson.record(decoded(Kind.OBJECT, object), fields, base, call.context());
   }
 }

@@ -34,8 +34,7 @@ final class JsonbFunctions {
     ArrayType path = TEXT.array();
     rows.comparisons(JSONB);
     rows.operator("@>", JSONB, JSONB).computes(BOOL, call -> contains(call, 0, 1));
-    rows.operator("<@", JSONB, JSONB)
-        .computes(BOOL, call -> contains(call, 1, 0));
+    rows.operator("<@", JSONB, JSONB).computes(BOOL, call -> contains(call, 1, 0));
     Body.Binary<Jsonb, ArrayValue, Boolean> hasAny =
         (json, keys) -> texts(keys).stream().anyMatch(json::has);
     Body.Binary<Jsonb, ArrayValue, Boolean> hasAll =

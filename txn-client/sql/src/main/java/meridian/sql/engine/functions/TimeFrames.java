@@ -66,7 +66,9 @@ final class TimeFrames {
   /// A frame of times ignores days and months, and does not wrap around at midnight.
   private static Time shift(Call call, Time base) {
     long micros = notNegative(new Interval(0, 0, call.get(2, INTERVAL).micros())).micros();
-    if (micros > Long.MAX_VALUE - 2 * Micros.DAY) { throw SqlError.unsupported("a frame of times beyond 292,000 years", "use UNBOUNDED"); }
+    if (micros > Long.MAX_VALUE - 2 * Micros.DAY) {
+      throw SqlError.unsupported("a frame of times beyond 292,000 years", "use UNBOUNDED");
+    }
     return new Time(base.micros() + (subtracts(call) ? -micros : micros));
   }
 

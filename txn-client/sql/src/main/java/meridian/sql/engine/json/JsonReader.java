@@ -43,12 +43,16 @@ final class JsonReader {
 
   /// PostgreSQL decodes a string before it sees that the string is misplaced or unfinished.
   static Jsonb parse(String text) {
-    return read(text, JsonReader::tree, offset -> {
-      int zero = text.indexOf("\\u0000");
-      int quote = text.lastIndexOf('"', zero);
-      boolean opensString = text.chars().limit(quote + 1).filter(c -> c == '"').count() % 2 == 1;
-      return opensString && quote <= offset ? untranslatable() : unexpected(offset);
-    });
+    return read(
+        text,
+        JsonReader::tree,
+        offset -> {
+          int zero = text.indexOf("\\u0000");
+          int quote = text.lastIndexOf('"', zero);
+          boolean opensString =
+              text.chars().limit(quote + 1).filter(c -> c == '"').count() % 2 == 1;
+          return opensString && quote <= offset ? untranslatable() : unexpected(offset);
+        });
   }
 
   /// Applies `reading` to the value that `text` must consist of.
@@ -56,8 +60,9 @@ final class JsonReader {
     return read(text, reading, JsonReader::unexpected);
   }
 
-  private static <T> T read(String text, Function<JsonReader, T> reading, IntFunction<SqlError> malformedAt) {
- try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text.toCharArray())) {
+  private static <T> T read(
+      String text, Function<JsonReader, T> reading, IntFunction<SqlError> malformedAt) {
+    try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text.toCharArray())) {
       if (parser.nextToken() == null) {
         throw invalid("the text is empty");
       }
@@ -79,7 +84,8 @@ final class JsonReader {
   }
 
   private static SqlError untranslatable() {
-    return SqlState.UNTRANSLATABLE_CHARACTER.error("unsupported Unicode escape sequence: \\u0000 cannot be converted to text");
+    return SqlState.UNTRANSLATABLE_CHARACTER.error(
+        "unsupported Unicode escape sequence: \\u0000 cannot be converted to text");
   }
 
   private static SqlError unexpected(int offset) {

@@ -56,8 +56,10 @@ public record JsonText(String text) implements Json<JsonText> {
   @Override
   public @Nullable JsonText find(List<String> path) {
     JsonText found = follow(path);
-    if (path.stream().skip(1).anyMatch(step -> step.contains("-")) && !Objects.equals(found, follow(withoutNegativeIndexes(path)))) {
-      throw SqlError.unsupported("a negative index into one of several arrays of a json value", "cast the value to jsonb");
+    if (path.stream().skip(1).anyMatch(step -> step.contains("-"))
+        && !Objects.equals(found, follow(withoutNegativeIndexes(path)))) {
+      throw SqlError.unsupported(
+          "a negative index into one of several arrays of a json value", "cast the value to jsonb");
     }
     return found;
   }
@@ -67,8 +69,20 @@ public record JsonText(String text) implements Json<JsonText> {
     List<JsonText> level = List.of(this);
     for (String step : path) {
       long index = Json.index(step).orElse(0);
-      steps.add(level.stream().map(value -> value.elements().size() + index).filter(position -> index < 0 && position >= 0).findFirst().map(String::valueOf).orElse(step));
-      level = level.stream().flatMap(value -> Stream.concat(value.elements().stream(), value.members().stream().map(Member::value))).toList();
+      steps.add(
+          level.stream()
+              .map(value -> value.elements().size() + index)
+              .filter(position -> index < 0 && position >= 0)
+              .findFirst()
+              .map(String::valueOf)
+              .orElse(step));
+      level =
+          level.stream()
+              .flatMap(
+                  value ->
+                      Stream.concat(
+                          value.elements().stream(), value.members().stream().map(Member::value)))
+              .toList();
     }
     return steps;
   }

@@ -112,7 +112,7 @@ public final class JsonbOrder {
   }
 
   private static boolean hasElement(Jsonb array, Jsonb part, Context context) {
- context.checkCanceled();
+    context.checkCanceled();
     for (Jsonb element : array.elements()) {
       if (covers(element, part, context)) {
         return true;

@@ -52,7 +52,10 @@ record Numeral(String digits, boolean isNegative, int padding, int fractionDigit
       BigInteger product = factor.multiply(BigInteger.valueOf(value.longValue()));
       if (Math.max(factor.bitLength(), product.bitLength()) >= integers.bits()) {
         // PostgreSQL 15 lets an integer wrap around, but not a bigint.
-        throw type.equals(IntegerType.INT8) ? integers.outOfRange() : SqlError.unsupported("V beyond the range of an integer", "cast the number to numeric");
+        throw type.equals(IntegerType.INT8)
+            ? integers.outOfRange()
+            : SqlError.unsupported(
+                "V beyond the range of an integer", "cast the number to numeric");
       }
       return product.longValue();
     }

@@ -10,12 +10,12 @@ import java.util.function.IntPredicate;
 import meridian.sql.engine.regex.Node.Anchor;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a [Program] in all its states at once, and remembers the sets of states that it has met. An
-/// ASCII character then costs one lookup in an array. Threads can share an automaton: a state is
+/// Runs a [Program] in all its states at once, and remembers the sets of states that it has met. A
+/// character then usually costs one lookup in an array. Threads can share an automaton: a state is
 /// immutable except for its transitions, and a lost transition is computed again.
 final class Automaton {
   private static final int STATES_MAX = 1000;
-  private static final int REMEMBERED_CHARACTERS = 128;
+  private static final int SLOTS = 256;
 
   /// What anchors need to know about the character on one side of a position.
   private enum Side {
@@ -34,9 +34,12 @@ final class Automaton {
   /// @param followsMatch whether a match ended before that character, which anchors had to see
   private record Key(BitSet waiting, Side behind, boolean followsMatch) {}
 
-  /// @param next the transitions by character plus one, where 0 is the edge of the text
+  /// @param c a character, or -1 for the edge of the text
+  private record Transition(int c, State target) {}
+
+  /// @param next the last transition for each value of a character's low bits
   @SuppressWarnings("ArrayRecordComponent")
-  private record State(Key key, boolean isDead, @Nullable State[] next) {}
+  private record State(Key key, boolean isDead, @Nullable Transition[] next) {}
 
   private final Program program;
   private final boolean isAnchored;
@@ -67,8 +70,8 @@ final class Automaton {
     int at = from;
     while (true) {
       int c = character(text, at, backward);
-      State next = c + 1 < state.next.length ? state.next[c + 1] : null;
-      state = next != null ? next : step(state, c, matcher, at);
+      Transition known = state.next.length == 0 ? null : state.next[slot(c)];
+      state = known != null && known.c == c ? known.target : step(state, c, matcher, at);
       if (state.key.followsMatch) {
         distances.set(Math.abs(at - from));
       }
@@ -78,6 +81,11 @@ final class Automaton {
       }
       at += backward ? -Character.charCount(c) : Character.charCount(c);
     }
+  }
+
+  /// ASCII has half of the slots to itself, and other characters share the rest.
+  private static int slot(int c) {
+    return c >= 0 && c < SLOTS / 2 ? c : (c | SLOTS / 2) & (SLOTS - 1);
   }
 
   /// Returns the character after or before a position, or -1 at the edge of the text.
@@ -132,8 +140,8 @@ final class Automaton {
       waiting.set(program.start);
     }
     State next = state(new Key(waiting, ahead, reached.get(Program.ACCEPT)));
-    if (!dependsOnPosition && c + 1 < state.next.length && next.next.length > 0) {
-      state.next[c + 1] = next;
+    if (!dependsOnPosition && state.next.length > 0 && next.next.length > 0) {
+      state.next[slot(c)] = new Transition(c, next);
     }
     return next;
   }
@@ -143,10 +151,9 @@ final class Automaton {
     boolean isDead = key.waiting.isEmpty();
     State known = states.get(key);
     if (known != null || states.size() >= STATES_MAX) {
-      return known != null ? known : new State(key, isDead, new State[0]);
+      return known != null ? known : new State(key, isDead, new Transition[0]);
     }
-    return states.computeIfAbsent(
-        key, _ -> new State(key, isDead, new State[1 + REMEMBERED_CHARACTERS]));
+    return states.computeIfAbsent(key, _ -> new State(key, isDead, new Transition[SLOTS]));
   }
 
   private static boolean holds(Anchor anchor, Side left, Side right) {

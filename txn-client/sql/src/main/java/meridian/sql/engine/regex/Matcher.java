@@ -72,7 +72,9 @@ public final class Matcher {
       from = isFound && end(0) > start ? end(0) : start + 1;
       if (isFound && !isFirst && start == text.length()) {
         // After a candidate that a back reference rejected, PostgreSQL 15 may overlook this match.
-        throw SqlError.unsupported("a pattern with back references that matches only the empty end of a text", "make the pattern match at least one character");
+        throw SqlError.unsupported(
+            "a pattern with back references that matches only the empty end of a text",
+            "make the pattern match at least one character");
       }
       if (isFound) {
         return true;
@@ -217,7 +219,9 @@ public final class Matcher {
           (long) at << 32 | (repeat.max() == Node.UNBOUNDED ? Math.min(count, min) : count);
       boolean isComplete = at == end && count >= min;
       boolean continues =
-          at < end && count < repeat.max() && (length > 0 || (count < min && min - count >= text.codePointCount(at, end)))
+          at < end
+              && count < repeat.max()
+              && (length > 0 || (count < min && min - count >= text.codePointCount(at, end)))
               && !tried.contains(place);
       if (isComplete || continues) {
         forget(body);

@@ -100,7 +100,7 @@ final class Part {
       if (start < i) {
         pieces.add(plain(new Node.Sequence(items.subList(start, i)), greed));
       }
-      pieces.add(item);
+      pieces.add(i == items.size() - 1 ? asLast(item) : item);
       start = i + 1;
       greed = Greed.NONE;
     }
@@ -108,6 +108,13 @@ final class Part {
       pieces.add(plain(new Node.Sequence(items.subList(start, items.size())), greed));
     }
     return pieces.reversed().stream().reduce((rest, piece) -> pair(piece, rest)).orElseThrow();
+  }
+
+  /// At the end of a branch, `{1,1}` gives no greed to a part that has none.
+  private static Part asLast(Part item) {
+    boolean isOnce =
+        item.rule == Rule.PAIR && item.node instanceof Node.Repeat repeat && repeat.max() == 1;
+    return (isOnce && item.parts.getLast().greed == Greed.NONE) ? item.parts.getLast() : item;
   }
 
   private static Part repeat(Node.Repeat repeat) {

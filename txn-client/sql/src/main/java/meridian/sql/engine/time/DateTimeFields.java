@@ -4,10 +4,10 @@ import static meridian.sql.engine.time.BadInput.require;
 import static meridian.sql.engine.time.BadInput.requireInRange;
 
 import java.time.LocalDate;
-import java.time.Year;
 import java.util.ArrayList;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Context;
+import meridian.sql.syntax.SqlError;
 
 /// The fields of a date and time that the tokens so far have given. What a number means depends on
 /// its length and on the fields that are still missing, and no field may be given twice.
@@ -23,6 +23,8 @@ final class DateTimeFields {
   static final int MERIDIEM = 1 << 7;
   static final int ERA = 1 << 8;
   static final int WEEKDAY = 1 << 9;
+
+  private static final int YEAR_MAX = 5_874_897;
 
   private final Context context;
   private int given;
@@ -70,7 +72,6 @@ final class DateTimeFields {
     year = date.getYear();
     month = date.getMonthValue();
     day = date.getDayOfMonth();
-    
   }
 
   void time(long microsOfDay) {
@@ -204,7 +205,7 @@ final class DateTimeFields {
       packedTime(token);
       return;
     }
-    set(YEAR, new Digits(token.substring(0, length - 4)).intValue(), length - 4);
+    set(YEAR, packedYear(token.substring(0, length - 4)), length - 4);
     set(MONTH, pair(token, length - 4), 2);
     set(DAY, pair(token, length - 2), 2);
   }
@@ -218,6 +219,15 @@ final class DateTimeFields {
     clock(
         new Digits.Clock(
             pair(token, 0), pair(token, 2), length == 6 ? pair(token, 4) : 0, fraction));
+  }
+
+  /// As in PostgreSQL, a year that overflows keeps its low bits, and fails only when it is checked.
+  private static int packedYear(String digits) {
+    try {
+      return (int) new Digits(digits).longValue();
+    } catch (BadInput _) {
+      return -1;
+    }
   }
 
   private static int pair(String token, int start) {
@@ -234,7 +244,9 @@ final class DateTimeFields {
       year = beforeChrist ? 1 - year : year;
     }
     if (dayOfYear > 0) {
-      requireInRange(Math.abs(year) < Year.MAX_VALUE);
+      if (Math.abs(year) > YEAR_MAX) {
+        throw SqlError.unsupported("a day of the year " + year, "write a year up to " + YEAR_MAX);
+      }
       LocalDate date = LocalDate.ofYearDay(year, 1).plusDays(dayOfYear - 1);
       year = date.getYear();
       month = date.getMonthValue();

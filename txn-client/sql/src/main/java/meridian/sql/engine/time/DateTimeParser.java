@@ -178,8 +178,8 @@ public final class DateTimeParser {
     if (before == Label.JULIAN) {
       var digits = new Digits(text);
       int day = digits.intValue();
- offset(digits.offsetSeconds());
- fields.julian(day);
+      offset(digits.offsetSeconds());
+      fields.julian(day);
       fields.time(0);
     } else if (timeOnly
         ? startsWithDate(index)
@@ -235,8 +235,6 @@ public final class DateTimeParser {
       fields.packed(text);
     }
   }
-
-  
 
   private Label takeLabel() {
     Label taken = label;

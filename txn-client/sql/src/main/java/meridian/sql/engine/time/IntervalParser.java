@@ -61,7 +61,7 @@ public final class IntervalParser {
       } else if (token.shape() == Shape.CLOCK) {
         time(clock(text));
       } else if (token.shape() == Shape.SIGNED && text.contains(":")) {
-        time(signedClock(text));
+        signedClock(text);
       } else {
         quantity(text);
       }
@@ -80,12 +80,16 @@ public final class IntervalParser {
         Micros.of(0, clock.minutes(), clock.seconds(), clock.micros()));
   }
 
-  private long signedClock(String text) {
+  /// A token that is no time is no quantity either, but gets the error of one.
+  private void signedClock(String text) {
+    long micros;
     try {
-      return (text.startsWith("-") ? -1 : 1) * clock(text.substring(1));
+      micros = clock(text.substring(1));
     } catch (BadInput | ArithmeticException _) {
-      throw BadInput.SYNTAX;
+      quantity(text);
+      return;
     }
+    time(text.startsWith("-") ? -micros : micros);
   }
 
   private void time(long micros) {

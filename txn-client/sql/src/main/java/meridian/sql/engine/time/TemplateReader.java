@@ -120,7 +120,8 @@ final class TemplateReader {
       }
       default -> {
         int start = at;
-        int value = number(slot, key == Keyword.SSSS ? slot.spelling().length() : key.digits, isOpen);
+        int value =
+            number(slot, key == Keyword.SSSS ? slot.spelling().length() : key.digits, isOpen);
         fields.number(key, value, at - start);
         skipOrdinal(slot);
       }
@@ -164,8 +165,6 @@ final class TemplateReader {
       throw outOfRange(slot);
     }
   }
-
-  
 
   /// Reads the longest of the words in any letter case, and returns its index.
   private int word(Slot slot, List<String> words) {

@@ -6,6 +6,7 @@ import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 
 /// A value of `timestamp` or of `timestamptz`: a time from 4714 BC to 294276 AD, or an infinity.
 /// The first type counts on a local clock, and the second in UTC. A method that takes a zone treats
@@ -111,7 +112,11 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
     if (!isFinite()) {
       return micros > 0 ? Date.INFINITY : Date.MINUS_INFINITY;
     }
-    return new Date((int) Math.floorDiv(localMicros(zone), Micros.DAY));
+    long local = localMicros(zone);
+    if (local < FIRST) {
+      throw SqlError.unsupported("a local date before 4714-11-24 BC", "use the time zone UTC");
+    }
+    return new Date((int) Math.floorDiv(local, Micros.DAY));
   }
 
   /// Returns the time of day of a finite value.
@@ -161,7 +166,11 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
 
   /// Returns the years, months, days and time from `other` to this value, as `age` counts them.
   public Interval age(Timestamp other, ZoneId zone) {
-    if (!isFinite() || !other.isFinite()) { throw equals(MINUS_INFINITY) || other.equals(MINUS_INFINITY) ? TimeErrors.outOfRange("timestamp") : TimeErrors.wrapsAround("an age"); }
+    if (!isFinite() || !other.isFinite()) {
+      throw equals(MINUS_INFINITY) || other.equals(MINUS_INFINITY)
+          ? TimeErrors.outOfRange("timestamp")
+          : TimeErrors.wrapsAround("an age");
+    }
     if (micros < other.micros) {
       return other.age(this, zone).negate();
     }
