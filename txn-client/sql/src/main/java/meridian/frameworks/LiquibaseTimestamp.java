@@ -6,7 +6,7 @@ import liquibase.datatype.DatabaseDataType;
 import liquibase.datatype.LiquibaseDataType;
 import liquibase.datatype.core.TimestampType;
 
-/// Keeps the time zone of `timestamptz`, which Liquibase makes a plain TIMESTAMP for H2.
+/// Keeps the time zone of `timestamptz`, which Liquibase 4 makes a plain TIMESTAMP for H2.
 @DataTypeInfo(
     name = "timestamp",
     aliases = "timestamptz",
@@ -24,7 +24,7 @@ public final class LiquibaseTimestamp extends TimestampType {
   @Override
   public DatabaseDataType toDatabaseDataType(Database database) {
     DatabaseDataType type = super.toDatabaseDataType(database);
-    if (String.valueOf(getRawDefinition()).matches("(?is)\\W*timestamptz.*")) {
+    if (String.valueOf(getRawDefinition()).matches("(?is)\\W*timestamptz.*") && !type.getType().endsWith("WITH TIME ZONE")) {
       type.setType(type.getType().replaceFirst("^TIMESTAMP(\\(\\d+\\))?", "$0 WITH TIME ZONE"));
     }
     return type;
