@@ -74,6 +74,12 @@
       <version>4.2.1</version>
       <scope>provided</scope>
     </dependency>
+    <!-- For Hibernate's JSON columns. -->
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>
