@@ -79,6 +79,9 @@
     <excludedGroups>slow | extended</excludedGroups>
     <excludedIntegrationGroups>extended</excludedIntegrationGroups>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <format.action>apply</format.action>
     <!-- Most tests end before the optimizing compiler would pay. A module whose tests compute for long says 4. -->
     <meridian.test.tier>1</meridian.test.tier>
