@@ -24,7 +24,8 @@ public final class LiquibaseTimestamp extends TimestampType {
   @Override
   public DatabaseDataType toDatabaseDataType(Database database) {
     DatabaseDataType type = super.toDatabaseDataType(database);
-    if (String.valueOf(getRawDefinition()).matches("(?is)\\W*timestamptz.*") && !type.getType().endsWith("WITH TIME ZONE")) {
+    if (String.valueOf(getRawDefinition()).matches("(?is)\\W*timestamptz.*")
+        && !type.getType().endsWith("WITH TIME ZONE")) {
       type.setType(type.getType().replaceFirst("^TIMESTAMP(\\(\\d+\\))?", "$0 WITH TIME ZONE"));
     }
     return type;

@@ -64,7 +64,7 @@ public final class PinnedSnapshot implements AutoCloseable {
     // The chosen timestamp may be in the future, but the client can pin only a past snapshot. Pin
     // an earlier one, which makes the cluster retain all later snapshots too.
     Snapshot kept =
-        database.snapshot(Duration.ofMillis(Math.max(0, ageMillis + CLOCK_SKEW_MILLIS)));
+        database.snapshotAt(database.now().minusMillis(Math.max(0, ageMillis + CLOCK_SKEW_MILLIS)));
     try {
       var witness = ClusterIdentityCheck.take(database, keys, earliest);
       if (ageMillis < 0) { // a resumed backup already has its timestamp
