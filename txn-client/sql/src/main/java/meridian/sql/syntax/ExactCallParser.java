@@ -38,7 +38,12 @@ record ExactCallParser(Tokens in, ExpressionParser expressions, QueryParser quer
   Expr ordinary(int at, List<String> name) {
     in.expect("(");
     String quantifier = in.takeAny("DISTINCT", "ALL");
-    List<Expr> arguments = in.is(")") && quantifier.isEmpty() ? List.of() : in.list(this::argument);
+    List<Expr> arguments;
+    if (quantifier.isEmpty() && in.is("*", ")")) {
+      arguments = List.of(new Expr.Star(in.next().start(), List.of(), List.of()));
+    } else {
+      arguments = quantifier.isEmpty() && in.is(")") ? List.of() : in.list(this::argument);
+    }
     List<Query.Order> order = queries.order();
     in.expect(")");
     List<Query.Order> within = in.take("WITHIN", "GROUP") ? in.enclosed(queries::order) : List.of();

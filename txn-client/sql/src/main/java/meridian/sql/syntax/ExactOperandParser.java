@@ -35,9 +35,6 @@ record ExactOperandParser(Tokens in, ExpressionParser expressions, QueryParser q
     if (in.isSubquery()) {
       return selections(subquery(""));
     }
-    if (in.take("*")) {
-      return new Expr.Star(at, List.of(), List.of());
-    }
     if (!in.is("(")) {
       throw in.expected("an expression");
     }

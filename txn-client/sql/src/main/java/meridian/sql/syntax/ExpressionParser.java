@@ -31,6 +31,7 @@ final class ExpressionParser {
   private static final Set<String> PUNCTUATION = Token.words("( ) [ ] { } , ; . : :: := =>");
   private static final Set<String> PREFIXES = Token.words("~ |/ ||/");
   private static final Set<String> QUANTIFIERS = Token.words("ANY SOME ALL");
+  private static final Set<String> AFTER_LABEL = Token.words(", ) FROM WHERE UNION");
   private static final Set<String> COLLATIONS = Token.words("default C POSIX ucs_basic");
 
   private final Tokens in;
@@ -118,6 +119,12 @@ final class ExpressionParser {
 
   private Level level() {
     Token next = in.peek();
+    // Where no operand follows, a word such as AND is the name of a result column.
+    if (in.isExact()
+        && Keywords.isBareLabel(next)
+        && (in.peek(1).isAny(AFTER_LABEL) || in.peek(1).category() == Token.Category.END)) {
+      return Level.NONE;
+    }
     return switch (next.key()) {
       case "OR" -> Level.OR;
       case "AND" -> Level.AND;

@@ -64,6 +64,9 @@ record FromParser(
     }
     if (in.is("(")) {
       From join = in.enclosed(this::joined);
+      if (in.isExact() && !(join instanceof From.Join)) {
+        throw in.expected("a join within the parentheses");
+      }
       From.Alias alias = alias();
       return alias.name().isEmpty() ? join : new From.Renamed(at, join, alias);
     }
@@ -96,13 +99,14 @@ record FromParser(
   }
 
   private From.Alias alias() {
-    if (in.isExact() && in.is("AS", "(")) {
-      throw SqlError.unsupported("a column definition list without an alias", "write AS t(...)");
+    boolean hasOnlyColumns = in.isExact() && in.is("AS", "(") && in.take("AS");
+    Optional<String> name = hasOnlyColumns ? Optional.empty() : in.alias();
+    if (in.isExact() && in.is("(", ")")) {
+      throw in.unexpected();
     }
-    Optional<String> name = in.alias();
     var types = new ArrayList<TypeName>();
     List<String> columns =
-        name.isEmpty() || !in.is("(")
+        (name.isEmpty() && !hasOnlyColumns) || !in.is("(")
             ? List.of()
             : in.enclosedList(
                 () -> {
@@ -112,6 +116,9 @@ record FromParser(
                   }
                   return column;
                 });
+    if (hasOnlyColumns && types.isEmpty()) {
+      throw in.expected("an alias, or a type for each column");
+    }
     in.refuse("USE INDEX", "leave the hint out; EXPLAIN shows the chosen index");
     in.refuse("TABLESAMPLE", "filter with random()");
     return new From.Alias(name, columns, types);

@@ -113,6 +113,12 @@ public final class Lexer {
     if (token.isName() && token.value().isEmpty()) {
       throw new SqlError("42601", "zero-length delimited identifier");
     }
+    if (token
+        .value()
+        .codePoints()
+        .anyMatch(c -> c == 0 || Character.getType(c) == Character.SURROGATE)) {
+      throw new SqlError("42601", "invalid Unicode escape value or surrogate pair");
+    }
     if (token.category() == Category.BYTES || (token.is("B") && peek(0) == '\'')) {
       throw SqlError.unsupported("a bit string", "use an integer, or a bytea such as '\\x1f'");
     }
@@ -240,6 +246,9 @@ public final class Lexer {
       return token(isName ? Category.QUOTED : Category.STRING, body);
     }
     String mark = take(UESCAPE) ? matcher.group(1) : "\\";
+    if (isExact && mark.matches("[\\p{XDigit}+\"\\s]")) {
+      throw new SqlError("42601", "invalid Unicode escape character");
+    }
     var escapes =
         Pattern.compile(
             "%1$s(?:%1$s|(\\p{XDigit}{4}|\\+(?:0\\p{XDigit}|10)\\p{XDigit}{4}))?"

@@ -195,7 +195,12 @@ final class QueryParser {
   }
 
   List<Query.Item> items() {
-    return in.list(() -> new Query.Item(expressions.expression(), label()));
+    return in.list(
+        () ->
+            in.isExact() && in.is("*")
+                ? new Query.Item(
+                    new Expr.Star(in.next().start(), List.of(), List.of()), Optional.empty())
+                : new Query.Item(expressions.expression(), label()));
   }
 
   private Optional<String> label() {

@@ -230,7 +230,7 @@ public final class Tokens {
 
   Optional<String> alias() {
     if (take("AS")) {
-      return Optional.of(label());
+      return Optional.of(isExact() ? name() : label());
     }
     if (isExact()) {
       return isName() && !is("SET") ? Optional.of(name()) : Optional.empty();

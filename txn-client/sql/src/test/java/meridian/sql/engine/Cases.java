@@ -4,6 +4,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The files in `cases/`. Each case is an expression or a query on one line, and its answer on the
 /// next, after `=>`. After `refused:`, PostgreSQL has an answer that the engine must refuse to
@@ -37,6 +40,40 @@ final class Cases {
     return text.matches("\\(*(SELECT|WITH|VALUES)\\b.*") && !text.matches("\\(SELECT.*\\)")
         ? text
         : "SELECT " + text;
+  }
+
+  /// Returns a case in which a token is dropped, repeated, or replaced by one of another case.
+  static String damaged(RandomGenerator random) {
+    var tokens = new ArrayList<>(Tokenized.ALL.get(random.nextInt(Tokenized.ALL.size())));
+    List<String> other = Tokenized.ALL.get(random.nextInt(Tokenized.ALL.size()));
+    int at = random.nextInt(1, tokens.size());
+    switch (random.nextInt(4)) {
+      case 0 -> tokens.remove(at);
+      case 1 -> tokens.add(at, other.get(random.nextInt(other.size())));
+      case 2 -> tokens.set(at, tokens.get(random.nextInt(tokens.size())));
+      default -> tokens.set(at, other.get(random.nextInt(other.size())));
+    }
+    return String.join(" ", tokens);
+  }
+
+  /// The cases that cannot run without end, or give another answer each time, when they are
+  /// damaged.
+  private static final class Tokenized {
+    private static final Pattern TOKEN =
+        Pattern.compile("'(?:[^']|'')*'|\"[^\"]*\"|[\\w.]+|::|[-+*/<>=~!@#%^&|?]+|\\S");
+    private static final Pattern UNSUITABLE = Pattern.compile("RECURSIVE|random|\\d{6}|\\$\\d");
+
+    static final List<List<String>> ALL =
+        Stream.of("composites.txt", "conversions.txt", "queries.txt")
+            .flatMap(
+                name ->
+                    Resources.lines(Resources.DIRECTORY.resolve("cases").resolve(name)).stream())
+            .filter(
+                line ->
+                    !line.matches("(#|zone |" + ANSWER + "|" + REFUSED + ").*|")
+                        && !UNSUITABLE.matcher(line).find())
+            .map(line -> TOKEN.matcher(query(line)).results().map(found -> found.group()).toList())
+            .toList();
   }
 
   static String refusal() {

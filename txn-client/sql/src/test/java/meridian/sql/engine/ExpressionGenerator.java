@@ -372,9 +372,7 @@ final class ExpressionGenerator {
   }
 
   private static String plainName(Type<?> type) {
-    return type instanceof ArrayType array
-        ? plainName(array.element()) + "[]"
-        : type.name().equals("char") ? "\"char\"" : type.name();
+    return type instanceof ArrayType array ? plainName(array.element()) + "[]" : type.name();
   }
 
   private String typeName(Type<?> type) {

@@ -236,6 +236,11 @@ class ExpressionJudgeTest {
       return; // PostgreSQL took too long
     }
     Outcome actual = Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, oracle.context());
+    if (!expected.isError() && !actual.isError() && !expected.header().equals(actual.header())) {
+      // This result has the modifiers of the folded plan. Those of the statement show from outside.
+      expected = oracle.answer("WITH w AS MATERIALIZED (" + sql + ") TABLE w");
+      actual = Outcome.ofEngine(sql, TestCatalog.WITHOUT_TABLES, oracle.context());
+    }
     boolean takesValues = !actual.isError() && isTolerated.test(expected, actual);
     verdicts.add(
         sql, expected, takesValues ? new Outcome(actual.header(), expected.rows(), "") : actual);

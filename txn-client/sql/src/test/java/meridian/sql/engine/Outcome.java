@@ -105,6 +105,15 @@ record Outcome(String header, List<String> rows, String message) {
     return header.equals("ERROR 0A000") || header.equals("ERROR 54000");
   }
 
+  boolean isDefect() {
+    return header.equals("ERROR XX000");
+  }
+
+  /// Whether PostgreSQL has no answer to compare with: it took too long, or lacks a feature itself.
+  boolean isUnavailable() {
+    return header.equals("ERROR 57014") || header.equals("ERROR 0A000") || isDefect();
+  }
+
   Outcome sorted() {
     return new Outcome(header, rows.stream().sorted().toList(), message);
   }

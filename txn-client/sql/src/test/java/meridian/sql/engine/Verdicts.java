@@ -44,6 +44,10 @@ final class Verdicts {
 
   /// Fails with the shortest of the queries that differ.
   void check() {
+    check(ANSWERED_SHARE_MIN);
+  }
+
+  void check(double answeredShareMin) {
     int refused = refusals.values().stream().mapToInt(n -> n).sum();
     long silent = differences.stream().filter(one -> !one.actual().isError()).count();
     String summary =
@@ -66,12 +70,12 @@ final class Verdicts {
       differences.sort(Comparator.comparingInt(one -> one.sql().length()));
       fail(
           differences.stream()
-              .limit(SHOWN_MAX)
               .map(Difference::toString)
+              .distinct()
+              .limit(SHOWN_MAX)
               .collect(Collectors.joining("\n", summary + "\n", "")));
     }
     assertTrue(
-        refused <= REFUSED_SHARE_MAX * queries && answered >= ANSWERED_SHARE_MIN * queries,
-        summary);
+        refused <= REFUSED_SHARE_MAX * queries && answered >= answeredShareMin * queries, summary);
   }
 }

@@ -93,6 +93,7 @@ record Candidate(
     }
     Polymorphism actual = Polymorphism.of(parameters, Coercions.typesOf(arguments)).orElseThrow();
     List<Type<?>> declared = function.parameters();
+    Type<?> result = actual.resolve(function.result());
     var ordered = new ArrayList<Scalar>();
     for (int position = 0; position < declared.size(); position++) {
       var given = new ArrayList<Scalar>();
@@ -113,6 +114,6 @@ record Candidate(
       }
     }
     return new Scalar.Call(
-        function, List.copyOf(ordered), actual.resolve(function.result()), NO_MODIFIER);
+        function, List.copyOf(ordered), result, NO_MODIFIER);
   }
 }

@@ -30,6 +30,11 @@ record FunctionItems(ScalarBinder scalars) {
     var definitions = new ArrayList<Definition>();
     var outputs = new ArrayList<Output>();
     for (Expr call : calls) {
+      if (!(call instanceof Expr.Call
+          || call instanceof Expr.Special
+          || call instanceof Expr.Cast)) {
+        throw SqlState.SYNTAX_ERROR.error("only a function call can stand here").at(call.at());
+      }
       Scalar value =
           withColumnList(
               binder.coercions.resolved(scalars.bind(call)),
@@ -76,19 +81,21 @@ record FunctionItems(ScalarBinder scalars) {
 
   /// Gives a function that returns `record` the fields that the alias lists.
   private Scalar withColumnList(Scalar value, From.Alias alias, boolean isAlone) {
+    // A polymorphic function returns records that already have their own fields.
+    if (value.type().equals(RECORD)
+        && !alias.types().isEmpty()
+        && !(value instanceof Scalar.Call own && own.function().result().equals(RECORD))) {
+      throw SqlError.unsupported(
+          "a column definition list for this function", "cast its argument to a table's type");
+    }
     boolean needsList = value.type() instanceof RecordType record && record.fields().isEmpty();
     if (needsList == alias.types().isEmpty()
         || (needsList && (!isAlone || alias.types().size() != alias.columns().size()))) {
       throw SqlState.SYNTAX_ERROR.error(
           "a column definition list is required for functions returning \"record\", and only for them");
     }
-    if (!needsList) {
+    if (!needsList || !(value instanceof Scalar.Call call)) {
       return value;
-    }
-    // A polymorphic function returns records that already have their own fields.
-    if (!(value instanceof Scalar.Call call) || !call.function().result().equals(RECORD)) {
-      throw SqlError.unsupported(
-          "a column definition list for this function", "cast the rows to a table's type");
     }
     var fields = new ArrayList<Field>();
     for (TypeName written : alias.types()) {

@@ -67,8 +67,7 @@ record ScalarBinder(Binder binder, Scope scope) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> binder.parameters.reference(parameter.number());
       case Expr.Name name -> new Selections(this).name(name.parts());
-      case Expr.Star star when !star.table().isEmpty() ->
-          scope.source(star.table()).wholeRow().orElseThrow();
+      case Expr.Star star -> scope.source(star.table()).wholeRow().orElseThrow();
       case Expr.Member member -> new Selections(this).member(member);
       case Expr.Subscripts subscripts -> new Selections(this).subscripts(subscripts);
       case Expr.Prefix prefix -> prefix(prefix);
@@ -89,7 +88,6 @@ record ScalarBinder(Binder binder, Scope scope) {
       case Expr.Collate collate -> collate(collate);
       case Expr.Call call -> new Calls(this).bind(call);
       case Expr.Subquery subquery -> subquery(subquery);
-      case Expr.Star _ -> throw SqlState.SYNTAX_ERROR.error("syntax error at or near \"*\"");
       case Expr.Default _ ->
           throw SqlState.SYNTAX_ERROR.error("DEFAULT is not allowed in this context");
       case Expr.Argument _ ->

@@ -52,25 +52,31 @@ final class SelectBinder {
     BiFunction<Relation, List<Order>, Relation> limit = sorting.limit(clauses);
     scope.level().namedWindows.values().forEach(windows::bind);
 
-    UnaryOperator<Scalar> grouped = UnaryOperator.identity();
-    Level level = scope.level();
-    if (!sets.isEmpty()
-        || having.isPresent()
-        || !level.aggregations.isEmpty()
-        || !level.groupings.isEmpty()) {
-      var grouping = new Grouping(binder, scope, sets.isEmpty() ? List.of(List.of()) : sets);
-      grouped = grouping::rewrite;
-      // The first pass finds the columns that depend on a primary key, which become keys too.
-      var _ = finish(rows, having, order, distinct, grouped);
-      rows = grouping.over(rows);
+    // All expressions are rewritten before the rows are grouped, because rewriting can add keys.
+    Optional<Grouping> grouping = grouping(sets, having.isPresent());
+    UnaryOperator<Scalar> grouped =
+        value -> grouping.map(groups -> groups.rewrite(value)).orElse(value);
+    var projection = new Projection(binder, grouped);
+    List<Output> projected =
+        outputs.stream()
+            .map(one -> new Output(one.name(), projection.addOutput(one.value())))
+            .toList();
+    List<Order> sortKeys = Relation.mapOrder(order, projection::addKey);
+    List<Scalar> distinctKeys = Scalar.map(distinct, projection::addKey);
+    Optional<Scalar> groupFilter = having.map(grouped);
+    List<UnaryOperator<Relation>> windowSteps =
+        scope.level().windowCalls.entrySet().stream()
+            .map(entry -> window(entry.getKey(), entry.getValue(), grouped))
+            .toList();
+
+    grouping.ifPresent(groups -> rows = groups.over(rows));
+    groupFilter.ifPresent(condition -> rows = new Relation.Filter(rows, condition));
+    windowSteps.forEach(step -> rows = step.apply(rows));
+    rows = sorted(projection.over(rows), sortKeys);
+    if (!distinctKeys.isEmpty()) {
+      rows = new Relation.Distinct(rows, distinctKeys);
     }
-    Finished finished = finish(rows, having, order, distinct, grouped);
-    Relation result =
-        finished.order.isEmpty() ? finished.rows : new Relation.Sort(finished.rows, finished.order);
-    if (select.isDistinct() || !distinct.isEmpty()) {
-      result = new Relation.Distinct(result, finished.distinct);
-    }
-    return new Result(limit.apply(result, finished.order), finished.outputs);
+    return new Result(limit.apply(rows, sortKeys), projected);
   }
 
   private ScalarBinder in(Clause clause) {
@@ -121,37 +127,27 @@ final class SelectBinder {
     return keys;
   }
 
-  /// Rows that have a column for each output and each key.
-  private record Finished(
-      Relation rows, List<Output> outputs, List<Order> order, List<Scalar> distinct) {}
-
-  /// Applies HAVING, the windows and the select list.
-  private Finished finish(
-      Relation input,
-      Optional<Scalar> having,
-      List<Order> order,
-      List<Scalar> distinct,
-      UnaryOperator<Scalar> grouped) {
-    Relation result =
-        having.isEmpty() ? input : new Relation.Filter(input, grouped.apply(having.get()));
-    for (var entry : scope.level().windowCalls.entrySet()) {
-      WindowSpec spec = entry.getKey().map(grouped);
-      List<Order> keys =
-          Relation.concat(
-              spec.partition().stream().map(key -> new Order(key, false, false)).toList(),
-              spec.order());
-      List<Aggregation> calls = entry.getValue().stream().map(call -> call.map(grouped)).toList();
-      result =
-          new Relation.Window(
-              keys.isEmpty() ? result : new Relation.Sort(result, keys), spec, calls);
+  private Optional<Grouping> grouping(List<List<Scalar>> sets, boolean hasHaving) {
+    Level level = scope.level();
+    if (sets.isEmpty() && !hasHaving && level.aggregations.isEmpty() && level.groupings.isEmpty()) {
+      return Optional.empty();
     }
-    var projection = new Projection(binder, grouped);
-    List<Output> projected =
-        outputs.stream()
-            .map(one -> new Output(one.name(), projection.addOutput(one.value())))
-            .toList();
-    List<Order> sortKeys = Relation.mapOrder(order, projection::addKey);
-    List<Scalar> distinctKeys = Scalar.map(distinct, projection::addKey);
-    return new Finished(projection.over(result), projected, sortKeys, distinctKeys);
+    return Optional.of(new Grouping(binder, scope, sets.isEmpty() ? List.of(List.of()) : sets));
+  }
+
+  /// Returns what adds the functions over one window to some rows.
+  private static UnaryOperator<Relation> window(
+      WindowSpec written, List<Aggregation> calls, UnaryOperator<Scalar> grouped) {
+    WindowSpec spec = written.map(grouped);
+    List<Aggregation> functions = calls.stream().map(call -> call.map(grouped)).toList();
+    List<Order> keys =
+        Relation.concat(
+            spec.partition().stream().map(key -> new Order(key, false, false)).toList(),
+            spec.order());
+    return input -> new Relation.Window(sorted(input, keys), spec, functions);
+  }
+
+  private static Relation sorted(Relation input, List<Order> keys) {
+    return keys.isEmpty() ? input : new Relation.Sort(input, keys);
   }
 }

@@ -103,12 +103,15 @@ record Selections(ScalarBinder scalars) {
       case Expr.Star star -> Optional.of(scalars.scope().source(star.table()).columns());
       case Expr.Member member when member.name().equals("*") -> {
         Scalar row = scalars.bind(member.operand());
-        yield Optional.of(
+        List<Output> fields =
             fields(row)
                 .orElseThrow(
                     () ->
                         SqlState.WRONG_OBJECT_TYPE.error(
-                            "type %s has no known fields", row.type())));
+                            "type %s has no known fields", row.type()));
+        // Each field repeats the expression. Binding it again counts that against the size limit.
+        fields.stream().skip(1).forEach(_ -> scalars.bind(member.operand()));
+        yield Optional.of(fields);
       }
       default -> Optional.empty();
     };

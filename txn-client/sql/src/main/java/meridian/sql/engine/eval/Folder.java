@@ -49,7 +49,9 @@ public final class Folder {
     if (Scalars.returnsSet(call)) {
       return call;
     }
-    if (call.function().isStrict() && call.arguments().stream().anyMatch(Folder::isNull)) {
+    if (call.function().isStrict()
+        && !ScalarCompiler.isSubscript(call)
+        && call.arguments().stream().anyMatch(Folder::isNull)) {
       return new Constant(call.type(), call.modifier(), null);
     }
     if (call.is(Forms.NOT)

@@ -112,6 +112,9 @@ public final class ScalarCompiler {
       Evaluator operand = arguments[0];
       return (row, frame) -> operand.evaluate(row, frame) == null;
     }
+    if (isSubscript(call)) {
+      return subscript(call, arguments);
+    }
     return switch (call.function().body()) {
       case Body.Same _ -> arguments[0];
       case Body.Unary<?, ?> body -> unary((Body.Unary<Object, ?>) body, arguments[0]);
@@ -124,6 +127,23 @@ public final class ScalarCompiler {
           general(body, siteOf(call), call.function().isStrict(), arguments);
       case Body.SetReturning<?> _, Body.Aggregate<?> _, Body.Window<?> _, Body.Missing _ ->
           throw new IllegalArgumentException(call.function() + " is not a scalar function");
+    };
+  }
+
+  static boolean isSubscript(Scalar.Call call) {
+    return call.is(Forms.ELEMENT) || call.is(Forms.SLICE);
+  }
+
+  /// Unlike the arguments of a function, the subscripts of a NULL array are not evaluated.
+  private Evaluator subscript(Scalar.Call call, Evaluator[] arguments) {
+    Evaluator array = arguments[0];
+    int slot = slots.reserve(1);
+    arguments[0] = slot(slot);
+    Evaluator part =
+        general((Body.General<?>) call.function().body(), siteOf(call), true, arguments);
+    return (row, frame) -> {
+      frame.slots()[slot] = array.evaluate(row, frame);
+      return frame.slots()[slot] == null ? null : part.evaluate(row, frame);
     };
   }
 

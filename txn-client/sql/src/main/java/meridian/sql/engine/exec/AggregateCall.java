@@ -1,10 +1,13 @@
 package meridian.sql.engine.exec;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.functions.Accumulator;
 import meridian.sql.engine.functions.Body;
@@ -12,6 +15,7 @@ import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.CallSite;
 import meridian.sql.engine.tree.Relation.Aggregation;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.Type;
 import org.jspecify.annotations.Nullable;
 
 /// One call of an aggregate, with its FILTER, DISTINCT and ORDER BY.
@@ -23,6 +27,7 @@ final class AggregateCall {
   private final Evaluator filter;
   private final Evaluator[] arguments;
   private final Evaluator[] sortKeys;
+  private final List<Type<Object>> keyTypes;
   private final KeyOrder order;
 
   AggregateCall(ScalarCompiler scalars, Aggregation aggregation) {
@@ -34,6 +39,7 @@ final class AggregateCall {
     this.filter = scalars.compile(aggregation.filter());
     this.arguments = scalars.compile(call.arguments());
     this.sortKeys = scalars.compile(KeyOrder.keysOf(aggregation.order()));
+    this.keyTypes = RowKey.typesOf(KeyOrder.keysOf(aggregation.order()));
     this.order = new KeyOrder(aggregation.order());
   }
 
@@ -79,6 +85,9 @@ final class AggregateCall {
     private final List<@Nullable Object[]> unsorted =
         sortKeys.length == 0 ? List.of() : new ArrayList<>();
 
+    /// With DISTINCT, the sort keys so far. They determine the arguments.
+    private final Set<RowKey> seen = isDistinct ? new HashSet<>() : Set.of();
+
     private Group(Run run) {
       this.run = run;
     }
@@ -87,9 +96,11 @@ final class AggregateCall {
     void add(@Nullable Object[] row) {
       if (sortKeys.length == 0) {
         feed();
-      } else {
-        unsorted.add(
-            Streaming.concat(Evaluator.all(sortKeys, row, run.frame), run.call.arguments()));
+        return;
+      }
+      @Nullable Object[] keys = Evaluator.all(sortKeys, row, run.frame);
+      if (!isDistinct || seen.add(new RowKey(keyTypes, keys))) {
+        unsorted.add(Streaming.concat(keys, run.call.arguments()));
         run.memory.hold(unsorted.getLast());
       }
     }
@@ -105,11 +116,9 @@ final class AggregateCall {
       @Nullable Object[] values = run.call.arguments();
       if (!unsorted.isEmpty()) {
         unsorted.sort(order);
-        for (int i = 0; i < unsorted.size(); i++) {
-          if (i == 0 || !isDistinct || order.compare(unsorted.get(i - 1), unsorted.get(i)) != 0) {
-            System.arraycopy(unsorted.get(i), sortKeys.length, values, 0, values.length);
-            feed();
-          }
+        for (@Nullable Object[] entry : unsorted) {
+          System.arraycopy(entry, sortKeys.length, values, 0, values.length);
+          feed();
         }
         unsorted.clear();
       }

@@ -188,6 +188,9 @@ final class ArrayFunctions {
 
   private static IntStream positions(Call call) {
     ArrayValue array = flat(call);
+    if (call.isNull(1) && array.elements().stream().allMatch(Objects::nonNull)) {
+      return IntStream.empty();
+    }
     return IntStream.range(0, array.size())
         .filter(i -> isSought(call, array.elements().get(i)))
         .map(i -> i + lower(array));

@@ -103,6 +103,7 @@ final class Indexes {
             && ordersAlike(column.type().base(), side.type().base())
             && ordersAlike(column.type().base(), valueType.base())
             && !Scalars.columns(value).intersects(Scalars.ids(scan.columns()))
+            && !Scalars.isVolatile(value)
             && !value.contains(
                 part -> part instanceof Scalar.Subquery query && hasSubquery(query.rows()))
         ? Stream.of(

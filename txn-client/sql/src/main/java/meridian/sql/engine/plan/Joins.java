@@ -144,10 +144,7 @@ final class Joins {
     BitSet ofRight = Scalars.ids(right.columns());
     var found = new ArrayList<Equality>();
     for (Scalar condition : conditions) {
-      List<Scalar> sides =
-          Equalities.keys(condition).filter(_ -> !Scalars.isVolatile(condition)).orElse(List.of());
-      for (List<Scalar> pair :
-          sides.isEmpty() ? List.<List<Scalar>>of() : List.of(sides, sides.reversed())) {
+      for (List<Scalar> pair : orientations(condition)) {
         if (readsOnly(pair.getFirst(), ofLeft, ofRight)
             && readsOnly(pair.getLast(), ofRight, ofLeft)) {
           found.add(new Equality(condition, pair.getFirst(), pair.getLast()));
@@ -155,6 +152,14 @@ final class Joins {
       }
     }
     return found;
+  }
+
+  /// Returns the two sides of an equality in both orders, or nothing if it cannot be hashed.
+  static List<List<Scalar>> orientations(Scalar condition) {
+    return Equalities.keys(condition)
+        .filter(_ -> !Scalars.isVolatile(condition))
+        .map(sides -> List.of(sides, sides.reversed()))
+        .orElse(List.of());
   }
 
   private static boolean readsOnly(Scalar key, BitSet side, BitSet other) {

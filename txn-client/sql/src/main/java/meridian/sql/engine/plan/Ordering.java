@@ -33,6 +33,9 @@ final class Ordering {
   /// Returns the plan with a scan that gives its rows this order, if there is one.
   private static Optional<Relation> ordered(
       Relation plan, List<Order> order, boolean mayChangeIndex) {
+    if (!order.stream().allMatch(one -> one.key() instanceof Column)) {
+      return Optional.empty();
+    }
     return switch (plan) {
       case Scan scan -> {
         boolean isWhole = mayChangeIndex && scan.access().equals(Access.all(scan.access().index()));

@@ -1,11 +1,13 @@
 package meridian.sql.engine.plan;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Join;
 import meridian.sql.engine.tree.Relation.Join.Kind;
@@ -18,6 +20,9 @@ import meridian.sql.engine.tree.Scalars;
 final class Pushdown {
   /// The largest expression that is copied into a condition, counted in nodes.
   private static final int COPIED_NODES_MAX = 200;
+
+  /// The largest table that a correlated query holds in memory, rather than read it in each run.
+  private static final int HASHED_ROWS_MAX = 1 << 20;
 
   private Pushdown() {}
 
@@ -46,7 +51,7 @@ final class Pushdown {
 
   private static Relation move(Relation relation, List<Scalar> conditions) {
     return switch (relation) {
-      case Relation.Scan scan -> filter(Indexes.choose(scan, conditions), conditions);
+      case Relation.Scan scan -> scan(scan, conditions);
       case Join join when join.kind() == Kind.INNER -> Joins.order(join, conditions);
       case Join join -> outerJoin(join, conditions);
       case Relation.Sort(var input, var order) -> Ordering.sort(plan(input, conditions), order);
@@ -68,6 +73,39 @@ final class Pushdown {
     };
   }
 
+  /// In a correlated query that no index helps, the table is read once into a hash table, in which
+  /// each run then looks up its outer values.
+  private static Relation scan(Relation.Scan scan, List<Scalar> conditions) {
+    Relation.Scan chosen = Indexes.choose(scan, conditions);
+    BitSet own = Scalars.ids(scan.columns());
+    Split fixed = Split.of(conditions, one -> Scalars.isWithin(one, own));
+    if (!chosen.outerColumns().isEmpty()
+        || fixed.failed().isEmpty()
+        || Estimates.read(chosen) > HASHED_ROWS_MAX) {
+      return filter(chosen, conditions);
+    }
+    var probes = new ArrayList<Scalar>();
+    var keys = new ArrayList<Scalar>();
+    for (Scalar condition : fixed.failed()) {
+      for (List<Scalar> pair : Joins.orientations(condition)) {
+        if (!Scalars.hasSubquery(condition)
+            && !Scalars.columns(pair.getFirst()).intersects(own)
+            && Scalars.isWithin(pair.getLast(), own)) {
+          probes.add(pair.getFirst());
+          keys.add(pair.getLast());
+        }
+      }
+    }
+    return keys.isEmpty()
+        ? filter(chosen, conditions)
+        : new Join(
+            Kind.INNER,
+            Relation.Values.UNIT,
+            filter(chosen, fixed.passed()),
+            Scalars.and(fixed.failed()),
+            new JoinMethod.Hash(probes, keys, false));
+  }
+
   private static Relation alone(Relation relation) {
     return plan(relation, List.of());
   }
@@ -87,11 +125,14 @@ final class Pushdown {
     Split movable =
         Split.of(
             conditions,
-            one ->
-                !Scalars.columns(one).intersects(blocked)
-                    && size(Scalars.replace(one, values)) <= size(one) + COPIED_NODES_MAX);
+            one -> !Scalars.columns(one).intersects(blocked) && staysSmall(one, values));
     List<Scalar> moved = Scalar.map(movable.passed(), one -> Scalars.replace(one, values));
     return filter(operator.mapInputs(input -> plan(input, moved)), movable.failed());
+  }
+
+  /// Without a limit on replacing columns, nested queries could double a condition at each level.
+  static boolean staysSmall(Scalar condition, Map<Column, Scalar> values) {
+    return size(Scalars.replace(condition, values)) <= size(condition) + COPIED_NODES_MAX;
   }
 
   private static int size(Scalar scalar) {

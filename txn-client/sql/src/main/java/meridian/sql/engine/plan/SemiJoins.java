@@ -77,7 +77,11 @@ final class SemiJoins {
       case Relation.Sort sort ->
           unwrap(new Semi(semi.kind(), sort.input(), semi.conditions()), outer);
       case Relation.Project(var input, var definitions)
-          when semi.conditions().stream().noneMatch(Scalars::hasSubquery)
+          when semi.conditions().stream()
+                  .allMatch(
+                      one ->
+                          !Scalars.hasSubquery(one)
+                              && Pushdown.staysSmall(one, Pruning.valuesOf(definitions)))
               && definitions.stream().noneMatch(one -> Scalars.hasSubquery(one.value())) -> {
         Map<Column, Scalar> values = Pruning.valuesOf(definitions);
         yield unwrap(

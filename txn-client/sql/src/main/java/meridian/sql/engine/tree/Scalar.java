@@ -1,5 +1,6 @@
 package meridian.sql.engine.tree;
 
+import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
@@ -59,8 +60,23 @@ public sealed interface Scalar {
       this(function, List.of(arguments), type, NO_MODIFIER);
     }
 
+    // The generated methods would take far more stack for each level of a deep expression.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Call that
+          && is(that.function)
+          && type.equals(that.type)
+          && modifier == that.modifier
+          && arguments.equals(that.arguments);
+    }
+
+    @Override
+    public int hashCode() {
+      return 31 * function.name().hashCode() + arguments.hashCode();
+    }
+
     public boolean is(Overload other) {
-      return function.equals(other);
+      return function.body().equals(other.body()) && function.equals(other);
     }
 
     public boolean isOperator(String name) {
@@ -167,7 +183,8 @@ public sealed interface Scalar {
     return switch (this) {
       case Constant _, Column _, Parameter _, Local _ -> List.of();
       case Call call -> call.arguments();
-      case Logical _, Coalesce _ -> throw new AssertionError("their accessors override this");
+      case Logical(_, var operands) -> operands;
+      case Coalesce(var operands, _, _) -> operands;
       case Case choice ->
           Stream.concat(choice.conditions().stream(), choice.results().stream()).toList();
       case Let let -> Stream.concat(let.values().stream(), Stream.of(let.body())).toList();

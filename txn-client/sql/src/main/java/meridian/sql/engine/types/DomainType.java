@@ -49,6 +49,10 @@ public final class DomainType<T> extends Type<T> {
     return parent.hasOrderedKeys();
   }
 
+  public boolean hasConstraints() {
+    return isNotNull || !checks.isEmpty() || (parent instanceof DomainType<?> domain && domain.hasConstraints());
+  }
+
   /// The modifier of the base type.
   public int baseModifier() {
     return modifier;
