@@ -68,7 +68,7 @@ public final class PreparedQuery {
     return max -> guarded(() -> rows.next(max));
   }
 
-  /// The limits of the parser and the binder suit a thread's default stack, but not a smaller one.
+  /// Depending on the thread, the stack can end before the binder's limit of depth is reached.
   private static <T> T guarded(Supplier<T> stage) {
     try {
       return stage.get();

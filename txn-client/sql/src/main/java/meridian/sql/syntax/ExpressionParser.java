@@ -82,6 +82,9 @@ final class ExpressionParser {
           Expr left = prefixed();
           int length = 0;
           for (Level level = level(); level.compareTo(floor) > 0; level = level()) {
+            if (floor == Level.NONE && isAtLabel()) {
+              break;
+            }
             in.checkChain(++length);
             left = operation(left, level);
             if (in.isExact() && level() == level && isNonAssociative(left, level)) {
@@ -90,6 +93,14 @@ final class ExpressionParser {
           }
           return left;
         });
+  }
+
+  /// Where no operand follows, a word such as AND is the name of a result column.
+  private boolean isAtLabel() {
+    Token after = in.peek(1);
+    return in.isExact()
+        && Keywords.isBareLabel(in.peek())
+        && (after.isAny(AFTER_LABEL) || after.category() == Token.Category.END);
   }
 
   /// Whether an operation ends with an operand, and no other of its level may follow.
@@ -119,12 +130,6 @@ final class ExpressionParser {
 
   private Level level() {
     Token next = in.peek();
-    // Where no operand follows, a word such as AND is the name of a result column.
-    if (in.isExact()
-        && Keywords.isBareLabel(next)
-        && (in.peek(1).isAny(AFTER_LABEL) || in.peek(1).category() == Token.Category.END)) {
-      return Level.NONE;
-    }
     return switch (next.key()) {
       case "OR" -> Level.OR;
       case "AND" -> Level.AND;

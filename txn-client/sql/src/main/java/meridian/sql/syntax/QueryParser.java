@@ -159,6 +159,9 @@ final class QueryParser {
         in.isAtEnd()
             || in.peek().isAny(AFTER_ITEMS)
             || (in.isExact() && in.peek().isAny(LATER_CLAUSES));
+    if (in.isExact() && hasNoItems && (isDistinct || !distinctOn.isEmpty())) {
+      throw in.unexpected();
+    }
     List<Query.Item> items = hasNoItems ? List.of() : items();
     if (in.is("INTO")) {
       throw SqlError.unsupported("SELECT INTO", "use CREATE TABLE ... AS").at(in.offset());

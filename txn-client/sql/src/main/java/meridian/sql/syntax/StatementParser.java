@@ -41,6 +41,14 @@ public final class StatementParser {
     return new Parsed(statement, asOf, tokens.size());
   }
 
+  /// Parses an expression under [Profile#EXACT].
+  public static Expr expression(String text) {
+    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    Expr expression = new StatementParser(in).expressions.expression();
+    in.expectEnd();
+    return expression;
+  }
+
   /// Returns the offsets of the column references in an expression.
   public static Set<Integer> columnOffsets(String expression) {
     var in = new Tokens(Lexer.tokens(expression, Profile.GATEWAY), Profile.GATEWAY);

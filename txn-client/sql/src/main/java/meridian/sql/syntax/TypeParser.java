@@ -29,14 +29,15 @@ record TypeParser(Tokens in) {
 
   TypeName type() {
     TypeName element = element(false);
-    int dimensions = 0;
-    for (; in.is("[") || in.is("ARRAY"); dimensions++) {
-      in.take("ARRAY");
-      if (in.take("[") && !in.take("]")) {
+    boolean hasKeyword = in.take("ARRAY");
+    int brackets = 0;
+    for (; !(hasKeyword && brackets > 0) && in.take("["); brackets++) {
+      if (hasKeyword || !in.is("]")) {
         integer(); // PostgreSQL ignores the size too
-        in.expect("]");
       }
+      in.expect("]");
     }
+    int dimensions = hasKeyword ? 1 : brackets;
     return new TypeName(element.name(), "", dimensions, element.parts(), element.modifiers());
   }
 

@@ -15,10 +15,7 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Profile;
-import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
 import org.junit.jupiter.api.Test;
 
@@ -34,9 +31,7 @@ class DefinitionsTest {
           PreparedQuery.of("SELECT NULL::" + type, List.of(), TestCatalog.WITHOUT_TABLES, CONTEXT)
               .fields()
               .getFirst();
-      var read =
-          (Statement.Read) StatementParser.parse("SELECT " + expression, Profile.EXACT).statement();
-      Expr written = ((Query.Select) read.query()).items().getFirst().value();
+      Expr written = StatementParser.expression(expression);
       Scalar bound =
           new Binder(TestCatalog.WITHOUT_TABLES, CONTEXT, List.of())
               .expression(written, List.of(new Field("x", FLOAT8)), target);

@@ -213,7 +213,7 @@ final class ExpressionGenerator {
               .formatted(about(other, depth), about(other, 0), value.get(), value.get());
       case 2 -> pick(List.of("coalesce", "greatest", "least")) + "(" + several(value) + ")";
       case 3 -> "nullif(%s, %s)".formatted(value.get(), value.get());
-      case 4 -> "(ROW(%s, %s)).f2".formatted(about(other, 0), expression(type, depth));
+      case 4 -> "(ROW(1, %s)).f2".formatted(expression(type, depth));
       case 5 ->
           type instanceof ArrayType array
               ? "ARRAY[" + several(oneIn(4) ? value : () -> about(array.element(), depth)) + "]"

@@ -11,7 +11,11 @@ import meridian.sql.engine.types.Context;
 
 /// A context whose clocks stand still.
 public record FixedContext(
-    ZoneId zone, Instant transactionTime, RandomGenerator random, Map<String, String> settings, Runnable cancellation)
+    ZoneId zone,
+    Instant transactionTime,
+    RandomGenerator random,
+    Map<String, String> settings,
+    Runnable cancellation)
     implements Context {
   private static final Map<String, String> SETTINGS = Map.of("app.audit", "on");
 

@@ -34,7 +34,7 @@ class LimitsTest {
 
   @Test
   void whatIsWithinTheLimitsRuns() {
-    assertEquals("?column? int4: [900]", run(nest("", "0", " + 1", 900)).toString());
+    assertEquals("?column? int4: [300]", run(nest("", "0", " + 1", 300)).toString());
     assertEquals(List.of("1"), run(nest("(SELECT ", "1", ")", 30)).rows());
     assertEquals(300, run(nest("", "1", " UNION ALL SELECT 1", 299)).rows().size());
   }

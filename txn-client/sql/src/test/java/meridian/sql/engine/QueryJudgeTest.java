@@ -61,6 +61,7 @@ class QueryJudgeTest {
   /// A damaged statement often has several mistakes, so here any two errors agree.
   @Test
   void damagedStatementsFailOrSucceedAlike() {
+    oracle.define("DROP TABLE IF EXISTS a, b, c");
     for (int i = 0; i < ROUNDS * DAMAGED_PER_ROUND; i++) {
       String sql = Cases.damaged(random);
       Outcome expected = oracle.answer(sql).sorted();

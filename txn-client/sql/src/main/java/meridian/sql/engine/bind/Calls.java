@@ -164,7 +164,7 @@ record Calls(ScalarBinder scalars) {
   }
 
   private Scalar.Call apply(Candidate chosen, Arguments arguments) {
-    Scalar.Call call = chosen.apply(arguments.values(), scalars.coercions());
+    Scalar.Call call = scalars.inlined(chosen.apply(arguments.values(), scalars.coercions()));
     Overload function = call.function();
     if (!arguments.hasVariadic()
         || !function.isVariadic()

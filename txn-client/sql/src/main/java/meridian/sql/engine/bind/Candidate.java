@@ -113,7 +113,6 @@ record Candidate(
         ordered.addAll(given);
       }
     }
-    return new Scalar.Call(
-        function, List.copyOf(ordered), result, NO_MODIFIER);
+    return new Scalar.Call(function, List.copyOf(ordered), result, NO_MODIFIER);
   }
 }

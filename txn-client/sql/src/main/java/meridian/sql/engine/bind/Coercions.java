@@ -118,7 +118,10 @@ record Coercions(Context context, Parameters parameters) {
       return fit(parameters.infer(parameter, target), modifier, kind);
     }
     if (target instanceof DomainType<?> domain) {
-      return new Call(domain.hasConstraints() ? Forms.CHECK : Forms.RELABEL, domain, convert(value, domain.base(), domain.baseModifier(), kind));
+      return new Call(
+          domain.hasConstraints() ? Forms.CHECK : Forms.RELABEL,
+          domain,
+          convert(value, domain.base(), domain.baseModifier(), kind));
     }
     if (value instanceof Constant literal && value.type().equals(UNKNOWN)) {
       return fit(literal(literal, target, modifier), modifier, kind);

@@ -11,6 +11,8 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
@@ -27,6 +29,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 
 /// Binds the expressions of one clause.
@@ -142,7 +145,26 @@ record ScalarBinder(Binder binder, Scope scope) {
   }
 
   Call operator(String name, List<Scalar> operands) {
-    return Overloads.operator(name, Coercions.typesOf(operands)).apply(operands, coercions());
+    return inlined(
+        Overloads.operator(name, Coercions.typesOf(operands)).apply(operands, coercions()));
+  }
+
+  /// Replaces a call of a function that stands for an expression.
+  Call inlined(Call call) {
+    if (!(call.function().body() instanceof Body.Inline(String text))) {
+      return call;
+    }
+    List<Output> arguments =
+        IntStream.range(0, call.arguments().size())
+            .mapToObj(i -> new Output(Character.toString('a' + i), call.arguments().get(i)))
+            .toList();
+    Scope inner = Scope.outermost().seeing(List.of(Source.unnamed(arguments)));
+    // Its errors belong at the place of the call, not at a place in this text.
+    try {
+      return (Call) binder.scalars(inner).bind(StatementParser.expression(text));
+    } catch (SqlError invalid) {
+      throw new SqlError(invalid.state(), String.valueOf(invalid.getMessage()));
+    }
   }
 
   private Scalar cast(Expr.Cast cast) {

@@ -125,7 +125,11 @@ public final class ScalarCompiler {
           binary((Body.Binary<Object, Object, ?>) body, arguments[0], arguments[1]);
       case Body.General<?> body ->
           general(body, siteOf(call), call.function().isStrict(), arguments);
-      case Body.SetReturning<?> _, Body.Aggregate<?> _, Body.Window<?> _, Body.Missing _ ->
+      case Body.SetReturning<?> _,
+          Body.Aggregate<?> _,
+          Body.Window<?> _,
+          Body.Inline _,
+          Body.Missing _ ->
           throw new IllegalArgumentException(call.function() + " is not a scalar function");
     };
   }

@@ -45,13 +45,13 @@ final class FormatFunctions {
     rows.function("quote_ident", TEXT).returns(TEXT, Identifiers::quoteIdent);
     rows.function("quote_literal", TEXT).returns(TEXT, FormatFunctions::quoted);
     rows.function("quote_literal", ANYELEMENT)
-        .computes(TEXT, FormatFunctions::quotedOrNull)
+        .means(TEXT, "pg_catalog.quote_literal(a::text)")
         .stable();
     rows.function("quote_nullable", TEXT)
         .computes(TEXT, FormatFunctions::quotedOrNull)
         .acceptsNulls();
     rows.function("quote_nullable", ANYELEMENT)
-        .computes(TEXT, FormatFunctions::quotedOrNull)
+        .means(TEXT, "pg_catalog.quote_nullable(a::text)")
         .acceptsNulls()
         .stable();
   }
@@ -66,7 +66,7 @@ final class FormatFunctions {
   }
 
   private static String quotedOrNull(Call call) {
-    return call.isNull(0) ? "NULL" : quoted(TextFunctions.asText(call, 0));
+    return call.isNull(0) ? "NULL" : quoted(call.get(0, TEXT));
   }
 
   private static String quoted(String text) {

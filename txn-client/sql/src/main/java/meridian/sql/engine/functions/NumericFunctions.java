@@ -263,9 +263,7 @@ final class NumericFunctions {
     }
     var start = (BigDecimal) first;
     BigDecimal scaled = ((BigDecimal) x).subtract(start).multiply(BigDecimal.valueOf(count));
-    return INT4.of(
-        Math.min(
-            count, Decimals.divide(scaled, ((BigDecimal) last).subtract(start)).longValue() + 1));
+    return INT4.of(Decimals.divide(scaled, ((BigDecimal) last).subtract(start)).longValue() + 1);
   }
 
   private static Iterator<Number> series(Call call) {

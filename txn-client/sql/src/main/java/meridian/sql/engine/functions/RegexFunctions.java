@@ -60,9 +60,7 @@ final class RegexFunctions {
     rows.function("substring", TEXT, TEXT)
         .computes(TEXT, call -> substring(call, call.get(1, TEXT)));
     rows.function("substring", TEXT, TEXT, TEXT)
-        .computes(
-            TEXT,
-            call -> substring(call, SimilarPattern.toRegex(call.get(1, TEXT), call.get(2, TEXT))));
+        .means(TEXT, "substring(a, pg_catalog.similar_to_escape(b, c))");
 
     withOptional(
         rows,

@@ -162,6 +162,11 @@ final class Rows {
       return add(result, body);
     }
 
+    /// See [Body.Inline].
+    Row means(Type<?> result, String expression) {
+      return add(result, new Body.Inline(expression));
+    }
+
     <R> Row overWindow(Type<R> result, Body.Window<R> body) {
       return add(result, body);
     }

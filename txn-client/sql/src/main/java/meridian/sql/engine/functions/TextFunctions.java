@@ -1,11 +1,9 @@
 package meridian.sql.engine.functions;
 
-import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.functions.Overload.Kind.ASSIGNMENT_CAST;
 import static meridian.sql.engine.functions.Overload.Kind.IMPLICIT_CAST;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT4;
-import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.PseudoType.ANYNONARRAY;
 import static meridian.sql.engine.types.TextType.BPCHAR;
 import static meridian.sql.engine.types.TextType.NAME;
@@ -22,9 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TextType;
-import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
-import org.jspecify.annotations.Nullable;
 
 /// The comparisons, casts and functions of strings. Positions and lengths count code points.
 final class TextFunctions {
@@ -43,12 +39,8 @@ final class TextFunctions {
     rows.function("chr", INT4).returns(TEXT, TextFunctions::chr);
 
     rows.operator("||", TEXT, TEXT).returns(TEXT, TextFunctions::concat);
-    rows.operator("||", ANYNONARRAY, TEXT)
-        .computes(TEXT, call -> concat(asText(call, 0), call.get(1, TEXT)))
-        .stable();
-    rows.operator("||", TEXT, ANYNONARRAY)
-        .computes(TEXT, call -> concat(call.get(0, TEXT), asText(call, 1)))
-        .stable();
+    rows.operator("||", ANYNONARRAY, TEXT).means(TEXT, "a::text || b").stable();
+    rows.operator("||", TEXT, ANYNONARRAY).means(TEXT, "a || b::text").stable();
     rows.function("lower", TEXT)
         .computes(TEXT, call -> lower(call.get(0, TEXT), call.isAsciiOnly()));
     rows.function("upper", TEXT)
@@ -148,24 +140,6 @@ final class TextFunctions {
         };
     rows.function(name, TEXT).returns(TEXT, text -> trim.apply(text, " "));
     rows.function(name, TEXT, TEXT).returns(TEXT, trim);
-  }
-
-  /// Returns an argument as a cast to `text` would, which for a few types is not their text form.
-  static String asText(Call call, int index) {
-    List<Type<?>> source = List.of(call.type(index).base());
-    for (Overload cast : FunctionTable.named(TEXT.name())) {
-      if (cast.kind().isCast()
-          && cast.parameters().equals(source)
-          && cast.body() instanceof Body.Unary<?, ?> body) {
-        return (String) requireNonNull(apply(body, call.get(index, ANY)));
-      }
-    }
-    return call.text(index);
-  }
-
-  @SuppressWarnings("unchecked")
-  private static <A> @Nullable Object apply(Body.Unary<A, ?> body, Object argument) {
-    return body.apply((A) argument);
   }
 
   static int length(String text) {

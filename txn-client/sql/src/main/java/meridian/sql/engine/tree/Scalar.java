@@ -1,6 +1,5 @@
 package meridian.sql.engine.tree;
 
-import static meridian.sql.engine.types.PseudoType.ANY;
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 

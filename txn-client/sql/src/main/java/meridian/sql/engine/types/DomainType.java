@@ -50,7 +50,9 @@ public final class DomainType<T> extends Type<T> {
   }
 
   public boolean hasConstraints() {
-    return isNotNull || !checks.isEmpty() || (parent instanceof DomainType<?> domain && domain.hasConstraints());
+    return isNotNull
+        || !checks.isEmpty()
+        || (parent instanceof DomainType<?> domain && domain.hasConstraints());
   }
 
   /// The modifier of the base type.

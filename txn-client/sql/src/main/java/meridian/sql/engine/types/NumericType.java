@@ -22,6 +22,7 @@ public final class NumericType extends Type<Number> {
 
   private static final int DECLARED_MAX = 1000;
   private static final int HEADER = 4;
+  private static final int EXPONENT_MAX = Integer.MAX_VALUE >> 1;
 
   /// The decimal digits that fit into the longest integer element of a tuple.
   private static final int STORED_DIGITS_MAX = 614;
@@ -59,13 +60,19 @@ public final class NumericType extends Type<Number> {
   public Number parse(String text, Context context) {
     String number = Ascii.strip(text);
     Matcher finite = FINITE.matcher(number);
-    if (!finite.matches()) {
+    if (!finite.lookingAt()) {
       return switch (Ascii.toLowerCase(number)) {
         case "nan" -> Double.NaN;
         case "infinity", "+infinity", "inf", "+inf" -> Double.POSITIVE_INFINITY;
         case "-infinity", "-inf" -> Double.NEGATIVE_INFINITY;
         default -> throw invalidText(text);
       };
+    }
+    // PostgreSQL notices an absurd exponent before any text after it.
+    boolean isAbsurd =
+        finite.group(2) != null && Math.abs(Double.parseDouble(finite.group(2))) >= EXPONENT_MAX;
+    if (finite.end() < number.length() && !isAbsurd) {
+      throw invalidText(text);
     }
     return finite(finite);
   }
@@ -89,7 +96,7 @@ public final class NumericType extends Type<Number> {
       return of(mantissa);
     }
     double exponent = Double.parseDouble(finite.group(2));
-    if (Math.abs(exponent) >= Integer.MAX_VALUE >> 1) {
+    if (Math.abs(exponent) >= EXPONENT_MAX) {
       throw overflow();
     }
     return of(mantissa.scaleByPowerOfTen((int) exponent));
