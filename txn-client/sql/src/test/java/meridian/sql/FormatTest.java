@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /// data: each key, with its value on the next line. Never change the file; add a new one for a
 /// later format.
 class FormatTest {
-  private static final String DIALECT = "1502";
   private static final String UPGRADED = "1502";
 
   private static final String[] STATEMENTS = {
@@ -50,18 +49,15 @@ class FormatTest {
   };
 
   @Test
-  void writesWhatTheFirstReleaseWrote() throws Exception {
+  void writesTheRowsAndIndexesThatTheFirstReleaseWrote() throws Exception {
     try (var local = new Local(1_000);
         Connection c = local.connect()) {
       each(c, STATEMENTS);
-      // Tables now end with their dialect, and the text of the view qualifies all columns.
-      String view = "(?m)^  150102626967.*";
+      // Definitions are now written in the newest format.
+      String definition = "(?m)^(73716c1415.*)\n.*";
       assertEquals(
-          stored()
-              .replaceAll(view, "")
-              .replaceAll("(?m)^73716c1400\\n.*", "$0" + UPGRADED)
-              .replaceAll("(?m)^73716c141.*\\n  150102.*0200$", "$0" + DIALECT),
-          dump(local.database()).replaceAll(view, ""));
+          stored().replaceAll(definition, "$1").replaceAll("(?m)^73716c1400\n.*", "$0" + UPGRADED),
+          dump(local.database()).replaceAll(definition, "$1"));
     }
   }
 

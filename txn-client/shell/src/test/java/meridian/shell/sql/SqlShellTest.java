@@ -408,9 +408,9 @@ class SqlShellTest {
         },
         reply -> false);
     run(".import " + file + " numbers");
-    // The import reads the table definitions and its saved progress; then reads the keys and the
-    // progress, and commits the rows.
-    assertEquals("Read Read " + "Read Read Commit", String.join(" ", sent.values()));
+    // The import reads the table definitions and its saved progress; then takes a snapshot, reads
+    // the keys and the progress, and commits the rows.
+    assertEquals("Read Read " + "Read Read Read Commit", String.join(" ", sent.values()));
   }
 
   @Test

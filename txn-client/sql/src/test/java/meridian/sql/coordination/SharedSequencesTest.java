@@ -16,7 +16,7 @@ class SharedSequencesTest {
   void aSlowStatementReturnsNoValuesToADiscardedBlock() throws SQLException {
     try (var local = new Local(100)) {
       var shared = new SharedSequences(() -> nanos);
-      SharedSequences.Taken all = shared.take(local.database(), 1, 8, 8);
+      SharedSequences.Taken all = shared.take(local.database().withReservedKeys(), 1, 8, 8);
       nanos += Duration.ofSeconds(2).toNanos();
       assertEquals(Optional.empty(), shared.takeIdle(1, 1, Optional.empty()));
       all.returner().accept(4);
