@@ -47,10 +47,7 @@ final class NetworkFunctions {
     rows.operator("+", INET, INT8).returns(INET, NetworkFunctions::plus);
     rows.operator("+", INT8, INET).returns(INET, (n, a) -> plus(a, n));
     rows.operator("-", INET, INT8).returns(INET, (a, n) -> plus(a, -n));
-    rows.operator("-", INET, INET)
-        .returns(
-            INT8,
-            (a, b) -> IntegerFunctions.narrow(INT8, combine(a, b, BigInteger::subtract).address()));
+    rows.operator("-", INET, INET).returns(INT8, NetworkFunctions::distance);
 
     rows.function("text", INET).returns(TEXT, CIDR::text);
     rows.function("abbrev", INET).returns(TEXT, INET::text);
@@ -106,6 +103,16 @@ final class NetworkFunctions {
       throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error("result is out of range");
     }
     return with(a, sum);
+  }
+
+  private static long distance(NetworkAddress a, NetworkAddress b) {
+    BigInteger distance = combine(a, b, BigInteger::subtract).address();
+    if (ones(128).subtract(distance.abs()).bitLength() < Long.SIZE) {
+      // PostgreSQL 15 counts the short way around the address space.
+      throw SqlError.unsupported(
+          "the distance between the ends of IPv6", "compare the addresses instead");
+    }
+    return IntegerFunctions.narrow(INT8, distance);
   }
 
   private static NetworkAddress merge(NetworkAddress a, NetworkAddress b) {

@@ -212,6 +212,7 @@ public final class DateTimeParser {
         fields.time((long) (digits.fraction() * Micros.DAY));
       }
     } else if (before == Label.TIME) {
+      int _ = new Digits(text).intValue(); // An overflow is reported before a wrong length.
       fields.packedTime(text);
     } else if (timeOnly) {
       if (point >= 0 && startsWithDate(index) && tokens.getLast().shape() == Shape.JOINED) {
@@ -265,7 +266,7 @@ public final class DateTimeParser {
       }
       case "allballs" -> {
         fields.time(0);
-        offset(0);
+        offset(timeOnly ? offsetSeconds : 0);
       }
       case "now" -> now();
       case "yesterday" -> day(-1);

@@ -108,10 +108,10 @@ final class TemplateReader {
       }
       case TZM -> fields.offsetMinute(number(slot, 2, isOpen));
       case Y_YYY -> {
-        long thousands = number(slot, 0, true);
-        if (peek() != ',') {
+        if (!text.substring(at).matches("(?s)\\s*+[-+]?\\d++,.*")) {
           throw invalid(slot);
         }
+        long thousands = number(slot, 0, true);
         at++;
         skipBlanks();
         long year = thousands * 1000 + integer(slot, Math.min(text.length(), at + 3));
