@@ -154,6 +154,12 @@ record ScalarBinder(Binder binder, Scope scope) {
     if (!(call.function().body() instanceof Body.Inline(String text))) {
       return call;
     }
+    // PostgreSQL first folds a strict call that has a NULL, and so will the folder.
+    if (call.function().isStrict()
+        && call.arguments().stream()
+            .anyMatch(one -> one instanceof Constant constant && constant.value() == null)) {
+      return call;
+    }
     List<Output> arguments =
         IntStream.range(0, call.arguments().size())
             .mapToObj(i -> new Output(Character.toString('a' + i), call.arguments().get(i)))
