@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
@@ -71,6 +72,8 @@ final class Samples {
       return (int) (number() & Integer.MAX_VALUE);
     } else if (plain == boolean.class) {
       return chance.nextBoolean();
+    } else if (plain == OptionalLong.class) {
+      return chance.nextBoolean() ? OptionalLong.empty() : OptionalLong.of(number());
     } else if (plain == String.class) {
       return chance.nextInt(3) == 0 ? "" : "größer " + chance.nextInt();
     } else if (plain == Key.class) {
