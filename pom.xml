@@ -52,6 +52,8 @@
     <!-- Vert.x parses JSON with the core of Jackson 2. Our code uses Jackson 3. -->
     <jackson2.version>2.23.1</jackson2.version>
     <snakeyaml.version>2.7</snakeyaml.version>
+    <!-- Jackson names 3.0.1, which fails on an emoji at the end of its buffer. -->
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <zstd.version>1.6.0-3</zstd.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
@@ -236,6 +238,11 @@
             <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.snakeyaml</groupId>
+        <artifactId>snakeyaml-engine</artifactId>
+        <version>${snakeyaml-engine.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
