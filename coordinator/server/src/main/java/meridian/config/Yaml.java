@@ -18,6 +18,7 @@ import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.dataformat.yaml.YAMLAnchorReplayingFactory;
 import tools.jackson.dataformat.yaml.YAMLFactory;
+import tools.jackson.dataformat.yaml.YAMLReadFeature;
 import tools.jackson.dataformat.yaml.YAMLSchema;
 
 /// A YAML node with its source location. Scalars are kept as written; the reader converts them to
@@ -74,8 +75,12 @@ public sealed interface Yaml {
   /// @param name the source's name for error messages
   /// @throws BadConfig if it is not YAML, or has a duplicate key
   static Fields parse(String text, String name, Path folder) throws BadConfig {
-    // The default schema would read `~` and `NULL` as text.
-    YAMLFactory yaml = YAMLAnchorReplayingFactory.builder().yamlSchema(YAMLSchema.CORE).build();
+    // The default schema would read `~` and `NULL` as text, and `089` is not an octal number.
+    YAMLFactory yaml =
+        YAMLAnchorReplayingFactory.builder()
+            .yamlSchema(YAMLSchema.CORE)
+            .disable(YAMLReadFeature.PARSE_OCTAL_NUMBERS)
+            .build();
     try (JsonParser parser = yaml.createParser(ObjectReadContext.empty(), text)) {
       TreeBuilder parsing = new TreeBuilder(parser, name, folder);
       JsonToken first = parser.nextToken();

@@ -42,6 +42,10 @@ class YamlTest {
     return String.join("\n", wrong.errors());
   }
 
+  private static String valueOf(String text) throws BadConfig {
+    return ((Yaml.Text) Yaml.parse(text, "f.yaml", Path.of("")).fields().get("key")).text();
+  }
+
   @Test
   void aValueMayBeNamedAndUsedAgain() throws Exception {
     Path file = Files.writeString(folder.resolve("cluster.yaml"), ANCHORS);
@@ -54,9 +58,23 @@ class YamlTest {
   @Test
   void everySpellingOfNullIsAnEmptyValue() throws Exception {
     for (String none : List.of("", "~", "null", "Null", "NULL")) {
-      Yaml value = Yaml.parse("key: " + none, "f.yaml", Path.of("")).fields().get("key");
-      assertEquals("", ((Yaml.Text) value).text(), none);
+      assertEquals("", valueOf("key: " + none), none);
     }
+  }
+
+  @Test
+  void numbersAreKeptAsWritten() throws Exception {
+    for (String number : List.of("010", "089", "-09", "0o17", "0x1F", "1_000", "1.50")) {
+      assertEquals(number, valueOf("key: " + number));
+    }
+  }
+
+  /// The parser reads in blocks, and a block may end between the two halves of such a character.
+  @Test
+  void anEmojiMayBeAnywhere() throws Exception {
+    String emojis = "\uD83D\uDE00".repeat(1500);
+    assertEquals(emojis, valueOf("key: " + emojis));
+    assertEquals(emojis, valueOf("key:  " + emojis));
   }
 
   @Test
