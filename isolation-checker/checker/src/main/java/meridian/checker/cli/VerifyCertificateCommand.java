@@ -75,10 +75,12 @@ public final class VerifyCertificateCommand implements Callable<Integer> {
       return all && !verified.isEmpty() ? CheckerExitCodes.HOLDS : CheckerExitCodes.VIOLATED;
     } catch (JacksonException e) {
       var place = e.getLocation();
-      return bad(
-          "%s: line %d, column %d: invalid certificate: %s"
-              .formatted(
-                  certificate, place.getLineNr(), place.getColumnNr(), e.getOriginalMessage()));
+      // An unknown property and an exceeded limit have no location.
+      var where =
+          place != null && place.getLineNr() > 0
+              ? "line %d, column %d: ".formatted(place.getLineNr(), place.getColumnNr())
+              : "";
+      return bad(certificate + ": " + where + "invalid certificate: " + e.getOriginalMessage());
     } catch (NullPointerException _) {
       return bad(certificate + ": invalid certificate: levels are missing");
     } catch (NoSuchFileException e) {

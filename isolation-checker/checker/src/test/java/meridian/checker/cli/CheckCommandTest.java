@@ -197,10 +197,13 @@ class CheckCommandTest {
 
   @Test
   void whatIsNoCertificateIsBadInput() throws IOException {
-    for (var text : List.of("x", "{}", "null", "{\"levels\":")) {
+    for (var text : List.of("x", "{}", "null", "{\"levels\":", "{\"x\":" + "[".repeat(600))) {
       assertEquals(3, run(new VerifyCertificateCommand(), skew, write("no-certificate", text)));
       assertTrue(out.toString().contains("invalid certificate: "), out.toString());
     }
+    var unknown = write("unknown", "{\"levels\":{},\"x\":1}");
+    assertEquals(3, run(new VerifyCertificateCommand(), skew, unknown));
+    assertTrue(out.toString().contains(unknown + ": invalid certificate: "), out.toString());
     var missing = folder.resolve("missing").toString();
     assertEquals(3, run(new VerifyCertificateCommand(), skew, missing));
     assertTrue(out.toString().contains("missing: no such file"), out.toString());
