@@ -5,6 +5,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
@@ -28,6 +29,12 @@ public final class Dial {
   private static final long CLOSE_MILLIS_MAX = 5_000;
 
   private final Optional<Credentials> certificates;
+
+  /// Vert.x refers to a client's connections strongly only from here. Without this field, a garbage
+  /// collection would leave a client that can neither connect nor close.
+  @SuppressWarnings("FieldCanBeLocal")
+  private final CloseFuture owner = new CloseFuture();
+
   private final GrpcClient client;
   private final AtomicBoolean isClosing = new AtomicBoolean();
   private final Promise<Void> closed = Promise.promise();
@@ -42,7 +49,7 @@ public final class Dial {
       Optional<Credentials> certificates) {
     this.certificates = certificates;
     certificates.ifPresent(ours -> secure(http, ours));
-    client = Dialling.client(vertx, grpc, http);
+    client = Dialling.client(vertx, owner, grpc, http);
     closeWith((VertxInternal) vertx);
   }
 

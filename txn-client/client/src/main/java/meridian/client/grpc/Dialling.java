@@ -44,14 +44,17 @@ public final class Dialling {
   /// Vert.x registers each HTTP client with the context that creates it, to close both together,
   /// and never unregisters a client that is closed earlier. Each client therefore gets its own
   /// context, which is garbage collected with it.
-  static GrpcClient client(Vertx vertx, GrpcClientOptions grpc, HttpClientOptions http) {
+  ///
+  /// @param owner holds the client, and must stay reachable until the client is closed
+  static GrpcClient client(
+      Vertx vertx, CloseFuture owner, GrpcClientOptions grpc, HttpClientOptions http) {
     ContextInternal caller = ((VertxInternal) vertx).getOrCreateContext();
     ContextInternal own =
         caller
             .owner()
             .contextBuilder()
             .withEventLoop(caller.nettyEventLoop())
-            .withCloseFuture(new CloseFuture())
+            .withCloseFuture(owner)
             .build();
     ContextInternal before = own.beginDispatch();
     try {
