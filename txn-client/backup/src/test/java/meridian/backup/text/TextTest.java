@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
@@ -143,6 +144,18 @@ class TextTest {
           Map.of(Key.utf8("a"), Value.utf8("1,5")),
           read(format, file.getBytes(StandardCharsets.UTF_8), false),
           file);
+    }
+  }
+
+  @Test
+  void aStreamThatFailsWithinARowIsReportedAsSuch() throws IOException {
+    OutputStream to = OutputStream.nullOutputStream();
+    List<RowPrinter> printers =
+        List.of(new Csv.Printer(to, false, false), new JsonLines.Printer(to));
+    to.close();
+    var row = new TextRow("a", "x".repeat(100_000), "", "");
+    for (RowPrinter printer : printers) {
+      assertThrows(IOException.class, () -> printer.print(row));
     }
   }
 
