@@ -121,7 +121,9 @@ public final class TurnQueues {
       handOverAllBut(claimant, kept);
     }
     claimant.isFirm |= renewal.isFirm();
-    setBlockers(claimant, hasRoomFor(0) ? renewal.blockers() : List.of());
+    // A renewal that was sent before a grant reports the wait that this grant has ended.
+    boolean isCurrent = new TreeSet<>(renewal.held()).containsAll(claimant.held);
+    setBlockers(claimant, isCurrent && hasRoomFor(0) ? renewal.blockers() : List.of());
     for (Key key : renewal.held()) {
       if (!turns.containsKey(key) && hasRoomFor(Turns.sizeBytes(key))) {
         grant(key, claimant);

@@ -14,6 +14,7 @@ import meridian.model.Value;
 import meridian.node.ClockBound;
 import meridian.shard.Tuning;
 import meridian.txn.StatementReads;
+import meridian.txn.Turns;
 import org.junit.jupiter.api.Test;
 
 /// Directed schedules for turns (rules L10 to L15), with production clients and servers in virtual
@@ -122,6 +123,25 @@ class TurnsTest {
     assertTrue(youngest.state.contains("deadlock"), youngest.state);
     assertTrue(middle.commits(Z));
     assertTrue(oldest.commits(Z));
+  }
+
+  /// The waiter's last report, that it waits for the holder, can arrive after it has got the turn.
+  @Test
+  void aHolderThatQueuesAgainIsInNoDeadlock() {
+    for (long phaseMicros = 0; phaseMicros < Turns.RENEWAL_MICROS; phaseMicros += 50_000) {
+      SteppedTxn older = begin(1);
+      SteppedTxn younger = begin(0);
+      StatementReads statement = younger.attempt.beginStatement();
+      statement.lock(List.of(A), Turns.Terms.FIRM, 0, _ -> {});
+      cluster.run(SECONDS);
+      older.lock(A);
+      cluster.run(phaseMicros);
+      statement.release(List.of(A));
+      younger.lock(A);
+      assertEquals(List.of("locked", "waiting"), List.of(older.state, younger.state));
+      younger.attempt.rollback();
+      assertTrue(older.commits(A));
+    }
   }
 
   @Test
