@@ -26,6 +26,14 @@ import org.jspecify.annotations.Nullable;
 public final class HibernateDialect extends HibernateBaseDialect {
   public HibernateDialect() {}
 
+  /// Keeps `FOR UPDATE` in a query with an outer join. Hibernate 7.4 would otherwise lock the rows
+  /// with a second query, which fails for an entity with a JSON embeddable.
+  @Override
+  @SuppressWarnings("deprecation") // Hibernate's translator still asks this method
+  public boolean supportsOuterJoinForUpdate() {
+    return true;
+  }
+
   /// Uses a plain EXTRACT for seconds. Its result already includes the fraction, which the H2
   /// dialect's pattern would add again.
   @Override

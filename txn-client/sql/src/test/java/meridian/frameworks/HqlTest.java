@@ -165,6 +165,8 @@ class HqlTest extends Served {
     var uncovered = new TreeSet<>(registry.getValidFunctionKeys());
     registry.getSetReturningFunctionsByName().forEach(one -> uncovered.add(one.getKey()));
     uncovered.removeAll(words);
+    // These name the columns of Hibernate's audit tables, and are the same in every dialect.
+    uncovered.removeAll(Set.of("changesetid", "modificationtype"));
     // An alias of a covered function needs no call of its own.
     var called =
         words.stream().map(registry::findFunctionDescriptor).filter(Objects::nonNull).toList();

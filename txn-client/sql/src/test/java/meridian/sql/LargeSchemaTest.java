@@ -247,7 +247,7 @@ class LargeSchemaTest {
       }
       assertTrue(partial >= 10, partial + " sessions stayed partial");
       List<Key> maintained = index(parts);
-      maintained.forEach(parts.database()::delete);
+      maintained.forEach(parts.database().withReservedKeys()::delete);
       Catalog last = stored(parts);
       parts
           .database()
