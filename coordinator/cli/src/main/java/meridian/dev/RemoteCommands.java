@@ -1,9 +1,14 @@
 package meridian.dev;
 
+import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.grpc.common.ServiceMethod;
+import io.vertx.grpc.common.ServiceName;
+import io.vertx.grpc.server.GrpcServerRequest;
 import io.vertx.grpc.server.Service;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +22,7 @@ import meridian.wire.proto.RunResponse;
 
 /// Serves [DevShellCommands] over gRPC to other processes on this machine. Any node accepts
 /// commands about any other node.
-final class RemoteCommands {
+final class RemoteCommands implements Service {
   private final DevShellCommands commands;
 
   private RemoteCommands(DevShellCommands commands) {
@@ -25,14 +30,36 @@ final class RemoteCommands {
   }
 
   static Service of(DevCluster cluster) {
-    var remote = new RemoteCommands(new DevShellCommands(cluster));
-    var version = PingResponse.newBuilder().setVersion(Version.CURRENT).build();
-    return Service.service(ControlMethods.SERVICE, ControlMethods.DESCRIPTOR)
-        .bind(ControlMethods.SERVE_PING, call -> call.handler(_ -> call.response().end(version)))
-        .bind(
-            ControlMethods.SERVE_RUN,
-            call -> call.last().compose(remote::run).onSuccess(call.response()::end))
-        .build();
+    return new RemoteCommands(new DevShellCommands(cluster));
+  }
+
+  @Override
+  public ServiceName name() {
+    return ControlMethods.SERVICE;
+  }
+
+  @Override
+  public ServiceDescriptor descriptor() {
+    return ControlMethods.DESCRIPTOR;
+  }
+
+  /// Vert.x's own builder of services leaves this list empty, so that no method would be served.
+  @Override
+  public List<ServiceMethod<?, ?>> methods() {
+    return List.of(ControlMethods.SERVE_PING, ControlMethods.SERVE_RUN);
+  }
+
+  @Override
+  @SuppressWarnings("unchecked") // each method decodes and encodes its own messages
+  public <Q, R> Handler<GrpcServerRequest<Q, R>> handler(ServiceMethod<Q, R> method) {
+    return call ->
+        call.last().compose(this::respond).onSuccess(response -> call.response().end((R) response));
+  }
+
+  private Future<?> respond(Object request) {
+    return request instanceof RunRequest command
+        ? run(command)
+        : Future.succeededFuture(PingResponse.newBuilder().setVersion(Version.CURRENT).build());
   }
 
   private Future<RunResponse> run(RunRequest request) {

@@ -78,6 +78,7 @@ public final class TableRestore {
     if (keepsForeignKeys) {
       requireParents(before, table);
     }
+    Placement placement = placementIn(before, table);
     Backup needed = backup.only(ranges);
     needed.verify(new ProgressReporter(err, "verified"));
     try (var replay = new LogReplay(needed, LogReplay.SORT_BYTES)) {
@@ -86,7 +87,7 @@ public final class TableRestore {
       var epoch = EpochCheck.begin(database);
       long number = database.transaction(tx -> reserve(tx, 1 + counters.size(), epoch));
       var copied = new ArrayList<Long>();
-      var target = new TableKeys(number, table.placementIn(before));
+      var target = new TableKeys(number, placement);
       for (int index : table.indexes()) {
         Key from = SqlKeyLayout.index(source.table().number(), index);
         Key to = SqlKeyLayout.index(number, index);
@@ -286,11 +287,23 @@ public final class TableRestore {
       Catalog next = table.addTo(stored, number);
       engine.install(next);
       return next;
-    } catch (SQLException | SqlError unfit) {
-      throw new BackupException(
-          ExitCode.CANNOT_CREATE,
-          "table %s does not fit the cluster's schema: %s".formatted(name, unfit.getMessage()));
+    } catch (SQLException | SqlError misfit) {
+      throw unfit(misfit);
     }
+  }
+
+  private Placement placementIn(Catalog target, RestoredTable table) {
+    try {
+      return table.placementIn(target);
+    } catch (SqlError missing) {
+      throw unfit(missing);
+    }
+  }
+
+  private BackupException unfit(Exception why) {
+    return new BackupException(
+        ExitCode.CANNOT_CREATE,
+        "table %s does not fit the cluster's schema: %s".formatted(name, why.getMessage()));
   }
 
   private void requireParents(Catalog stored, RestoredTable table) {

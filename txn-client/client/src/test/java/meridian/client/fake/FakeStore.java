@@ -148,10 +148,17 @@ public final class FakeStore {
 
   /// When a range was last changed as of a slot, deletions included.
   public Timestamp newest(KeyRange range, long asOf) {
-    return within(range).keySet().stream()
-        .flatMap(key -> valueAsOf(key, asOf).stream())
-        .map(Version::ts)
-        .reduce(Timestamp.ZERO, Timestamp::max);
+    // Each page of a scan asks this, so streams would dominate the time of large tests.
+    Timestamp newest = Timestamp.ZERO;
+    for (List<Version> ofKey : within(range).values()) {
+      for (int i = ofKey.size() - 1; i >= 0; i--) {
+        if (ofKey.get(i).slot() <= asOf) {
+          newest = Timestamp.max(newest, ofKey.get(i).ts());
+          break;
+        }
+      }
+    }
+    return newest;
   }
 
   /// Commits a transaction unless its reads have changed. A repeated id always gets the first

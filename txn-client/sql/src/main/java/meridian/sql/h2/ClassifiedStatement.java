@@ -149,7 +149,8 @@ public record ClassifiedStatement(
   }
 
   public boolean hasAction(Class<? extends SchemaAction> action) {
-    return translation.actions().stream().anyMatch(action::isInstance);
+    return !translation.actions().isEmpty()
+        && translation.actions().stream().anyMatch(action::isInstance);
   }
 
   /// Whether it calls a function that locks or notifies, which cannot run on a snapshot.

@@ -252,7 +252,7 @@ public final class RowLocks implements AutoCloseable {
     }
     needed = taken;
     List<Key> changed = locker.takeChangedRows();
-    outdated = changed.stream().filter(requested::contains).toList();
+    outdated = changed.isEmpty() ? changed : changed.stream().filter(requested::contains).toList();
     if (!changed.isEmpty()) {
       return Verdict.RESTART;
     }
