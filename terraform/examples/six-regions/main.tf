@@ -10,7 +10,7 @@ variable "project" {
 }
 
 variable "release" {
-  description = "The release archive, such as meridian-0.5.0.tar.gz."
+  description = "The release archive, such as meridian-0.6.0.tar.gz."
   type        = string
 }
 

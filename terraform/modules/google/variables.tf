@@ -42,7 +42,7 @@ variable "topology" {
 }
 
 variable "release" {
-  description = "The release archive of Meridian, a file on this machine such as meridian-0.5.0.tar.gz."
+  description = "The release archive of Meridian, a file on this machine such as meridian-0.6.0.tar.gz."
   type        = string
   nullable    = false
 
