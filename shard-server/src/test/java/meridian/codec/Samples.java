@@ -25,6 +25,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Migrations;
 import meridian.model.NodeId;
+import meridian.model.RefusalDetail;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
@@ -97,6 +98,9 @@ final class Samples {
                       new Command.Decide(of(TxnId.class), new Decision.Commit(of(Timestamp.class))))
               .limit(2 + chance.nextInt(3))
               .toList());
+    } else if (plain == RefusalDetail.MissingMemberRight.class) {
+      // A member's name is never empty.
+      return new RefusalDetail.MissingMemberRight("m" + of(String.class), of(Key.class));
     } else if (plain == ProgramCall.class) {
       return programCall();
     } else if (plain == Program.class) {

@@ -291,7 +291,8 @@ class ClientProtocolIT {
           "main.py",
           gateway,
           """
-    import ctypes, meridian, os, threading, unittest
+    import ctypes, os, threading, unittest
+    import meridian_client as meridian
     db = meridian.Client(os.environ["GATEWAYS"])
     fails = unittest.TestCase().assertRaisesRegex
     def transfer(tx):
@@ -380,7 +381,8 @@ class ClientProtocolIT {
           "main.py",
           gateway,
           """
-    import gc, meridian, os
+    import gc, os
+    import meridian_client as meridian
     db = meridian.Client(os.environ["GATEWAYS"])
     before = len(os.listdir("/dev/fd"))
     for _ in range(10):

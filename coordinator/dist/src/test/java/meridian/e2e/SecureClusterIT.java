@@ -79,6 +79,7 @@ class SecureClusterIT {
     runner.run(page("upgrades").takeRest());
     setCommitMode(page("leaderless"));
     replaceDisk();
+    page("leaders").skip("pin-leader", "the pin would keep the scaling page from retiring n2");
     page("sizing").skip("simulate --large", "LargeSimulationTest runs that profile");
     page("alerts").skip("federation evidence", "it needs a federation; FederationPageIT runs it");
     page("rebuild").skip("offline unfence", "RecoveryIT runs it");
@@ -169,6 +170,9 @@ class SecureClusterIT {
     page.skip("--follow", "it never ends; ChangeCaptureTest runs it");
     page.skip("--from backups/week", "ChangeCaptureTest restores to a time");
     runner.save("orders.csv", "key,value\norder/1,pear\n");
+    runner.run(page.takeThrough("--to backups/monday"));
+    // The spare cluster has one region, so it cannot meet the policy of the scaling page.
+    runner.enter(page.take("--from backups/monday") + " --without policies");
     runner.run(page.takeRest());
     assertTrue(Files.readString(folder.resolve("all.jsonl")).contains("alice"));
     assertEquals("50\n", runner.output("./meridian shell --connect 127.0.0.1:7201", "get alice"));

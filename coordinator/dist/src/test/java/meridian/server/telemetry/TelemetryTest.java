@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
 import io.vertx.core.Vertx;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -431,7 +434,12 @@ class TelemetryTest {
 
   @Test
   void exportsServerSpansInTheApplicationsTrace() throws Exception {
-    try (var sdk = OpenTelemetrySdk.builder().build()) {
+    // Without a processor, the SDK samples nothing.
+    var provider =
+        SdkTracerProvider.builder()
+            .addSpanProcessor(SimpleSpanProcessor.create(SpanExporter.composite()))
+            .build();
+    try (var sdk = OpenTelemetrySdk.builder().setTracerProvider(provider).build()) {
       db.addListener(new OpenTelemetryListener(sdk));
       var parent = sdk.getTracer("test").spanBuilder("checkout").startSpan();
       try (var _ = parent.makeCurrent()) {

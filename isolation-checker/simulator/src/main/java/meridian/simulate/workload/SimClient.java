@@ -406,7 +406,7 @@ public final class SimClient implements Node {
     openProgram = Optional.of(new SentTrial(sent, invokedMicros));
     underway =
         session.execute(
-            session.memory(),
+            session.memory().withReservedKeys(), // some programs store results, as a gateway's do
             options,
             ProgramCall.of(sent.program(), sent.arguments()),
             result -> {

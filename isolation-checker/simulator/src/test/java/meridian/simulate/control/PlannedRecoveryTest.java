@@ -263,7 +263,7 @@ class PlannedRecoveryTest {
         });
   }
 
-  /// A driver of 0.3.0 starts an empty catalog at version 1.
+  /// A schema change that does not raise the fence would start an empty catalog at version 1.
   @Test
   void aFirstSchemaChangeMustRaiseTheFence() {
     play(
@@ -283,9 +283,8 @@ class PlannedRecoveryTest {
                               db.withReservedKeys()
                                   .transact(
                                       tx -> {
-                                        Catalog.EMPTY
-                                            .nextVersion(Catalog.EMPTY)
-                                            .write(tx, Catalog.EMPTY);
+                                        Catalog empty = Catalog.read(tx);
+                                        empty.nextVersion(empty).write(tx, empty);
                                       })));
           assertTrue(
               refused.getMessage().contains("could reuse table versions"), refused::toString);

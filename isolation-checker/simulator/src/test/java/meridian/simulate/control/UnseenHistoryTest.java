@@ -152,7 +152,7 @@ class UnseenHistoryTest {
   void aReadThatWaitsForARebuildBelongsToTheEarlierEpoch() {
     breakS1WithoutN3();
     var client = new ScriptedClient(cluster, N1);
-    var open = client.start(db -> readAndWrite(db, List.of(IN_S1, IN_S2), IN_S2));
+    var open = client.start(db -> readAndWrite(nearby(db), List.of(IN_S1, IN_S2), IN_S2));
     operator.pause(SECONDS / 4);
     assertTrue(rebuild(N1, S1));
     operator.await("the read", open::isDone);
@@ -166,7 +166,7 @@ class UnseenHistoryTest {
     loseMajorityOfS1(List.of(N1));
     // The leader has resigned by now. Later, n2 would refuse the commit (rule C22).
     operator.pause(SECONDS);
-    var commit = client.start(db -> readAndWrite(db, List.of(IN_S2), IN_S1).commit());
+    var commit = client.start(db -> readAndWrite(nearby(db), List.of(IN_S2), IN_S1).commit());
     operator.pause(SECONDS / 4);
     assertTrue(rebuild(N1, S1));
     operator.await("the commit", commit::isDone);
@@ -174,9 +174,18 @@ class UnseenHistoryTest {
     assertEquals(Optional.empty(), client.call(operator, db -> db.get(IN_S1)));
   }
 
+  /// Begins a transaction that reads as `transact` does. It asks no leader for a snapshot, so it
+  /// can read before a rebuild.
+  private static OpenTransaction nearby(Database db) {
+    return db.beginUnconfirmed(Duration.ofMinutes(1));
+  }
+
   /// Begins a transaction that writes the sum of some keys, plus one.
   private static OpenTransaction readAndWrite(Database db, List<Key> read, Key written) {
-    OpenTransaction tx = db.begin();
+    return readAndWrite(db.begin(), read, written);
+  }
+
+  private static OpenTransaction readAndWrite(OpenTransaction tx, List<Key> read, Key written) {
     long sum =
         tx.getAll(read).values().stream().mapToLong(one -> one.asNumber().orElseThrow()).sum();
     tx.put(written, Value.number(sum + 1));
