@@ -49,6 +49,17 @@
   </dependencies>
 
   <build>
+    <!-- This module has no classes, and Maven warns of an empty jar. -->
+    <resources>
+      <resource>
+        <directory>${maven.multiModuleProjectDirectory}</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
+          <include>LICENSE</include>
+        </includes>
+      </resource>
+    </resources>
+
     <plugins>
       <plugin>
         <!-- A library that is no longer depended on must not linger on the class path. -->

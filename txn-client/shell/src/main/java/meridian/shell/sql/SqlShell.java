@@ -226,8 +226,10 @@ final class SqlShell implements AutoCloseable {
   /// Cancels the running statement or command. Thread-safe.
   void cancel() {
     isCancelled = true; // the statement may have finished while its rows are still being printed
+    // Read first: once the command is interrupted, the next statement may begin at any time.
+    var current = running;
     commanding.ifPresent(Thread::interrupt);
-    running.ifPresent(
+    current.ifPresent(
         statement -> {
           try {
             statement.cancel();
