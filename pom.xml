@@ -844,12 +844,13 @@
             </configuration>
             <executions>
               <!-- Off: processing (annotations without a processor are no fault), classfile (what is missing
-                   from other people's jars), serial (nothing here uses Java serialization). -->
+                   from other people's jars), serial (nothing here uses Java serialization), and for main
+                   sources fallthrough (protoc's code has it, and Error Prone checks ours). -->
               <execution>
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
-                    <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                    <arg>-Xlint:all,-processing,-classfile,-serial,-fallthrough</arg>
                     <arg>${errorprone.plugin} ${errorprone.module}</arg>
                   </compilerArgs>
                 </configuration>

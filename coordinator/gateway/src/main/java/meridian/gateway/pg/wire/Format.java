@@ -1,6 +1,5 @@
 package meridian.gateway.pg.wire;
 
-
 import java.sql.SQLException;
 import java.time.ZoneId;
 import java.util.ArrayList;

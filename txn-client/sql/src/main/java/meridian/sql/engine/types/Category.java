@@ -1,6 +1,5 @@
 package meridian.sql.engine.types;
 
-
 /// A group of related types, within which PostgreSQL looks for a common type.
 public enum Category {
   ARRAY('A'),
