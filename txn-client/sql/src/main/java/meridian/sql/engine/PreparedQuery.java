@@ -3,6 +3,7 @@ package meridian.sql.engine;
 import java.util.List;
 import java.util.function.Supplier;
 import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.bind.Variables;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.eval.Memory;
@@ -46,6 +47,22 @@ public final class PreparedQuery {
           return new PreparedQuery(
               new Binder(catalog, context, parameterTypes).query(query), context);
         });
+  }
+
+  /// Prepares a statement that has been parsed under [Profile#EXACT].
+  public static PreparedQuery of(
+      Statement statement,
+      List<Type<?>> parameterTypes,
+      Variables variables,
+      Catalog catalog,
+      Context context) {
+    if (!(statement instanceof Statement.Read(Query query))) {
+      throw SqlError.unsupported("this statement", "only queries can be prepared");
+    }
+    return guarded(
+        () ->
+            new PreparedQuery(
+                new Binder(catalog, context, parameterTypes, variables).query(query), context));
   }
 
   public List<Field> fields() {

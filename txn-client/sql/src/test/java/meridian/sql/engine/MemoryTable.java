@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
 
@@ -54,7 +55,8 @@ final class MemoryTable implements Table {
   }
 
   @Override
-  public Batches read(Index index, List<Range> ranges, boolean isReversed, List<Integer> columns) {
+  public Batches read(
+      Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context) {
     reads++;
     Comparator<Object[]> order = (_, _) -> 0;
     for (int column : index.columns()) {

@@ -33,6 +33,7 @@ public final class Binder {
   final Context context;
   final Parameters parameters;
   final Coercions coercions;
+  final Variables variables;
   final ColumnNames names = new ColumnNames(new HashMap<>());
 
   private int columns;
@@ -44,6 +45,12 @@ public final class Binder {
 
   /// @param parameterTypes the types that the client has declared; `unknown` leaves one open
   public Binder(Catalog catalog, Context context, List<Type<?>> parameterTypes) {
+    this(catalog, context, parameterTypes, Variables.NONE);
+  }
+
+  public Binder(
+      Catalog catalog, Context context, List<Type<?>> parameterTypes, Variables variables) {
+    this.variables = variables;
     this.catalog = catalog;
     this.context = context;
     this.parameters = new Parameters(parameterTypes);

@@ -70,7 +70,7 @@ record ScalarBinder(Binder binder, Scope scope) {
       case Expr.Literal literal -> literal(literal.token());
       case Expr.Parameter parameter -> binder.parameters.reference(parameter.number());
       case Expr.Name name -> new Selections(this).name(name.parts());
-      case Expr.Star star -> scope.source(star.table()).wholeRow().orElseThrow();
+      case Expr.Star star -> new Selections(this).wholeRow(star.table());
       case Expr.Member member -> new Selections(this).member(member);
       case Expr.Subscripts subscripts -> new Selections(this).subscripts(subscripts);
       case Expr.Prefix prefix -> prefix(prefix);

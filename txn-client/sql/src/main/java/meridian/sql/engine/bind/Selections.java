@@ -24,6 +24,59 @@ import meridian.sql.syntax.SqlError;
 /// Binds what selects a part of a value: names of columns, fields, subscripts and `*`.
 record Selections(ScalarBinder scalars) {
   Scalar name(List<String> parts) {
+    Optional<Scalar> variable = variable(parts);
+    if (variable.isEmpty()) {
+      return column(parts);
+    }
+    if (!isColumn(parts)) {
+      return variable.get();
+    }
+    if (scalars.binder().variables.yieldsToColumns()) {
+      return column(parts);
+    }
+    throw SqlState.AMBIGUOUS_COLUMN.error(
+        "column reference \"%s\" is ambiguous", String.join(".", parts));
+  }
+
+  private Optional<Scalar> variable(List<String> parts) {
+    Variables variables = scalars.binder().variables;
+    List<String> record = parts.subList(0, parts.size() - 1);
+    Optional<Scalar> whole = variables.find(parts);
+    if (whole.isPresent() || record.isEmpty()) {
+      return whole;
+    }
+    Optional<Scalar> row = variables.find(record).filter(one -> fields(one).isPresent());
+    Optional<Scalar> field = row.flatMap(one -> field(one, parts.getLast()));
+    if (row.isPresent() && field.isEmpty() && !isColumn(parts)) {
+      throw SqlState.UNDEFINED_COLUMN.error(
+          "record \"%s\" has no field \"%s\"", record.getLast(), parts.getLast());
+    }
+    return field;
+  }
+
+  private boolean isColumn(List<String> parts) {
+    Scope scope = scalars.scope();
+    return parts.size() == 1
+        ? scope.column(parts.getFirst()).isPresent() || scope.findSource(parts).isPresent()
+        : scope.findSource(parts.subList(0, parts.size() - 1)).stream()
+            .flatMap(source -> source.find(parts.getLast()))
+            .findAny()
+            .isPresent();
+  }
+
+  /// Returns the value of `name.*` as one row.
+  Scalar wholeRow(List<String> name) {
+    return recordVariable(name)
+        .orElseGet(() -> scalars.scope().source(name).wholeRow().orElseThrow());
+  }
+
+  private Optional<Scalar> recordVariable(List<String> name) {
+    return scalars.scope().findSource(name).isPresent()
+        ? Optional.empty()
+        : scalars.binder().variables.find(name);
+  }
+
+  private Scalar column(List<String> parts) {
     Scope scope = scalars.scope();
     String name = parts.getLast();
     if (parts.size() == 1) {
@@ -100,7 +153,10 @@ record Selections(ScalarBinder scalars) {
                 .flatMap(one -> one.columns().stream())
                 .toList());
       }
-      case Expr.Star star -> Optional.of(scalars.scope().source(star.table()).columns());
+      case Expr.Star star ->
+          recordVariable(star.table())
+              .flatMap(Selections::fields)
+              .or(() -> Optional.of(scalars.scope().source(star.table()).columns()));
       case Expr.Member member when member.name().equals("*") -> {
         Scalar row = scalars.bind(member.operand());
         List<Output> fields =

@@ -2,10 +2,11 @@ package meridian.sql.engine.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 
-/// A table, as the current transaction sees it.
+/// A table, or another source of rows that a plan can scan.
 public interface Table {
   String schema();
 
@@ -24,7 +25,10 @@ public interface Table {
   ///
   /// All ranges are fetched together, so their number does not add round trips. They are disjoint,
   /// and in the order of the result.
-  Batches read(Index index, List<Range> ranges, boolean isReversed, List<Integer> columns);
+  ///
+  /// @param context supplies the transaction, since a plan can run in any
+  Batches read(
+      Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context);
 
   default List<Field> columns() {
     return rowType().fields().orElseThrow();

@@ -1,5 +1,7 @@
 package meridian.sql.engine.exec;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,17 @@ public final class Compiler {
       case Relation.Recursion recursion -> WithOperators.recursion(this, recursion);
       case Relation.PreviousRound round -> WithOperators.previousRound(this, round);
       case Relation.Shared(_, NamedQuery query) -> shared(query);
+      case Relation.Lock lock -> new LockOperator(this, lock);
+      case Relation.Returned returned -> {
+        int slot = slotOf(returned.change());
+        yield frame -> ((Operator) requireNonNull(frame.slots()[slot])).open(frame);
+      }
     };
+  }
+
+  /// Returns the slot of a frame in which a plan finds a column that its caller supplies.
+  public int slotOf(Column outer) {
+    return slots.ofColumn(outer.id());
   }
 
   /// Returns a frame for one run of what has been compiled.

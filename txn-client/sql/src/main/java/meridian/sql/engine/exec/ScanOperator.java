@@ -66,7 +66,9 @@ final class ScanOperator implements Operator {
       ordered = List.copyOf(access.isReversed() ? distinct.descendingSet() : distinct);
     }
     return Streaming.checked(
-        scan.table().read(access.index(), ordered, access.isReversed(), scan.positions()), frame);
+        scan.table()
+            .read(access.index(), ordered, access.isReversed(), scan.positions(), frame.context()),
+        frame);
   }
 
   private int compare(Range left, Range right) {

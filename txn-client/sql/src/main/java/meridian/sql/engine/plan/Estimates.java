@@ -37,6 +37,7 @@ final class Estimates {
           case Relation.Values values -> values.rows().size();
           case Relation.Project project -> rows(project.input());
           case Relation.Sort sort -> rows(sort.input());
+          case Relation.Lock lock -> rows(lock.input());
           case Relation.Window window -> rows(window.input());
           case Relation.Distinct distinct -> rows(distinct.input()) * OTHER;
           case Relation.Expand expand -> rows(expand.input()) * UNKNOWN_SET;
@@ -52,7 +53,7 @@ final class Estimates {
               append.inputs().stream().mapToDouble(Estimates::rows).sum();
           case Relation.Match match -> rows(match.left());
           case Join join -> rows(join);
-          case Relation.PreviousRound _ -> UNKNOWN_SET;
+          case Relation.PreviousRound _, Relation.Returned _ -> UNKNOWN_SET;
           case Relation.Recursion _, Relation.Shared _ -> UNKNOWN_SET * UNKNOWN_SET;
         };
     return Math.max(1, rows);

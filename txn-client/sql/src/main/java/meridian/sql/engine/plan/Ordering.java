@@ -23,11 +23,16 @@ final class Ordering {
   /// Under a LIMIT, it also pays to read another index in place of the whole table.
   static Relation limit(Relation.Limit limit) {
     boolean isBounded = !(limit.count() instanceof Scalar.Constant count && count.value() == null);
-    return limit.mapInputs(
-        input ->
-            isBounded && input instanceof Relation.Sort sort
-                ? ordered(sort.input(), sort.order(), true).orElse(input)
-                : input);
+    return isBounded ? limit.mapInputs(Ordering::first) : limit;
+  }
+
+  /// Improves a plan of which only the first rows are read.
+  private static Relation first(Relation plan) {
+    return switch (plan) {
+      case Relation.Sort sort -> ordered(sort.input(), sort.order(), true).orElse(plan);
+      case Relation.Lock lock -> lock.mapInputs(Ordering::first);
+      default -> plan;
+    };
   }
 
   /// Returns the plan with a scan that gives its rows this order, if there is one.

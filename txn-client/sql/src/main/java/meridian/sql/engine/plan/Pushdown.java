@@ -65,6 +65,7 @@ final class Pushdown {
       case Relation.Distinct distinct -> through(distinct, kept(distinct.keys()), conditions);
       case Relation.Window window -> through(window, kept(window.spec().partition()), conditions);
       case Relation.Expand expand -> through(expand, kept(expand.input().columns()), conditions);
+      case Relation.Lock lock -> through(lock, kept(lock.columns()), conditions);
       case Relation.Append append -> append(append, conditions);
       default ->
           filter(

@@ -162,6 +162,29 @@ public sealed interface Relation {
     }
   }
 
+  /// Locks the stored rows behind each row before it returns the row: FOR UPDATE.
+  ///
+  /// @param versions the column [ChangeableTable#VERSION] of each of the `tables`
+  record Lock(Relation input, List<ChangeableTable> tables, List<Scalar> versions, Waiting waiting)
+      implements Relation {
+    /// What happens if another transaction has locked a row.
+    public enum Waiting {
+      WAIT,
+      NOWAIT,
+      SKIP_LOCKED
+    }
+
+    @Override
+    public List<Column> columns() {
+      return input.columns();
+    }
+  }
+
+  /// The rows that a change in WITH returns.
+  ///
+  /// @param change stands for that change, which runs when its rows are first needed
+  record Returned(List<Column> columns, Column change) implements Relation {}
+
   /// The rows of all inputs, whose columns correspond by position: UNION ALL.
   record Append(List<Column> columns, List<Relation> inputs) implements Relation {}
 
@@ -186,7 +209,9 @@ public sealed interface Relation {
   /// Returns this operator with each input and each of its own expressions changed.
   default Relation map(UnaryOperator<Relation> input, UnaryOperator<Scalar> scalar) {
     return switch (this) {
-      case Shared _, PreviousRound _ -> this;
+      case Shared _, PreviousRound _, Returned _ -> this;
+      case Lock(var from, var tables, var versions, var waiting) ->
+          new Lock(input.apply(from), tables, Scalar.map(versions, scalar), waiting);
       case Scan scan -> new Scan(scan.table, scan.columns, scan.positions, scan.access.map(scalar));
       case Values(var columns, var rows) ->
           new Values(columns, rows.stream().map(row -> Scalar.map(row, scalar)).toList());

@@ -1,0 +1,47 @@
+package meridian.sql.engine;
+
+import java.util.List;
+import java.util.function.Supplier;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Sequences;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// The [Context] of a running statement, through which a routine runs further statements.
+public interface Execution extends StorageContext, Sequences.Owner {
+  /// Starts a nested statement, which has been prepared for the present [#catalog].
+  ///
+  /// @param isVolatile whether it sees all changes so far, and may make its own. Otherwise it sees
+  ///   what the calling statement sees.
+  /// @param memory a part of [#memory], which the caller closes when it has read enough
+  StatementResult run(
+      PreparedQuery statement,
+      List<@Nullable Object> parameters,
+      boolean isVolatile,
+      Memory memory);
+
+  /// The memory of the outermost statement.
+  Memory memory();
+
+  /// Starts a nested statement of any kind, as a volatile function does.
+  StatementResult execute(String sql, List<Type<?>> types, List<@Nullable Object> parameters);
+
+  /// Runs some work, and undoes its changes if it throws.
+  <T> T subtransaction(Supplier<T> work);
+
+  /// Sends a message with a severity such as `NOTICE` to the client.
+  void notice(String severity, SqlError message);
+
+  /// Implements `set_config`. A null value restores the default.
+  void set(String setting, @Nullable String value, boolean isLocal);
+
+  static Execution of(Context context) {
+    if (context instanceof Execution execution) {
+      return execution;
+    }
+    throw SqlError.unsupported("calling a routine here", "call it in a statement");
+  }
+}

@@ -1,0 +1,89 @@
+package meridian.sql.engine.exec;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.model.Key;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.eval.Evaluator;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.RowLocks;
+import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.SqlState;
+import org.jspecify.annotations.Nullable;
+
+/// Implements FOR UPDATE. It locks only the rows that it returns, a batch at a time.
+final class LockOperator implements Operator {
+  /// How many rows beyond those that are wanted SKIP LOCKED considers at a time.
+  private static final int SPARE_CANDIDATES = 24;
+
+  private final Operator input;
+  private final List<KeyValueTable> tables;
+  private final Evaluator[] versions;
+  private final Relation.Lock.Waiting waiting;
+
+  LockOperator(Compiler compiler, Relation.Lock lock) {
+    this.input = compiler.compile(lock.input());
+    this.tables = lock.tables().stream().map(KeyValueTable.class::cast).toList();
+    this.versions = compiler.over(lock.input()).compile(lock.versions());
+    this.waiting = lock.waiting();
+  }
+
+  @Override
+  public Batches open(Frame frame) {
+    Storage storage = ((StorageContext) frame.context()).storage();
+    if (storage.isReadOnly()) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute SELECT FOR UPDATE in a read-only transaction");
+    }
+    if (storage.locks().isEmpty()) {
+      return input.open(frame); // A schema change has all its reads validated instead.
+    }
+    RowLocks locks = storage.locks().get();
+    locks.expect(waiting, tables);
+    Batches rows = input.open(frame);
+    if (waiting == Relation.Lock.Waiting.SKIP_LOCKED) {
+      var candidates = new ArrayList<@Nullable Object[]>();
+      return max -> nextFree(max, rows, candidates, locks, frame);
+    }
+    return max -> {
+      List<@Nullable Object[]> batch = rows.next(max);
+      locks.lock(
+          batch.stream().flatMap(row -> keys(row, frame).stream()).toList(),
+          waiting == Relation.Lock.Waiting.WAIT);
+      return batch;
+    };
+  }
+
+  /// @param candidates the rows that have been read, but neither returned nor skipped
+  private List<@Nullable Object[]> nextFree(
+      int max, Batches rows, List<@Nullable Object[]> candidates, RowLocks locks, Frame frame) {
+    while (true) {
+      if (candidates.size() < max) {
+        candidates.addAll(rows.next(Math.min(Batches.SIZE, max) + SPARE_CANDIDATES));
+      }
+      if (candidates.isEmpty()) {
+        return List.of();
+      }
+      List<Integer> locked =
+          locks.lockFree(candidates.stream().map(row -> keys(row, frame)).toList(), max);
+      List<@Nullable Object[]> batch = locked.stream().map(candidates::get).toList();
+      candidates.subList(0, locked.size() < max ? candidates.size() : locked.getLast() + 1).clear();
+      if (!batch.isEmpty()) {
+        return batch;
+      }
+    }
+  }
+
+  private List<Key> keys(@Nullable Object[] row, Frame frame) {
+    var keys = new ArrayList<Key>(versions.length);
+    for (int i = 0; i < versions.length; i++) {
+      if (versions[i].evaluate(row, frame) instanceof byte[] version) {
+        keys.add(tables.get(i).lockKey(version));
+      }
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,88 @@
+package meridian.sql.engine.table;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.TableKeys;
+import org.jspecify.annotations.Nullable;
+
+/// Lets a schema change read and complete the stored rows of a table, without firing its triggers.
+/// Every method sees all earlier writes of the transaction.
+public final class Backfill {
+  private final KeyValueTable table;
+  private final StorageContext context;
+  private final Storage storage;
+  private @Nullable RowWriter writer;
+
+  public Backfill(KeyValueTable table, StorageContext context) {
+    this.table = table;
+    this.context = context;
+    this.storage = context.storage().latest(Storage.Purpose.CONTENTS);
+  }
+
+  /// Returns up to `limit` rows in the order of their keys, or none after the last one.
+  ///
+  /// @param from the least key to read, such as the successor of a [#key]; empty for the first row
+  public List<StoredRow> page(Key from, int limit) {
+    TableKeys keys = table.description().definition().keys();
+    // The table may have moved since the key was chosen.
+    Key start = from.isEmpty() || table.homes.isPresent() ? from : keys.primary(from);
+    List<KeyRange> ranges =
+        keys.rows().stream().map(part -> part.intersect(KeyRange.from(start))).toList();
+    var entries = new EntryCursor(storage, List.of(ranges), false);
+    return new RowCursor(new TableReader(table, storage, true), table.rows, entries)
+        .next(limit, table.format::decode);
+  }
+
+  public Key key(StoredRow row) {
+    return table.rowKey(row.suffix());
+  }
+
+  /// Writes the entries of rows into an index, and fails with 23505 for a duplicate.
+  public void enter(List<StoredRow> rows, int indexNumber) {
+    table.secondary.stream()
+        .filter(index -> index.number() == indexNumber)
+        .forEach(index -> writer().fill(index, rows));
+  }
+
+  /// Replaces a row, computes its generated columns and checks it.
+  public void rewrite(StoredRow row, @Nullable Object[] values) {
+    writer().update(row, writer().complete(values));
+  }
+
+  /// Adds rows, as when a table is copied. It computes their generated columns and checks them,
+  /// except against foreign keys.
+  public void insert(List<@Nullable Object[]> rows) {
+    writer()
+        .readAhead(
+            rows.stream().map(row -> new RowWriter.Proposal(Optional.empty(), row)).toList(),
+            false);
+    rows.forEach(row -> writer().insert(writer().complete(row)));
+  }
+
+  public void delete(StoredRow row) {
+    writer().delete(row);
+  }
+
+  /// Checks a row against the NOT NULL and CHECK constraints.
+  public void check(StoredRow row) {
+    var _ = writer().complete(row.values());
+  }
+
+  public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
+    var key = new ForeignKey(table, definition, context.catalog());
+    ForeignKey.checkAll(
+        rows.stream().flatMap(row -> key.afterChildChange(Optional.empty(), row).stream()).toList(),
+        storage,
+        context);
+  }
+
+  private RowWriter writer() {
+    if (writer == null) {
+      writer = new RowWriter(table, storage, context);
+    }
+    return writer;
+  }
+}

@@ -1,0 +1,108 @@
+package meridian.sql.engine.table;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import meridian.client.Wanted;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.catalog.Batches;
+import meridian.txn.Entry;
+
+/// Reads the entries in many ranges, in the order of their keys. One round of requests serves up to
+/// a thousand ranges in each tablespace.
+final class EntryCursor {
+  /// How much larger a page is than all before it, if the reader wants few rows at a time.
+  private static final int PAGE_GROWTH = 8;
+
+  /// A range, with the entries that have been read but not yet returned.
+  private static final class Part {
+    final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
+    KeyRange left;
+
+    Part(KeyRange left) {
+      this.left = left;
+    }
+
+    boolean needsPage() {
+      return entries.isEmpty() && !left.isEmpty();
+    }
+  }
+
+  private final Storage storage;
+  private final boolean isReversed;
+  private final List<ArrayDeque<Part>> streams = new ArrayList<>();
+  private long returned;
+
+  /// @param streams for each tablespace, disjoint ranges in the order of the result
+  EntryCursor(Storage storage, List<List<KeyRange>> streams, boolean isReversed) {
+    this.storage = storage;
+    this.isReversed = isReversed;
+    for (List<KeyRange> ranges : streams) {
+      var parts = new ArrayDeque<Part>();
+      ranges.forEach(range -> parts.add(new Part(range)));
+      this.streams.add(parts);
+    }
+  }
+
+  /// Returns the entries that the next page has, or none after the last one.
+  List<Entry> next(int wanted) {
+    int pageRows = Math.clamp(Math.max(wanted, returned * PAGE_GROWTH), 1, Limits.PAGE_ROWS_MAX);
+    var found = new ArrayList<Entry>();
+    while (found.size() < pageRows && dropFinished()) {
+      if (streams.stream().noneMatch(parts -> parts.getFirst().needsPage())) {
+        found.add(earliest().entries.removeFirst());
+      } else if (found.isEmpty()) {
+        fetch(pageRows);
+      } else {
+        break;
+      }
+    }
+    returned += found.size();
+    return found;
+  }
+
+  /// Returns whether any range may have more entries.
+  private boolean dropFinished() {
+    for (ArrayDeque<Part> parts : streams) {
+      while (!parts.isEmpty()
+          && parts.getFirst().entries.isEmpty()
+          && parts.getFirst().left.isEmpty()) {
+        parts.removeFirst();
+      }
+    }
+    streams.removeIf(ArrayDeque::isEmpty);
+    return !streams.isEmpty();
+  }
+
+  private Part earliest() {
+    if (streams.size() == 1) {
+      return streams.getFirst().getFirst();
+    }
+    Comparator<Part> order =
+        Comparator.comparing(part -> SqlKeyLayout.unplaced(part.entries.getFirst().key()));
+    return streams.stream()
+        .map(ArrayDeque::getFirst)
+        .min(isReversed ? order.reversed() : order)
+        .orElseThrow();
+  }
+
+  private void fetch(int pageRows) {
+    List<Part> parts =
+        streams.stream()
+            .flatMap(stream -> stream.stream().limit(Batches.SIZE))
+            .filter(Part::needsPage)
+            .toList();
+    List<Storage.Page> pages =
+        storage.read(
+            parts.stream()
+                .map(part -> new Wanted(part.left, part.left.isPoint() ? 0 : pageRows, isReversed))
+                .toList());
+    for (int i = 0; i < parts.size(); i++) {
+      parts.get(i).entries.addAll(pages.get(i).entries());
+      parts.get(i).left = pages.get(i).left();
+    }
+  }
+}

@@ -1,0 +1,199 @@
+package meridian.sql.engine.table;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.SqlState;
+import org.jspecify.annotations.Nullable;
+
+/// A foreign key between two tables. Its checks go by value: a key is violated while a child row
+/// has it and no parent row does.
+public final class ForeignKey {
+  private final ConstraintDefinition.ForeignKey definition;
+  private final KeyValueTable child;
+  private final KeyValueTable parent;
+  private final KeySearch children;
+  private final KeySearch parents;
+
+  public ForeignKey(
+      KeyValueTable child, ConstraintDefinition.ForeignKey definition, Schemas catalog) {
+    this.definition = definition;
+    this.child = child;
+    this.parent = catalog.table(definition.parent());
+    this.children = new KeySearch(child, childPositions());
+    this.parents = new KeySearch(parent, parent.description().positions(definition.parentPlaces()));
+  }
+
+  /// Returns the foreign keys that a table declares.
+  public static List<ForeignKey> of(KeyValueTable table, Schemas catalog) {
+    return declaredBy(table.description().definition())
+        .map(key -> new ForeignKey(table, key, catalog))
+        .toList();
+  }
+
+  /// Returns the foreign keys that reference a table.
+  public static List<ForeignKey> to(KeyValueTable table, Schemas catalog) {
+    return catalog.stored().all(TableDefinition.class).stream()
+        .flatMap(
+            other ->
+                declaredBy(other)
+                    .filter(key -> key.parent() == table.number())
+                    .map(key -> new ForeignKey(catalog.table(other.number()), key, catalog)))
+        .toList();
+  }
+
+  private static Stream<ConstraintDefinition.ForeignKey> declaredBy(TableDefinition table) {
+    return table.constraints(ConstraintDefinition.ForeignKey.class).stream();
+  }
+
+  public ConstraintDefinition.ForeignKey definition() {
+    return definition;
+  }
+
+  public KeyValueTable child() {
+    return child;
+  }
+
+  public List<Integer> childPositions() {
+    return child.description().positions(definition.places());
+  }
+
+  /// A key that a change has put in doubt.
+  ///
+  /// @param isOfParent whether it is the old key of a parent, rather than the new key of a child
+  public record Doubt(ForeignKey key, List<Object> values, boolean isOfParent) {}
+
+  /// Returns what must be checked after a child row was inserted or updated.
+  public Optional<Doubt> afterChildChange(Optional<StoredRow> old, StoredRow row) {
+    Optional<List<Object>> before = old.flatMap(one -> children.keyOf(one.values()));
+    return children
+        .keyOf(row.values())
+        .filter(key -> before.filter(other -> children.areEqual(key, other)).isEmpty())
+        .map(key -> new Doubt(this, key, false));
+  }
+
+  /// Returns the key that a parent row has given up. As in PostgreSQL, an equal value that looks
+  /// different counts as another one, so that it cascades.
+  public Optional<Doubt> afterParentChange(StoredRow old, Optional<StoredRow> row) {
+    Optional<List<Object>> after = row.flatMap(one -> parents.keyOf(one.values()));
+    return parents
+        .keyOf(old.values())
+        .filter(
+            key ->
+                after.filter(other -> Arrays.deepEquals(key.toArray(), other.toArray())).isEmpty())
+        .map(key -> new Doubt(this, key, true));
+  }
+
+  /// Returns the values that the children of an updated parent take.
+  public List<@Nullable Object> childValues(StoredRow parentRow, Context context) {
+    List<Integer> positions = parent.description().positions(definition.parentPlaces());
+    var values = new ArrayList<@Nullable Object>();
+    for (int i = 0; i < positions.size(); i++) {
+      Object value = parentRow.values()[positions.get(i)];
+      values.add(
+          KeyValues.assigned(value, parents.fields().get(i), children.fields().get(i), context));
+    }
+    return values;
+  }
+
+  /// Returns the children of any of some parent keys.
+  public List<StoredRow> childrenOf(
+      List<List<Object>> parentKeys, Storage storage, Context context) {
+    return children.rows(converted(parentKeys, parents, children, context), storage, true);
+  }
+
+  /// Reads what the checks of some keys need if they pass, in one round of requests for each side.
+  public void readAhead(List<Doubt> doubts, Storage storage, Context context) {
+    for (boolean isOfParent : List.of(false, true)) {
+      List<List<Object>> keys =
+          doubts.stream().filter(one -> one.isOfParent() == isOfParent).map(Doubt::values).toList();
+      if (!keys.isEmpty()) {
+        KeySearch other = isOfParent ? children : parents;
+        other.exist(converted(keys, isOfParent ? parents : children, other, context), storage);
+      }
+    }
+  }
+
+  /// Fails if a key is violated now.
+  ///
+  /// @param restricts whether another parent may not take over the children
+  public void check(Doubt doubt, boolean restricts, Storage storage, Context context) {
+    List<List<Object>> key = List.of(doubt.values());
+    if (doubt.isOfParent()) {
+      if (children.exist(converted(key, parents, children, context), storage).contains(true)
+          && (restricts || !parents.exist(key, storage).contains(true))) {
+        throw SqlState.FOREIGN_KEY_VIOLATION.error(
+            "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\"",
+            parent.description().name(), name(), child.description().name());
+      }
+    } else if (!parents.exist(converted(key, children, parents, context), storage).contains(true)
+        && children.exist(key, storage).contains(true)) {
+      throw SqlState.FOREIGN_KEY_VIOLATION.error(
+          "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
+          child.description().name(), name());
+    }
+  }
+
+  /// Checks keys that need no action, in batches.
+  public static void checkAll(List<Doubt> doubts, Storage storage, Context context) {
+    for (int from = 0; from < doubts.size(); from += Batches.SIZE) {
+      context.checkCanceled();
+      List<Doubt> batch = doubts.subList(from, Math.min(doubts.size(), from + Batches.SIZE));
+      batch.stream()
+          .collect(Collectors.groupingBy(Doubt::key, LinkedHashMap::new, Collectors.toList()))
+          .forEach((key, ofKey) -> key.readAhead(ofKey, storage, context));
+      batch.forEach(doubt -> doubt.key().check(doubt, false, storage, context));
+    }
+  }
+
+  String name() {
+    return child.description().shownName(definition.name());
+  }
+
+  /// Returns this key under a later catalog, unless its constraint or its columns have changed.
+  Optional<ForeignKey> in(Schemas catalog) {
+    return catalog
+        .stored()
+        .table(child.number())
+        .flatMap(table -> table.constraint(definition.name()))
+        .filter(ConstraintDefinition.ForeignKey.class::isInstance)
+        .map(ConstraintDefinition.ForeignKey.class::cast)
+        .map(key -> new ForeignKey(catalog.table(child.number()), key, catalog))
+        .filter(key -> key.types().equals(types()));
+  }
+
+  private List<Integer> types() {
+    return Relation.concat(children.fields(), parents.fields()).stream()
+        .map(field -> field.type().oid())
+        .toList();
+  }
+
+  /// Leaves out the keys that the other side's types cannot hold.
+  private static List<List<Object>> converted(
+      List<List<Object>> keys, KeySearch from, KeySearch to, Context context) {
+    return keys.stream()
+        .flatMap(key -> KeyValues.equal(key, from.fields(), to.fields(), context).stream())
+        .toList();
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof ForeignKey that
+        && child.equals(that.child)
+        && definition.equals(that.definition);
+  }
+
+  @Override
+  public int hashCode() {
+    return definition.name().hashCode();
+  }
+}

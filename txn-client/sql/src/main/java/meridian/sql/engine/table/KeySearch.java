@@ -1,0 +1,111 @@
+package meridian.sql.engine.table;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import meridian.client.Wanted;
+import meridian.model.KeyRange;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.types.Field;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the rows that have given values in some columns, by the index that has most of these
+/// columns first.
+final class KeySearch {
+  private final KeyValueTable table;
+  private final List<Integer> positions;
+  private final List<Field> fields;
+  private final KeyValueTable.Path path;
+
+  /// For each searched column of the index, its index in a key.
+  private final List<Integer> order;
+
+  KeySearch(KeyValueTable table, List<Integer> positions) {
+    this.table = table;
+    this.positions = positions;
+    this.fields = table.fields(positions);
+    Table.Index best =
+        table.indexes().stream()
+            .max(
+                Comparator.<Table.Index>comparingInt(index -> leading(index).size())
+                    .thenComparingInt(
+                        index -> index.isUnique() ? -index.columns().size() : Integer.MIN_VALUE))
+            .orElseThrow();
+    this.path = table.path(best);
+    this.order = leading(best).stream().map(positions::indexOf).toList();
+  }
+
+  private List<Integer> leading(Table.Index index) {
+    return index.columns().stream().takeWhile(positions::contains).toList();
+  }
+
+  List<Field> fields() {
+    return fields;
+  }
+
+  /// Returns a row's values in the searched columns, unless one is NULL.
+  Optional<List<Object>> keyOf(@Nullable Object[] row) {
+    var key = new ArrayList<Object>(positions.size());
+    for (int position : positions) {
+      Object value = row[position];
+      if (value == null) {
+        return Optional.empty();
+      }
+      key.add(value);
+    }
+    return Optional.of(key);
+  }
+
+  boolean areEqual(List<Object> left, List<Object> right) {
+    return IntStream.range(0, left.size())
+        .allMatch(i -> fields.get(i).type().erased().equal(left.get(i), right.get(i)));
+  }
+
+  /// Returns the rows that have any of some keys. With one key, they are exactly those.
+  List<StoredRow> rows(List<List<Object>> keys, Storage storage, boolean mayLock) {
+    List<StoredRow> found =
+        new TableReader(table, storage, mayLock).open(path, ranges(keys), false).remaining();
+    return keys.size() != 1
+        ? found
+        : found.stream()
+            .filter(
+                row ->
+                    keyOf(row.values()).filter(key -> areEqual(key, keys.getFirst())).isPresent())
+            .toList();
+  }
+
+  /// Returns for each key whether a row has it, in one round of requests if an index has all its
+  /// columns.
+  List<Boolean> exist(List<List<Object>> keys, Storage storage) {
+    if (order.size() < positions.size()) {
+      Storage contents = storage.latest(Storage.Purpose.CONTENTS);
+      rows(keys, contents, false);
+      return keys.stream().map(key -> !rows(List.of(key), contents, false).isEmpty()).toList();
+    }
+    Storage latest = storage.latest(Storage.Purpose.EXISTENCE);
+    var reader = new TableReader(table, latest, false);
+    List<List<List<KeyRange>>> streams =
+        keys.stream().map(key -> reader.streams(path, ranges(List.of(key)), false)).toList();
+    latest.read(
+        streams.stream()
+            .flatMap(List::stream)
+            .flatMap(List::stream)
+            .filter(range -> !range.isEmpty())
+            .distinct()
+            .map(range -> new Wanted(range, range.isPoint() ? 0 : 1, false))
+            .toList());
+    return streams.stream()
+        .map(ofKey -> !new EntryCursor(latest, ofKey, false).next(1).isEmpty())
+        .toList();
+  }
+
+  private List<Table.Range> ranges(List<List<Object>> keys) {
+    return keys.stream()
+        .map(key -> order.stream().map(key::get).toList())
+        .distinct()
+        .map(prefix -> new Table.Range(prefix, Optional.empty(), Optional.empty()))
+        .toList();
+  }
+}

@@ -1,0 +1,202 @@
+package meridian.sql.engine.table;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.sql.catalog.IndexDeclaration;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.tree.ChangeableTable;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.stats.TableStatistics;
+import org.jspecify.annotations.Nullable;
+
+/// A table whose rows and index entries are keys of the store.
+public final class KeyValueTable implements ChangeableTable {
+  /// A way to read the table.
+  ///
+  /// @param selectsHome whether its first column is not in the keys, but names their tablespace
+  record Path(StoredIndex index, boolean selectsHome) {}
+
+  private final TableDescription description;
+  private final Map<Index, Path> paths = new LinkedHashMap<>();
+  private final List<Index> readable;
+  private final List<Long> readableIn;
+  private volatile double rowCount = TableStatistics.UNKNOWN.rows();
+  private volatile @Nullable RowRules rules;
+
+  final RowFormat format;
+  final Optional<Homes> homes;
+  final StoredIndex rows;
+
+  /// The indexes that have entries, including those that are being filled.
+  final List<StoredIndex> secondary;
+
+  public KeyValueTable(TableDescription description) {
+    TableDefinition definition = description.definition();
+    this.description = description;
+    this.format = new RowFormat(description);
+    this.homes =
+        definition.placement() instanceof Placement.ByColumn byColumn
+            ? Optional.of(new Homes(description, byColumn))
+            : Optional.empty();
+    this.readableIn =
+        definition.placement() instanceof Placement.Copies copies
+            ? copies.complete()
+            : definition.placement().holders();
+    this.rows =
+        StoredIndex.of(description, definition.index(IndexDefinition.ROWS).orElse(numberedRows()));
+    this.secondary =
+        definition.indexes().stream()
+            .filter(index -> index.number() != IndexDefinition.ROWS)
+            .filter(index -> index.computed().stream().allMatch(IndexExpressions::hasEntries))
+            .map(index -> StoredIndex.of(description, index))
+            .toList();
+    addPaths(rows);
+    secondary.stream()
+        .filter(index -> index.definition().isFilled() && !index.positions().isEmpty())
+        .filter(index -> index.positions().stream().allMatch(i -> i < columns().size()))
+        .forEach(this::addPaths);
+    this.readable = List.copyOf(paths.keySet());
+  }
+
+  private static IndexDefinition numberedRows() {
+    return new IndexDefinition(
+        IndexDefinition.ROWS,
+        "",
+        IndexDefinition.Kind.PRIMARY,
+        List.of(),
+        false,
+        true,
+        Optional.empty(),
+        IndexDeclaration.NONE);
+  }
+
+  private void addPaths(StoredIndex index) {
+    String name = index.definition().name();
+    boolean isUnique = index.isUnique() && !index.positions().isEmpty();
+    paths.put(new Index(name, index.positions(), isUnique), new Path(index, false));
+    homes
+        .filter(all -> !all.isGlobal(index) && !index.positions().contains(all.position()))
+        .map(all -> Relation.concat(List.of(all.position()), index.positions()))
+        .ifPresent(columns -> paths.put(new Index(name, columns, false), new Path(index, true)));
+  }
+
+  @Override
+  public TableDescription description() {
+    return description;
+  }
+
+  public long number() {
+    return description.definition().number();
+  }
+
+  @Override
+  public String schema() {
+    return description.schema();
+  }
+
+  @Override
+  public RecordType rowType() {
+    return description.rowType();
+  }
+
+  @Override
+  public boolean isNotNull(int column) {
+    return !description.columns().get(column).stored().isNullable();
+  }
+
+  @Override
+  public List<Index> indexes() {
+    return readable;
+  }
+
+  @Override
+  public double rowCount() {
+    return rowCount;
+  }
+
+  /// Sets the estimate for later plans.
+  public void setRowCount(double estimate) {
+    rowCount = estimate;
+  }
+
+  @Override
+  public Batches read(
+      Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context) {
+    if (description.definition().contents() == TableDefinition.Contents.UNPOPULATED) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "materialized view \"%s\" has not been populated", description.name());
+    }
+    Storage storage = ((StorageContext) context).storage();
+    boolean mayLock = columns.contains(VERSION);
+    if (!mayLock) {
+      storage.footprint().queriedTables.add(number());
+    }
+    RowCursor cursor =
+        new TableReader(this, storage, mayLock).open(path(index), ranges, isReversed);
+    RowFormat.Decoder decoder = format.new Decoder(columns);
+    return max -> cursor.next(max, decoder::decode);
+  }
+
+  /// Returns the key that holds the lock of a row, given its column [#VERSION].
+  public Key lockKey(byte[] version) {
+    return rowKey(RowFormat.suffixOf(version));
+  }
+
+  /// Returns the row for a value of the column [#VERSION].
+  public StoredRow row(byte[] version) {
+    return format.decode(version);
+  }
+
+  public RowRules rules() {
+    RowRules known = rules;
+    if (known == null) {
+      known = new RowRules(description);
+      rules = known;
+    }
+    return known;
+  }
+
+  Path path(Index index) {
+    return requireNonNull(paths.get(index));
+  }
+
+  boolean isReadableIn(long tablespace) {
+    return readableIn.contains(tablespace);
+  }
+
+  Key rowKey(Value suffix) {
+    var key = new TupleWriter().raw(rows.prefix().unsafeBytes()).raw(suffix.unsafeBytes());
+    return locate(rows, Key.wrap(key.toBytes()), suffix);
+  }
+
+  Key locate(StoredIndex index, Key key, Value suffix) {
+    return homes.isEmpty() ? key : homes.get().locate(index, key, suffix);
+  }
+
+  List<Field> fields(List<Integer> positions) {
+    return positions.stream().map(i -> description.columns().get(i).field()).toList();
+  }
+
+  static @Nullable Object[] pick(@Nullable Object[] row, List<Integer> positions) {
+    @Nullable Object[] values = new Object[positions.size()];
+    Arrays.setAll(values, i -> row[positions.get(i)]);
+    return values;
+  }
+}

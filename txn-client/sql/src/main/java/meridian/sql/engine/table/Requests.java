@@ -1,0 +1,103 @@
+package meridian.sql.engine.table;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import meridian.client.Known;
+import meridian.client.ReadTransaction;
+import meridian.client.Wanted;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.sql.engine.tree.Relation;
+
+/// Sends the reads of one run of a statement. The stamps of its tables travel with the next
+/// request, so that checking them costs no round trip.
+final class Requests {
+  /// Lends the transaction in which a batch is read.
+  interface Source {
+    List<Known> with(Function<ReadTransaction, List<Known>> reader);
+  }
+
+  private final Source source;
+  private final Cost cost;
+  private final Optional<Concealment> concealment;
+  private final Map<Key, Long> unchecked = new LinkedHashMap<>();
+  private final Set<Key> expected = new HashSet<>();
+  private final List<Wanted> passengers = new ArrayList<>();
+
+  /// @param concealment empty for a snapshot, whose reads no log records
+  Requests(Source source, Optional<Concealment> concealment, Cost cost) {
+    this.source = source;
+    this.concealment = concealment;
+    this.cost = cost;
+  }
+
+  Optional<Concealment> concealment() {
+    return concealment;
+  }
+
+  void expect(Key stampKey, long stamp) {
+    if (expected.add(stampKey)) {
+      unchecked.put(stampKey, stamp);
+    }
+  }
+
+  /// Adds a key to the next request.
+  void prefetch(Key key) {
+    if (expected.add(key)) {
+      passengers.add(Wanted.key(key));
+    }
+  }
+
+  /// Returns the first page of each range, in one round of requests at most.
+  ///
+  /// @throws Rerun if a stamp is not the expected one
+  List<Known> read(List<Wanted> searches) {
+    return searches.isEmpty() && unchecked.isEmpty()
+        ? List.of()
+        : source.with(tx -> read(tx, searches));
+  }
+
+  private List<Known> read(ReadTransaction tx, List<Wanted> searches) {
+    var pages = new ArrayList<Known>(searches.size());
+    var missing = new ArrayList<Integer>();
+    for (Wanted search : searches) {
+      Known page = tx.known(search);
+      if (!page.isWhole()) {
+        missing.add(pages.size());
+      }
+      pages.add(page);
+    }
+    List<Wanted> stamps =
+        unchecked.keySet().stream()
+            .map(Wanted::key)
+            .filter(one -> !tx.known(one).isWhole())
+            .toList();
+    if (!missing.isEmpty() || !stamps.isEmpty()) {
+      List<Wanted> wanted = missing.stream().map(searches::get).toList();
+      List<Wanted> plain = Relation.concat(stamps, passengers);
+      passengers.clear();
+      concealment.ifPresentOrElse(
+          gaps -> gaps.read(tx, wanted, plain), () -> tx.readAhead(Relation.concat(plain, wanted)));
+      missing.forEach(i -> pages.set(i, tx.known(searches.get(i))));
+      cost.count(missing.stream().mapToLong(i -> Math.max(1, pages.get(i).rows().size())).sum());
+    }
+    checkStamps(tx);
+    return pages;
+  }
+
+  private void checkStamps(ReadTransaction tx) {
+    unchecked.forEach(
+        (key, stamp) -> {
+          if (!tx.get(key).equals(Optional.of(Value.number(stamp)))) {
+            throw new Rerun(Rerun.Cause.DEFINITION_CHANGED);
+          }
+        });
+    unchecked.clear();
+  }
+}

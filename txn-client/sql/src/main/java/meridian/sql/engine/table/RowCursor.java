@@ -1,0 +1,65 @@
+package meridian.sql.engine.table;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import meridian.model.Value;
+import meridian.sql.engine.catalog.Batches;
+import meridian.txn.Entry;
+
+/// Reads the rows behind the entries of an index, a page at a time.
+final class RowCursor {
+  private record Encoded(Value suffix, Value bytes) {}
+
+  private final TableReader reader;
+  private final StoredIndex index;
+  private final EntryCursor entries;
+  private final ArrayDeque<Encoded> page = new ArrayDeque<>();
+
+  RowCursor(TableReader reader, StoredIndex index, EntryCursor entries) {
+    this.reader = reader;
+    this.index = index;
+    this.entries = entries;
+  }
+
+  /// Decodes from one to `max` rows, or none after the last one.
+  <T> List<T> next(int max, BiFunction<Value, Value, T> decoder) {
+    for (boolean hasMore = true; hasMore && page.isEmpty(); ) {
+      hasMore = readPage(max);
+    }
+    var rows = new ArrayList<T>(Math.min(max, page.size()));
+    while (rows.size() < max && !page.isEmpty()) {
+      Encoded row = page.removeFirst();
+      rows.add(decoder.apply(row.suffix(), row.bytes()));
+    }
+    return rows;
+  }
+
+  /// Decodes all remaining rows.
+  List<StoredRow> remaining() {
+    var all = new ArrayList<StoredRow>();
+    for (boolean hasMore = true; hasMore; ) {
+      hasMore = all.addAll(next(Batches.SIZE, reader.table().format::decode));
+    }
+    return all;
+  }
+
+  private boolean readPage(int wanted) {
+    List<Entry> found = entries.next(wanted);
+    if (index.isRows()) {
+      found.forEach(row -> page.add(new Encoded(reader.suffixOf(row.key()), row.value())));
+    } else {
+      List<Value> suffixes = found.stream().map(Entry::value).toList();
+      List<Optional<Value>> rows = reader.rows(suffixes);
+      for (int i = 0; i < suffixes.size(); i++) {
+        // An entry without a row was read at another time, which the transaction will detect.
+        if (rows.get(i).isPresent()) {
+          page.add(new Encoded(suffixes.get(i), rows.get(i).get()));
+        }
+      }
+    }
+    return !found.isEmpty();
+  }
+}

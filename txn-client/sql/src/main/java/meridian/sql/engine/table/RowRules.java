@@ -1,0 +1,152 @@
+package meridian.sql.engine.table;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.engine.eval.Evaluator;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.ScalarCompiler;
+import meridian.sql.engine.eval.Slots;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// The compiled expressions of a table, which complete and check its rows.
+public final class RowRules {
+  /// Times of this precision would lose digits when their rows and keys are written again.
+  private static final Pattern NANOSECONDS = Pattern.compile("TIME(STAMP)?\\([7-9]\\).*");
+
+  /// An index with compiled keys. Without a condition, every row has an entry.
+  record Keys(List<Field> fields, Evaluator[] values, Optional<Evaluator> condition) {}
+
+  private final TableDescription table;
+  private final TableDescription.Rules rules;
+  private final Slots slots = new Slots();
+  private final Map<Integer, Evaluator> defaults = new TreeMap<>();
+  private final Map<Integer, Evaluator> generated = new TreeMap<>();
+  private final Map<String, Evaluator> checks = new LinkedHashMap<>();
+  private final Map<Integer, Keys> indexes = new HashMap<>();
+  private final Map<String, Evaluator> triggerConditions = new HashMap<>();
+
+  RowRules(TableDescription table) {
+    for (ColumnDefinition column : table.definition().columns()) {
+      if (NANOSECONDS.matcher(column.type()).matches()) {
+        throw SqlError.unsupported(
+            "changing table %s, whose column %s is more precise than microseconds,"
+                .formatted(table.name(), column.name()),
+            "copy its rows to a new table");
+      }
+    }
+    this.table = table;
+    this.rules = table.rules().get();
+    ScalarCompiler row =
+        compiler(IntStream.range(0, table.columns().size()).mapToObj(table::reference).toList());
+    rules.defaults().forEach((position, value) -> defaults.put(position, row.compile(value)));
+    rules.generated().forEach((position, value) -> generated.put(position, row.compile(value)));
+    rules.checks().forEach(check -> checks.put(check.name(), row.compile(check.condition())));
+    table.definition().indexes().forEach(index -> compile(index, row));
+    for (Trigger trigger : rules.triggers()) {
+      trigger
+          .condition()
+          .ifPresent(when -> triggerConditions.put(trigger.name(), oldAndNew().compile(when)));
+    }
+  }
+
+  private ScalarCompiler compiler(List<Scalar.Column> columns) {
+    return new ScalarCompiler(slots, ScalarCompiler.Subqueries.NONE, columns);
+  }
+
+  private ScalarCompiler oldAndNew() {
+    List<Field> fields = table.rowType().fields().orElseThrow();
+    List<Field> both = Relation.concat(fields, fields);
+    return compiler(
+        IntStream.range(0, both.size())
+            .mapToObj(i -> new Scalar.Column(i, both.get(i).type(), both.get(i).modifier()))
+            .toList());
+  }
+
+  private void compile(IndexDefinition index, ScalarCompiler row) {
+    if (index.computed().isEmpty()) {
+      List<Integer> positions = table.positions(index.places());
+      indexes.put(
+          index.number(),
+          new Keys(
+              positions.stream().map(i -> table.columns().get(i).field()).toList(),
+              row.compile(positions.stream().map(table::reference).toList()),
+              Optional.empty()));
+    } else if (index.computed().get().hasEntries()) {
+      TableDescription.ComputedIndex computed = requireNonNull(rules.indexes().get(index.number()));
+      // Without a modifier, a number has the same key whatever its scale.
+      indexes.put(
+          index.number(),
+          new Keys(
+              computed.keys().stream().map(key -> new Field("", key.type().base())).toList(),
+              row.compile(computed.keys()),
+              computed.predicate().map(row::compile)));
+    }
+  }
+
+  public List<Trigger> triggers() {
+    return rules.triggers();
+  }
+
+  /// Returns the state in which one command evaluates these rules.
+  Frame newFrame(Context context) {
+    return slots.newFrame(context, List.of(), new Memory(Long.MAX_VALUE));
+  }
+
+  Keys keys(StoredIndex index) {
+    return requireNonNull(indexes.get(index.number()));
+  }
+
+  @Nullable Object defaultOf(int position, Frame frame) {
+    Evaluator value = defaults.get(position);
+    return value == null ? null : value.evaluate(Frame.NO_ROW, frame);
+  }
+
+  boolean isEnabled(Trigger trigger, Supplier<@Nullable Object[]> oldAndNew, Frame frame) {
+    Evaluator condition = triggerConditions.get(trigger.name());
+    return condition == null || condition.holds(oldAndNew.get(), frame);
+  }
+
+  /// Computes the generated columns of a row in place.
+  void generate(@Nullable Object[] row, Frame frame) {
+    generated.forEach((position, value) -> row[position] = value.evaluate(row, frame));
+  }
+
+  /// Checks NOT NULL and CHECK constraints, in PostgreSQL's order.
+  void check(@Nullable Object[] row, Frame frame) {
+    for (int i = 0; i < row.length; i++) {
+      if (row[i] == null && !table.columns().get(i).stored().isNullable()) {
+        throw SqlState.NOT_NULL_VIOLATION.error(
+            "null value in column \"%s\" of relation \"%s\" violates not-null constraint",
+            table.columns().get(i).field().name(), table.name());
+      }
+    }
+    checks.forEach(
+        (name, condition) -> {
+          if (condition.evaluate(row, frame) instanceof Boolean holds && !holds) {
+            throw SqlState.CHECK_VIOLATION.error(
+                "new row for relation \"%s\" violates check constraint \"%s\"",
+                table.name(), table.shownName(name));
+          }
+        });
+  }
+}

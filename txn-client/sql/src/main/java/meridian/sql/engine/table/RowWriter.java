@@ -1,0 +1,346 @@
+package meridian.sql.engine.table;
+
+import java.math.BigInteger;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import meridian.client.Wanted;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.Value;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.codec.TupleWriter;
+import meridian.sql.engine.eval.Evaluator;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// Changes the rows of a table for one command, each with its index entries, in all copies.
+///
+/// Each call checks uniqueness at once, as PostgreSQL does. The reads for that cost no round trip
+/// if [#readAhead] has been given the rows.
+public final class RowWriter {
+  private static final int ROW_NUMBER_RANDOM_BITS = 21;
+  private static final AtomicLong LAST_ROW_NUMBER = new AtomicLong();
+
+  /// The fewest adjacent keys that are checked by one read of their range. If the range is not
+  /// empty, a second request must read them singly.
+  private static final int ADJACENT_KEYS_MIN = 8;
+
+  /// A row's entry in an index.
+  private record IndexEntry(Key key, boolean isUnique) {}
+
+  private final KeyValueTable table;
+  private final RowRules rules;
+  private final Storage storage;
+  private final Storage latest;
+  private final Frame frame;
+  private final List<Long> mirrors;
+
+  /// The row numbers that were read ahead.
+  private final ArrayDeque<Value> numbers = new ArrayDeque<>();
+
+  public RowWriter(KeyValueTable table, Storage storage, Context context) {
+    storage.use(table);
+    this.table = table;
+    this.rules = table.rules();
+    this.storage = storage;
+    this.latest = storage.latest(Storage.Purpose.AHEAD);
+    this.frame = rules.newFrame(context);
+    this.mirrors = table.description().definition().keys().mirrors();
+  }
+
+  public KeyValueTable table() {
+    return table;
+  }
+
+  public @Nullable Object defaultOf(int position) {
+    return rules.defaultOf(position, frame);
+  }
+
+  /// Evaluates the WHEN of a trigger.
+  public boolean isEnabled(Trigger trigger, Supplier<@Nullable Object[]> oldAndNew) {
+    return rules.isEnabled(trigger, oldAndNew, frame);
+  }
+
+  /// Returns a row with its generated columns, if it passes NOT NULL and CHECK constraints.
+  public @Nullable Object[] complete(@Nullable Object[] values) {
+    @Nullable Object[] row = values.clone();
+    rules.generate(row, frame);
+    rules.check(row, frame);
+    return row;
+  }
+
+  public Storage.Changer changerOf(StoredRow row) {
+    return storage.changerOf(table.rowKey(row.suffix()));
+  }
+
+  /// Makes the statement lock a row even if it does not change it.
+  public void lock(StoredRow row) {
+    storage.footprint().changedRows.add(table.rowKey(row.suffix()));
+  }
+
+  /// A row that will probably be written, in place of `old` if that is present.
+  public record Proposal(Optional<StoredRow> old, @Nullable Object[] values) {}
+
+  /// Reads the unique keys of rows in one round of requests.
+  ///
+  /// @param expectsConflicts whether to read the rows that have these keys too
+  public void readAhead(List<Proposal> proposals, boolean expectsConflicts) {
+    var keys = new TreeSet<Key>();
+    for (Proposal proposal : proposals) {
+      try {
+        keys.addAll(newUniqueKeys(proposal));
+      } catch (SqlError invalid) {
+        // The row fails when its turn comes, unless a trigger changes it.
+      }
+    }
+    storage.footprint().uniqueKeys.addAll(keys);
+    if (!expectsConflicts) {
+      latest.read(spans(List.copyOf(keys)));
+    }
+    List<Key> all = List.copyOf(keys);
+    List<Optional<Value>> found = latest.getAll(all);
+    if (expectsConflicts) {
+      new TableReader(table, latest, true)
+          .rows(
+              IntStream.range(0, all.size())
+                  .filter(i -> SqlKeyLayout.indexOf(all.get(i)) != IndexDefinition.ROWS)
+                  .mapToObj(found::get)
+                  .flatMap(Optional::stream)
+                  .toList());
+    }
+  }
+
+  private List<Key> newUniqueKeys(Proposal proposal) {
+    @Nullable Object[] row = proposal.values().clone();
+    rules.generate(row, frame);
+    Optional<StoredRow> old = proposal.old();
+    Value suffix = suffix(old, row, this::newNumber);
+    if (old.isEmpty() && table.format.isNumbered()) {
+      numbers.add(suffix);
+    }
+    var keys = new ArrayList<Key>();
+    if (old.filter(one -> one.suffix().equals(suffix)).isEmpty()) {
+      keys.add(rowKey(suffix));
+    }
+    for (StoredIndex index : table.secondary) {
+      if (index.isUnique()) {
+        entry(index, row, suffix)
+            .filter(IndexEntry::isUnique)
+            .filter(entry -> !old.flatMap(one -> entry(index, one)).equals(Optional.of(entry)))
+            .ifPresent(entry -> keys.add(entry.key()));
+      }
+    }
+    keys.removeIf(key -> key.size() > Limits.KEY_BYTES_MAX);
+    return keys;
+  }
+
+  /// Reading and validating a key costs the store more than writing it, so one empty range stands
+  /// for keys between which no other can lie, such as those of consecutive numbers.
+  private static List<Wanted> spans(List<Key> sorted) {
+    var spans = new ArrayList<Wanted>();
+    for (int from = 0, to = 1; to <= sorted.size(); to++) {
+      if (to == sorted.size() || !isSuccessor(sorted.get(to - 1), sorted.get(to))) {
+        if (to - from >= ADJACENT_KEYS_MIN) {
+          spans.add(new Wanted(KeyRange.of(sorted.get(from), sorted.get(to - 1).next()), 1, false));
+        } else {
+          sorted.subList(from, to).forEach(key -> spans.add(Wanted.key(key)));
+        }
+        from = to;
+      }
+    }
+    return spans;
+  }
+
+  private static boolean isSuccessor(Key lower, Key higher) {
+    return lower.size() == higher.size()
+        && new BigInteger(lower.unsafeBytes())
+            .add(BigInteger.ONE)
+            .equals(new BigInteger(higher.unsafeBytes()));
+  }
+
+  /// Returns the row that has the same key as a new one in one of some unique indexes.
+  public Optional<StoredRow> conflicting(@Nullable Object[] row, List<Integer> indexNumbers) {
+    // A numbered row has no key yet, and needs none: it is in no tablespace of its own.
+    Value suffix = suffix(Optional.empty(), row, () -> Value.EMPTY);
+    var reader = new TableReader(table, latest, true);
+    for (StoredIndex index : Relation.concat(List.of(table.rows), table.secondary)) {
+      if (indexNumbers.contains(index.number())) {
+        Optional<Value> holder =
+            index.isRows()
+                ? Optional.of(suffix)
+                : entry(index, row, suffix)
+                    .filter(IndexEntry::isUnique)
+                    .flatMap(one -> get(one.key()));
+        Optional<Value> bytes = holder.flatMap(one -> reader.rows(List.of(one)).getFirst());
+        if (bytes.isPresent()) {
+          storage.footprint().hasPlainReads = true;
+          return Optional.of(table.format.decode(holder.orElseThrow(), bytes.get()));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Stores a row that is [complete][#complete].
+  public StoredRow insert(@Nullable Object[] values) {
+    StoredRow row = table.format.encode(suffix(Optional.empty(), values, this::freeNumber), values);
+    add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row.bytes());
+    table.secondary.forEach(index -> enter(index, row));
+    return row;
+  }
+
+  /// Replaces the present version of a row by one that is [complete][#complete].
+  public StoredRow update(StoredRow old, @Nullable Object[] values) {
+    lock(old);
+    StoredRow row = table.format.encode(suffix(Optional.of(old), values, this::freeNumber), values);
+    boolean isMoved = !row.suffix().equals(old.suffix());
+    write(rowKey(old.suffix()), old.bytes(), isMoved ? null : row.bytes());
+    if (isMoved) {
+      add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row.bytes());
+    }
+    for (StoredIndex index : table.secondary) {
+      if (isMoved || !entry(index, old).equals(entry(index, row))) {
+        remove(index, old);
+        enter(index, row);
+      }
+    }
+    return row;
+  }
+
+  public void delete(StoredRow row) {
+    lock(row);
+    write(rowKey(row.suffix()), row.bytes(), null);
+    table.secondary.forEach(index -> remove(index, row));
+  }
+
+  /// Gives a stored row its entry in an index that is being filled, unless it has it already.
+  void fill(StoredIndex index, List<StoredRow> rows) {
+    Storage contents = storage.latest(Storage.Purpose.CONTENTS);
+    contents.getAll(
+        rows.stream()
+            .flatMap(row -> entry(index, row).filter(IndexEntry::isUnique).stream())
+            .map(IndexEntry::key)
+            .toList());
+    for (StoredRow row : rows) {
+      if (entry(index, row)
+          .filter(entry -> !entry.isUnique() || !get(entry.key()).equals(Optional.of(row.suffix())))
+          .isPresent()) {
+        enter(index, row);
+      }
+    }
+  }
+
+  private void enter(StoredIndex index, StoredRow row) {
+    entry(index, row).ifPresent(entry -> add(index, entry, row.suffix()));
+  }
+
+  private void add(StoredIndex index, IndexEntry entry, Value value) {
+    if (entry.isUnique()) {
+      storage.footprint().uniqueKeys.add(entry.key());
+      if (get(entry.key()).isPresent()) {
+        throw SqlState.UNIQUE_VIOLATION.error(
+            "duplicate key value violates unique constraint \"%s\"",
+            table.description().shownName(index.definition()));
+      }
+    }
+    write(entry.key(), null, value);
+  }
+
+  /// Until a unique index is filled, duplicates may exist, and the entry may belong to another row.
+  /// That read is validated at every level, since the backfill may write it before the commit.
+  private void remove(StoredIndex index, StoredRow row) {
+    entry(index, row)
+        .filter(
+            entry ->
+                index.definition().isFilled()
+                    || !entry.isUnique()
+                    || storage
+                        .latest(Storage.Purpose.CONTENTS)
+                        .getAll(List.of(entry.key()))
+                        .contains(Optional.of(row.suffix())))
+        .ifPresent(entry -> write(entry.key(), row.suffix(), null));
+  }
+
+  private Optional<IndexEntry> entry(StoredIndex index, StoredRow row) {
+    return entry(index, row.values(), row.suffix());
+  }
+
+  private Optional<IndexEntry> entry(StoredIndex index, @Nullable Object[] row, Value suffix) {
+    RowRules.Keys keys = rules.keys(index);
+    if (keys.condition().isPresent() && !keys.condition().get().holds(row, frame)) {
+      return Optional.empty();
+    }
+    @Nullable Object[] values = Evaluator.all(keys.values(), row, frame);
+    boolean isUnique = index.isUniqueFor(values);
+    TupleWriter out =
+        StoredIndex.append(
+            new TupleWriter().raw(index.prefix().unsafeBytes()), keys.fields(), values);
+    Key key = Key.wrap((isUnique ? out : out.raw(suffix.unsafeBytes())).toBytes());
+    return Optional.of(new IndexEntry(table.locate(index, key, suffix), isUnique));
+  }
+
+  private Value suffix(Optional<StoredRow> old, @Nullable Object[] row, Supplier<Value> number) {
+    if (table.format.isNumbered()) {
+      return old.map(StoredRow::suffix).orElseGet(number);
+    }
+    RowRules.Keys keys = rules.keys(table.rows);
+    @Nullable Object[] values = Evaluator.all(keys.values(), row, frame);
+    if (values[0] == null && table.homes.isPresent()) {
+      rules.check(row, frame);
+    }
+    return Value.wrap(StoredIndex.append(new TupleWriter(), keys.fields(), values).toBytes());
+  }
+
+  private Key rowKey(Value suffix) {
+    Key key = table.rowKey(suffix);
+    table.homes.ifPresent(_ -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(key)));
+    return key;
+  }
+
+  private Value freeNumber() {
+    while (true) {
+      Value number = numbers.isEmpty() ? newNumber() : numbers.removeFirst();
+      if (get(rowKey(number)).isEmpty()) {
+        return number;
+      }
+    }
+  }
+
+  /// Row numbers ascend within a process, and those of two processes collide only very rarely.
+  private Value newNumber() {
+    Context context = frame.context();
+    long millis = context.statementTime().toEpochMilli() << ROW_NUMBER_RANDOM_BITS;
+    long number =
+        LAST_ROW_NUMBER.updateAndGet(
+            last ->
+                last >= millis
+                    ? last + 1
+                    : millis | context.secureRandom().nextInt(1 << ROW_NUMBER_RANDOM_BITS));
+    return Value.wrap(new TupleWriter().integer(number).toBytes());
+  }
+
+  private Optional<Value> get(Key key) {
+    return latest.getAll(List.of(key)).getFirst();
+  }
+
+  private void write(Key key, @Nullable Value before, @Nullable Value after) {
+    storage.write(key, Optional.ofNullable(before), Optional.ofNullable(after));
+    for (long mirror : mirrors) {
+      storage.write(
+          SqlKeyLayout.in(mirror, key), Optional.ofNullable(before), Optional.ofNullable(after));
+    }
+  }
+}

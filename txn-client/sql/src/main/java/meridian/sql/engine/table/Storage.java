@@ -1,0 +1,254 @@
+package meridian.sql.engine.table;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import meridian.client.Database;
+import meridian.client.Known;
+import meridian.client.ReadTransaction;
+import meridian.client.Snapshot;
+import meridian.client.Transaction;
+import meridian.client.Wanted;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Value;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
+import meridian.txn.Entry;
+
+/// A command's access to its transaction. It reads the transaction's state at the start of the
+/// command, whatever the command and its triggers have written since.
+public final class Storage {
+  /// Why a command reads, which decides what a commit at READ COMMITTED validates.
+  enum Purpose {
+    QUERY,
+    /// A statement of a volatile function or a trigger.
+    NESTED,
+    /// A constraint that depends only on whether keys exist.
+    EXISTENCE,
+    /// A referential action, or the upkeep of an index.
+    CONTENTS,
+    /// A read that only fills the transaction's cache, or that a write of the key will follow.
+    AHEAD
+  }
+
+  /// What all commands of one run of a statement share.
+  ///
+  /// @param home the tablespace whose copies of replicated tables it reads
+  private record Run(
+      Requests requests,
+      Optional<Transaction> writer,
+      Optional<RowLocks> locks,
+      DeferredChecks deferred,
+      long home,
+      Footprint footprint,
+      WriteLog log) {}
+
+  /// The first entries of a range.
+  ///
+  /// @param left the keys that remain to be read
+  record Page(List<Entry> entries, KeyRange left) {}
+
+  private static final int LATEST = Integer.MAX_VALUE;
+
+  private final Run run;
+
+  /// The position in the log from which on it sees no writes.
+  private final int position;
+
+  private final Purpose purpose;
+
+  private Storage(Run run, int position, Purpose purpose) {
+    this.run = run;
+    this.position = position;
+    this.purpose = purpose;
+  }
+
+  /// Begins a run of a statement in a transaction.
+  ///
+  /// @param writer the same transaction, unless it is read-only
+  public static Storage of(
+      Database kv,
+      ReadTransaction tx,
+      Optional<Transaction> writer,
+      Optional<RowLocks> locks,
+      DeferredChecks deferred,
+      long home,
+      Cost cost) {
+    var concealment = new Concealment(kv);
+    var requests = new Requests(reader -> reader.apply(tx), Optional.of(concealment), cost);
+    var footprint = new Footprint(concealment::gap);
+    locks.ifPresent(all -> all.beginRun(footprint));
+    return new Storage(
+        new Run(requests, writer, locks, deferred, home, footprint, new WriteLog()),
+        0,
+        Purpose.QUERY);
+  }
+
+  /// Begins a query of any size. It keeps nothing that it has read.
+  public static Storage of(Database kv, Snapshot snapshot, long home, Cost cost) {
+    var requests =
+        new Requests(reader -> kv.reading(snapshot.reads(), reader), Optional.empty(), cost);
+    return new Storage(
+        new Run(
+            requests,
+            Optional.empty(),
+            Optional.empty(),
+            new DeferredChecks(),
+            home,
+            new Footprint(UnaryOperator.identity()),
+            new WriteLog()),
+        0,
+        Purpose.QUERY);
+  }
+
+  /// Begins a nested command, which sees all writes so far.
+  public Storage nested() {
+    return new Storage(run, run.log().position(), Purpose.NESTED);
+  }
+
+  /// Begins a referential action.
+  public Storage forAction() {
+    return new Storage(run, run.log().position(), Purpose.CONTENTS);
+  }
+
+  /// Returns a reader that sees every write, including later ones.
+  Storage latest(Purpose why) {
+    return new Storage(run, LATEST, why);
+  }
+
+  public boolean isReadOnly() {
+    return run.writer().isEmpty();
+  }
+
+  public Optional<RowLocks> locks() {
+    return run.locks();
+  }
+
+  public DeferredChecks deferred() {
+    return run.deferred();
+  }
+
+  /// Notes that the statement relies on a table's definition. A schema change writes the stamp in
+  /// each tablespace, so the nearest is checked (rule C27).
+  public void use(KeyValueTable table) {
+    TableDefinition definition = table.description().definition();
+    boolean isAtHome = table.isReadableIn(run.home());
+    run.requests()
+        .expect(
+            isAtHome ? definition.keys().stamp(run.home()) : definition.keys().stamp(),
+            definition.stamp());
+    if (definition.placement() instanceof Placement.Copies copies && !copies.isReplicated()) {
+      useValuesOf(copies.primary());
+    }
+  }
+
+  /// Notes that the statement relies on definitions that no stamp covers.
+  public void useCatalog(DatabaseId database) {
+    run.footprint().readsCatalog = true;
+    run.requests().prefetch(SqlKeyLayout.version(database));
+  }
+
+  public boolean hasUsedCatalog() {
+    return run.footprint().readsCatalog;
+  }
+
+  /// Checks the stamps that no read has checked yet.
+  public void checkStamps() {
+    run.requests().read(List.of());
+  }
+
+  /// Returns an action that undoes the later writes.
+  public Runnable savepoint() {
+    Optional<Transaction.Mark> mark = run.writer().map(Transaction::mark);
+    int writes = run.log().position();
+    Runnable restoreChecks = run.deferred().savepoint();
+    return () -> {
+      mark.ifPresent(one -> run.writer().orElseThrow().undoTo(one));
+      run.log().truncate(writes);
+      restoreChecks.run();
+    };
+  }
+
+  long home() {
+    return run.home();
+  }
+
+  Footprint footprint() {
+    return run.footprint();
+  }
+
+  /// Notes that later searches may be for values that must stay in a tablespace.
+  void useValuesOf(long tablespace) {
+    run.requests().concealment().ifPresent(all -> all.addSource(tablespace));
+  }
+
+  /// Reads a page of each range, in one round of requests at most.
+  List<Page> read(List<Wanted> searches) {
+    if (run.locks().isPresent()) {
+      searches.forEach(search -> run.footprint().addRead(search.range(), purpose));
+    }
+    List<Known> known = run.requests().read(searches);
+    var pages = new ArrayList<Page>(searches.size());
+    for (Wanted search : searches) {
+      pages.add(page(search, known.get(pages.size())));
+    }
+    return pages;
+  }
+
+  private Page page(Wanted search, Known known) {
+    KeyRange range = search.range();
+    List<Entry> rows = known.rows();
+    KeyRange covered = range;
+    KeyRange left = KeyRange.NONE;
+    if (!known.isWhole() && rows.isEmpty()) {
+      return new Page(rows, range);
+    }
+    if (!known.isWhole() || (search.limit() > 0 && rows.size() >= search.limit())) {
+      Key cut = search.reverse() ? rows.getLast().key() : rows.getLast().key().next();
+      KeyRange below = KeyRange.of(range.start(), cut);
+      KeyRange above = new KeyRange(cut, range.end());
+      covered = search.reverse() ? above : below;
+      left = search.reverse() ? below : above;
+    }
+    return new Page(run.log().asOf(position, covered, rows, search.reverse()), left);
+  }
+
+  /// Returns the value of each key.
+  List<Optional<Value>> getAll(List<Key> keys) {
+    List<Wanted> wanted = keys.stream().map(Wanted::key).toList();
+    List<Page> pages = read(wanted);
+    while (pages.stream().anyMatch(page -> !page.left().isEmpty())) {
+      pages = read(wanted);
+    }
+    return pages.stream()
+        .map(page -> page.entries().stream().findFirst().map(Entry::value))
+        .toList();
+  }
+
+  /// Sets or deletes a key whose present value is `before`.
+  void write(Key key, Optional<Value> before, Optional<Value> after) {
+    Transaction tx = run.writer().orElseThrow();
+    after.ifPresentOrElse(value -> tx.put(key, value), () -> tx.delete(key));
+    run.log().add(key, before, this);
+    run.footprint().written.add(key);
+  }
+
+  /// Who has changed a row since a command began.
+  public enum Changer {
+    NOBODY,
+    THIS_COMMAND,
+    /// A trigger, a function or a referential action.
+    NESTED_COMMAND
+  }
+
+  Changer changerOf(Key key) {
+    return run.log()
+        .firstWriter(key, position)
+        .map(command -> command.equals(this) ? Changer.THIS_COMMAND : Changer.NESTED_COMMAND)
+        .orElse(Changer.NOBODY);
+  }
+}

@@ -1,0 +1,15 @@
+package meridian.sql.engine.table;
+
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.types.Context;
+
+/// The [Context] of a statement that can use stored tables.
+public interface StorageContext extends Context {
+  Schemas catalog();
+
+  /// Estimates the number of rows in a table, for a plan.
+  double rowCount(TableDefinition table);
+
+  /// The statement's access to its transaction.
+  Storage storage();
+}

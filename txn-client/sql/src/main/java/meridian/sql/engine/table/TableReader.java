@@ -1,0 +1,112 @@
+package meridian.sql.engine.table;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.model.Value;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.types.Field;
+
+/// Turns the searches of a table into the ranges of keys that its placement has for them.
+///
+/// @param mayLock whether the rows may be locked. Locks are on the primary copy of a replicated
+///   table, so its rows must then be read there (rule C29).
+record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
+  /// The most bytes that a tablespace adds to a key.
+  private static final int PREFIX_BYTES_MAX = 8;
+
+  TableReader {
+    storage.use(table);
+    if (mayLock) {
+      for (long tablespace : table.description().definition().keys().parts()) {
+        storage.footprint().targets.add(SqlKeyLayout.in(tablespace, table.rows.prefix()));
+      }
+    }
+  }
+
+  RowCursor open(KeyValueTable.Path path, List<Table.Range> ranges, boolean isReversed) {
+    return new RowCursor(
+        this,
+        path.index(),
+        new EntryCursor(storage, streams(path, ranges, isReversed), isReversed));
+  }
+
+  /// Returns the ranges of keys to read in each tablespace, as [EntryCursor] takes them.
+  List<List<KeyRange>> streams(
+      KeyValueTable.Path path, List<Table.Range> ranges, boolean isReversed) {
+    StoredIndex index = path.index();
+    List<Field> fields = table.fields(index.positions());
+    if (table.homes.isEmpty() || table.homes.get().isGlobal(index)) {
+      return List.of(ranges.stream().map(range -> nearest(index.keys(range, fields))).toList());
+    }
+    Homes homes = table.homes.get();
+    SortedMap<String, Long> names = homes.placement().homes();
+    List<List<KeyRange>> streams = new ArrayList<>();
+    for (String home : (isReversed ? names.reversed() : names).keySet()) {
+      List<KeyRange> parts =
+          ranges.stream()
+              .flatMap(range -> path.selectsHome() ? within(home, range) : Stream.of(range))
+              .map(range -> homes.part(index, index.keys(range, fields), home))
+              .filter(part -> !part.isEmpty())
+              .toList();
+      if (!parts.isEmpty()) {
+        storage.useValuesOf(requireNonNull(names.get(home)));
+        streams.add(parts);
+      }
+    }
+    return path.selectsHome() ? List.of(streams.stream().flatMap(List::stream).toList()) : streams;
+  }
+
+  /// Returns what remains of a range, whose first column names a tablespace, within one of them.
+  private static Stream<Table.Range> within(String home, Table.Range range) {
+    List<Object> prefix = range.prefix();
+    if (prefix.isEmpty()) {
+      return Stream.of(Table.Range.ALL);
+    }
+    return prefix.getFirst().equals(home)
+        ? Stream.of(new Table.Range(prefix.subList(1, prefix.size()), range.low(), range.high()))
+        : Stream.empty();
+  }
+
+  /// Moves a range of the primary copy to the copy that the session reads.
+  KeyRange nearest(KeyRange range) {
+    boolean readsAtHome =
+        !mayLock
+            && table.homes.isEmpty()
+            && table.isReadableIn(storage.home())
+            && !range.isEmpty()
+            && Math.max(range.start().size(), range.end().orElseThrow().size()) + PREFIX_BYTES_MAX
+                <= Limits.KEY_BYTES_MAX;
+    return readsAtHome ? SqlKeyLayout.in(storage.home(), range) : range;
+  }
+
+  /// Reads the rows to which index entries point, in one round of requests.
+  List<Optional<Value>> rows(List<Value> suffixes) {
+    var keys = new ArrayList<Key>(suffixes.size());
+    for (Value suffix : suffixes) {
+      Key key = table.rowKey(suffix);
+      table.homes.ifPresent(_ -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(key)));
+      keys.add(nearest(KeyRange.point(key)).start());
+    }
+    return storage.getAll(keys);
+  }
+
+  /// Returns the part of a row's key after the prefix of its table, in whichever tablespace.
+  Value suffixOf(Key rowKey) {
+    Key prefix = table.rows.prefix();
+    int start =
+        rowKey.startsWith(prefix)
+            ? prefix.size()
+            : SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(rowKey), prefix).size();
+    return Value.wrap(Arrays.copyOfRange(rowKey.unsafeBytes(), start, rowKey.size()));
+  }
+}

@@ -1,0 +1,30 @@
+package meridian.sql.engine.types;
+
+import meridian.sql.syntax.SqlError;
+
+/// The sequences of a session, by the numbers of their definitions.
+public interface Sequences {
+  /// Implements `nextval`.
+  long next(long sequence);
+
+  /// Implements `currval`.
+  long current(long sequence);
+
+  /// Implements `lastval`.
+  long last();
+
+  /// Implements `setval`.
+  void set(long sequence, long value, boolean isCalled);
+
+  /// A [Context] that has sequences.
+  interface Owner extends Context {
+    Sequences sequences();
+  }
+
+  static Sequences of(Context context) {
+    if (context instanceof Owner owner) {
+      return owner.sequences();
+    }
+    throw SqlError.unsupported("a sequence outside a session", "use it in a statement");
+  }
+}
