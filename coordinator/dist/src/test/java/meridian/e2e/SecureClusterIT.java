@@ -167,6 +167,9 @@ class SecureClusterIT {
     for (String option : List.of("--every", "--list", "--table")) {
       page.skip(option, "it needs the backup service, which never ends; BackupServiceTest runs it");
     }
+    for (String location : List.of("--to s3://", "--from s3://")) {
+      page.skip(location, "it needs an S3 service; S3BackupTest covers it");
+    }
     page.skip("--follow", "it never ends; ChangeCaptureTest runs it");
     page.skip("--from backups/week", "ChangeCaptureTest restores to a time");
     runner.save("orders.csv", "key,value\norder/1,pear\n");
