@@ -113,7 +113,7 @@ public final class Main implements Runnable {
     root.setHelpSectionMap(sections); // copies the sections to every subcommand
   }
 
-  private static List<CommandGroup> groups() {
+  static List<CommandGroup> groups() {
     return List.of(
         CommandGroup.of(
             "Develop and query", DevCommand.class, ShellCommand.class, SqlCommand.class),

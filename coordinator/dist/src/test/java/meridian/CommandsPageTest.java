@@ -1,70 +1,65 @@
 package meridian;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Collectors;
-import meridian.tidy.GeneratedPage;
-import org.junit.jupiter.api.Test;
-import picocli.CommandLine;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/// Generates the command reference from picocli's model.
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.tidy.GeneratedPage;
+import meridian.tidy.Sources;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+
+/// Generates the command reference from picocli's model: an index, and a page for each command.
 class CommandsPageTest {
-  private final StringBuilder table =
-      new StringBuilder("| Command | Description | Options |\n|---|---|---|\n");
+  private static final String PAGES = "docs/reference/commands";
+  private static final CommandSpec ROOT = Main.commandLine().getCommandSpec();
 
   @Test
-  void listsEveryCommandAndOption() throws IOException {
-    children(Main.commandLine().getCommandSpec()).forEach(command -> add(command, List.of()));
-    GeneratedPage.check("docs/reference/commands.md", "commands", table.toString());
+  void theIndexListsEveryCommandByTask() throws IOException {
+    var table = new StringBuilder("| Task | Command | Description |\n|---|---|---|\n");
+    for (CommandGroup group : Main.groups()) {
+      for (Class<?> type : group.commands()) {
+        String name = type.getAnnotation(Command.class).name();
+        CommandSpec command = ROOT.subcommands().get(name).getCommandSpec();
+        table
+            .append(
+                CommandPage.row(
+                    type == group.commands().getFirst() ? group.heading() : "",
+                    CommandPage.link(command, "commands/" + name + ".md"),
+                    CommandPage.summary(command)))
+            .append('\n');
+      }
+    }
+    GeneratedPage.check(PAGES + ".md", "commands", table.toString());
   }
 
-  /// @param inherited options that the row of a parent command lists for all its subcommands
-  private void add(CommandSpec command, List<String> inherited) {
-    var shared = new ArrayList<>(shared(command));
-    shared.removeAll(inherited);
-    var own = new ArrayList<>(options(command));
-    own.removeAll(inherited);
-    own.removeAll(shared);
-    String options = code(own) + (shared.isEmpty() ? "" : " Shared: " + code(shared));
-    String description = command.usageMessage().description()[0].lines().findFirst().orElseThrow();
-    table.append(
-        "|`%s`|%s|%s|\n"
-            .formatted(
-                command.qualifiedName().substring("meridian ".length()),
-                description.replace("|", "\\|"),
-                options.strip()));
-    shared.addAll(inherited);
-    children(command).forEach(child -> add(child, shared));
+  @Test
+  void everyCommandHasItsHelpAsAPage() throws IOException {
+    List<CommandSpec> commands = CommandPage.children(ROOT);
+    for (CommandSpec command : commands) {
+      GeneratedPage.checkWhole(PAGES + "/" + command.name() + ".md", CommandPage.of(command));
+    }
+    try (var pages = Files.list(Sources.root().resolve(PAGES))) {
+      assertEquals(
+          commands.stream().map(command -> command.name() + ".md").sorted().toList(),
+          pages.map(page -> page.getFileName().toString()).sorted().toList(),
+          "delete the page of a command that no longer exists");
+    }
   }
 
-  /// Returns the options common to all leaf subcommands of `command`.
-  private static List<String> shared(CommandSpec command) {
-    return children(command).stream()
-        .map(child -> children(child).isEmpty() ? options(child) : shared(child))
-        .reduce((some, others) -> some.stream().filter(others::contains).toList())
-        .orElse(List.of());
+  @Test
+  void everyArgumentAndOptionIsDescribed() {
+    assertEquals(List.of(), undescribed(ROOT).toList());
   }
 
-  private static List<CommandSpec> children(CommandSpec command) {
-    return command.subcommands().values().stream()
-        .distinct()
-        .map(CommandLine::getCommandSpec)
-        .filter(child -> !child.usageMessage().hidden())
-        .toList();
-  }
-
-  private static List<String> options(CommandSpec command) {
-    return command.options().stream()
-        .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
-        .map(OptionSpec::longestName)
-        .sorted()
-        .toList();
-  }
-
-  private static String code(List<String> names) {
-    return names.stream().map(name -> "`" + name + "`").collect(Collectors.joining(" "));
+  private static Stream<String> undescribed(CommandSpec command) {
+    return Stream.concat(
+        Stream.concat(CommandPage.visibleArguments(command), CommandPage.visibleOptions(command))
+            .filter(argument -> String.join("", argument.description()).isBlank())
+            .map(argument -> command.qualifiedName() + ": " + argument),
+        CommandPage.children(command).stream().flatMap(CommandsPageTest::undescribed));
   }
 }

@@ -63,7 +63,9 @@ public final class CertCommand implements Runnable {
         names = "--days",
         paramLabel = "DAYS",
         converter = DurationConverter.Days.class,
-        description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
+        description =
+            "How long the certificate is valid, in days or with a unit, such as 12h"
+                + " (default: ${DEFAULT-VALUE}).",
         defaultValue = "1825")
     private Duration length = Duration.ZERO;
 
@@ -76,7 +78,8 @@ public final class CertCommand implements Runnable {
       names = "--in",
       scope = ScopeType.INHERIT,
       paramLabel = "DIR",
-      description = "The directory of the authority and its certificates (${DEFAULT-VALUE}).",
+      description =
+          "The directory of the authority and its certificates (default:" + " ${DEFAULT-VALUE}).",
       defaultValue = "certs")
   private Path folder = Path.of("certs");
 
@@ -106,7 +109,9 @@ public final class CertCommand implements Runnable {
               names = "--days",
               paramLabel = "DAYS",
               converter = DurationConverter.Days.class,
-              description = "Validity in days, or with a unit, such as 12h (${DEFAULT-VALUE}).",
+              description =
+                  "How long the certificate is valid, in days or with a unit, such as 12h"
+                      + " (default: ${DEFAULT-VALUE}).",
               defaultValue = AUTHORITY_DAYS)
           Duration lifetime) {
     return execute(
@@ -150,7 +155,7 @@ public final class CertCommand implements Runnable {
       @Parameters(
               arity = "0..1",
               paramLabel = "NAME",
-              description = "The base name of its files, without --cluster.")
+              description = "The base name of the certificate's files. Omit it with --cluster.")
           Optional<String> name) {
     List<String> named = hosts == null ? List.of() : hosts;
     boolean isOne = region.isPresent() && name.isPresent();
@@ -358,8 +363,9 @@ public final class CertCommand implements Runnable {
               arity = "1..*",
               paramLabel = "NAME",
               description =
-                  "The base name of the files, which includes the certificates before a renewal; or"
-                      + " the path of a file with certificates.")
+                  "The base name of a certificate's files, or the path of a file with"
+                      + " certificates. A base name also revokes the certificates that renewals have"
+                      + " replaced.")
           List<String> names) {
     return execute(
         () -> {
@@ -402,7 +408,9 @@ public final class CertCommand implements Runnable {
               names = "--days",
               paramLabel = "DAYS",
               converter = DurationConverter.Days.class,
-              description = "For begin: how long the new authority is valid (${DEFAULT-VALUE}).",
+              description =
+                  "With the step begin: how many days the new authority is valid (default:"
+                      + " ${DEFAULT-VALUE}).",
               defaultValue = AUTHORITY_DAYS)
           Duration lifetime,
       @Parameters(paramLabel = "STEP", description = "${COMPLETION-CANDIDATES}.") Step step) {

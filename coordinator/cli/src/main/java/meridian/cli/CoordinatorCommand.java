@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
       "Without certificates it listens on loopback only. SIGTERM stops it."
     },
     mixinStandardHelpOptions = true,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCode.HELP_OK,
       ExitCode.HELP_USAGE,

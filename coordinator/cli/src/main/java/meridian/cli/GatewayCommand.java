@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
       "A gateway stores nothing and has no rights of its own: callers log in as users of the cluster. Without certificates it listens on loopback only. SIGTERM stops it."
     },
     mixinStandardHelpOptions = true,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCode.HELP_OK,
       "3:out of memory: restart the gateway",
@@ -95,7 +95,9 @@ public final class GatewayCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for both sides: DIR/NAME as written by `meridian cert gateway`, or ca=FILE,cert=FILE,key=FILE.")
+          "The TLS certificates, both for serving clients and for connecting to the"
+              + " cluster: DIR/NAME as written by `meridian cert gateway`, or"
+              + " ca=FILE,cert=FILE,key=FILE.")
   private Optional<String> tls = Optional.empty();
 
   @Option(

@@ -23,13 +23,18 @@ final class NodeFlags {
   @Option(names = "--cluster", paramLabel = "FILE", description = "The cluster file.")
   private Optional<String> cluster = Optional.empty();
 
-  @Option(names = "--listen", paramLabel = "HOST:PORT", description = "Where to listen.")
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      description = "The client address, on which the node serves clients and other nodes.")
   private Optional<String> listen = Optional.empty();
 
   @Option(
       names = "--health",
       paramLabel = "HOST:PORT",
-      description = "The health address, for GET /healthz (default: none).")
+      description =
+          "The health address, which serves /healthz, /readyz, /metrics and the admin API"
+              + " (default: none).")
   private Optional<String> health = Optional.empty();
 
   @Option(
@@ -61,13 +66,16 @@ final class NodeFlags {
       description = "Emulate network latency between regions; on loopback only.")
   private boolean delays;
 
-  @Option(names = "--log-format", paramLabel = "FORMAT", description = "text (default) or json.")
+  @Option(
+      names = "--log-format",
+      paramLabel = "FORMAT",
+      description = "The format of the log: text (default) or json.")
   private Optional<String> logFormat = Optional.empty();
 
   @Option(
       names = "--log-level",
       paramLabel = "LEVEL",
-      description = "debug, info (default), warning or error.")
+      description = "The least severe messages to log: debug, info (default), warning or error.")
   private Optional<String> logLevel = Optional.empty();
 
   @Option(
@@ -98,7 +106,9 @@ final class NodeFlags {
   @Option(
       names = "--gateway-tls",
       paramLabel = "FILES",
-      description = "The certificates of the gateway process that serves --postgres and --http.")
+      description =
+          "The TLS certificates of the child process that serves --postgres and --http,"
+              + " as written by `meridian cert gateway`.")
   private Optional<String> gatewayTls = Optional.empty();
 
   @Option(

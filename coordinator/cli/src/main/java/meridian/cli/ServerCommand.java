@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
           + " The servers of a new cluster wait for `meridian init`."
     },
     mixinStandardHelpOptions = true,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCode.HELP_OK,
       ExitCode.HELP_USAGE,
@@ -85,10 +85,11 @@ public final class ServerCommand implements Callable<Integer> {
       names = "--replaces",
       paramLabel = "NODE",
       description =
-          "The lost server, such as n3, whose replicas this one takes over; or 'auto' for the server"
-              + " that had this address. It applies only to an empty data directory, so it can stay"
-              + " in a unit file. With --cluster and --node, the server replaces itself if it must,"
-              + " and always if it is named and --join has a server outside the cluster file.")
+          "The lost server, such as n3, whose replicas this one takes over, or 'auto' for"
+              + " the server that had this address. It applies only to an empty data directory,"
+              + " so it can stay in a unit file. With --cluster and --node, a server that the"
+              + " cluster refuses for its empty disk joins again under a new number. It does so"
+              + " at once if NODE names it and --join lists a server outside the cluster file.")
   private Optional<String> replaces = Optional.empty();
 
   @Option(

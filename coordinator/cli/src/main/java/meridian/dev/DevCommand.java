@@ -50,7 +50,7 @@ import picocli.CommandLine.Spec;
     },
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       " 0:success",
       " 1:a command failed permanently and had no effect",
@@ -107,7 +107,7 @@ public final class DevCommand implements Callable<Integer> {
       description = "The web console's port (default: 8100, or any if that is taken).")
   private Optional<Integer> consolePort = Optional.empty();
 
-  @Option(names = "--headless", description = "Only serve; no shell.")
+  @Option(names = "--headless", description = "Only serve clients, without opening a shell.")
   private boolean headless;
 
   @Option(

@@ -45,16 +45,19 @@ final class DevOptions {
           "The regions (default: oregon,belgium,taiwan; also known: iowa, montreal, sydney).")
   private List<String> regions = List.of();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Nodes in each region (default: 1).")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "The number of nodes in each region (default: 1).")
   private Optional<Integer> nodes = Optional.empty();
 
-  @Option(names = "--shards", paramLabel = "N", description = "Shards (default: 6).")
+  @Option(names = "--shards", paramLabel = "N", description = "The number of shards (default: 6).")
   private Optional<Integer> shards = Optional.empty();
 
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "Replicas of each shard (default: 3).")
+      description = "The number of replicas of each shard (default: 3).")
   private Optional<Integer> replicas = Optional.empty();
 
   @Option(
@@ -77,8 +80,9 @@ final class DevOptions {
       paramLabel = "MILLIS",
       converter = DurationConverter.Millis.class,
       description =
-          "Maximum clock skew, 1ms to 250ms; enables current reads from a nearby replica"
-              + " with get k now (default: no bound).")
+          "The largest difference between clocks, from 1ms to 250ms (default: no bound)."
+              + " With a bound, the shell's `get KEY now` reads current data from a nearby"
+              + " replica.")
   private Optional<Duration> clockBound = Optional.empty();
 
   @Option(
@@ -88,7 +92,7 @@ final class DevOptions {
       description = "Override the round-trip time between two regions; may be repeated.")
   private List<String> rtt = List.of();
 
-  @Option(names = "--no-delay", description = "No delays between regions.")
+  @Option(names = "--no-delay", description = "Do not emulate the latency between regions.")
   private boolean noDelay;
 
   @Option(
@@ -103,7 +107,8 @@ final class DevOptions {
   @Option(
       names = "--secure",
       description =
-          "Enable TLS and authentication: log in as administrator and print the other users.")
+          "Enable TLS and authentication. The shell logs in as the administrator, and the"
+              + " other users are printed.")
   private boolean secure;
 
   @Option(

@@ -13,6 +13,17 @@ public final class GeneratedPage {
 
   private GeneratedPage() {}
 
+  /// Checks a page that is generated entirely. With `-Dmeridian.docs.update=true`, rewrites it
+  /// instead.
+  public static void checkWhole(String page, String expected) throws IOException {
+    Path file = Sources.root().resolve(page);
+    if (Boolean.getBoolean(UPDATE)) {
+      Files.writeString(file, expected);
+    } else {
+      assertEquals(expected, Files.exists(file) ? Files.readString(file) : "", stale(page));
+    }
+  }
+
   /// Checks the lines from `<!-- generated: NAME -->` to the next blank line or the end of the
   /// page. With `-Dmeridian.docs.update=true`, rewrites them instead.
   public static synchronized void check(String page, String name, String expected)
@@ -27,10 +38,11 @@ public final class GeneratedPage {
     if (Boolean.getBoolean(UPDATE)) {
       Files.writeString(file, text.substring(0, start) + expected + text.substring(end));
     } else {
-      assertEquals(
-          expected,
-          text.substring(start, end),
-          page + " is stale: run this test with -D" + UPDATE + "=true");
+      assertEquals(expected, text.substring(start, end), stale(page));
     }
+  }
+
+  private static String stale(String page) {
+    return page + " is stale: run this test with -D" + UPDATE + "=true";
   }
 }

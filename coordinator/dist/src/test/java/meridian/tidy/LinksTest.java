@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import org.commonmark.node.AbstractVisitor;
 import org.commonmark.node.Heading;
 import org.commonmark.node.Image;
@@ -36,10 +37,14 @@ class LinksTest {
             .toList());
   }
 
+  /// The pages of the commands have an index of their own.
   @Test
   void theIndexLinksToEveryPage() throws IOException {
     Path index = Sources.root().resolve("docs/README.md");
-    var linked = Page.read(index).links.stream().map(link -> target(index, link)).toList();
+    var linked =
+        Stream.of(index, index.resolveSibling("reference/commands.md"))
+            .flatMap(page -> Page.read(page).links.stream().map(link -> target(page, link)))
+            .toList();
     assertEquals(
         List.of(index), pagesIn("docs").stream().filter(page -> !linked.contains(page)).toList());
   }

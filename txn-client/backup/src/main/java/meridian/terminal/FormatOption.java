@@ -12,7 +12,7 @@ public final class FormatOption {
       names = "--format",
       paramLabel = "table|json|csv",
       converter = OutputFormat.Converter.class,
-      description = "Default: table.")
+      description = "The output format (default: table).")
   private OutputFormat format = OutputFormat.TABLE;
 
   /// For a command that parses the option itself.

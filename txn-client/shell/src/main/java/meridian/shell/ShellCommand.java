@@ -54,7 +54,9 @@ public final class ShellCommand implements Callable<Integer> {
       names = {"-c", "--connect"},
       paramLabel = "HOST:PORT,...",
       required = true,
-      description = "Coordinators to use, the nearest first; or MERIDIAN_CONNECT.",
+      description =
+          "The client addresses of servers or coordinators, the nearest first (default:"
+              + " MERIDIAN_CONNECT).",
       defaultValue = "${env:MERIDIAN_CONNECT}")
   private String endpoints = "";
 
@@ -62,8 +64,8 @@ public final class ShellCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
-              + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -71,7 +73,9 @@ public final class ShellCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       converter = DurationConverter.Seconds.class,
-      description = "Timeout for each transaction and the first connection (${DEFAULT-VALUE}).",
+      description =
+          "How long to wait for the first connection, and for each transaction (default:"
+              + " ${DEFAULT-VALUE}).",
       defaultValue = "10s")
   private Duration timeout = Duration.ofSeconds(10);
 

@@ -32,13 +32,13 @@ public final class ShellOptions {
   @Option(
       names = "--record",
       paramLabel = "FILE",
-      description = "Appends every transaction to a file for the checker.")
+      description = "Appends every transaction to this file, for `meridian check`.")
   private Optional<Path> record = Optional.empty();
 
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "The history file, or none to disable history.",
+      description = "The file that keeps the lines that you have typed, or none to keep none.",
       defaultValue = "${env:MERIDIAN_HISTORY:-${sys:user.home}/.meridian_history}")
   private String history = "none";
 
@@ -46,7 +46,8 @@ public final class ShellOptions {
       names = "--color",
       paramLabel = "WHEN",
       description =
-          "always, never, or auto: at a terminal, unless NO_COLOR is set or TERM is dumb.",
+          "When to use colors: always, never or auto. With auto, they are used at a"
+              + " terminal, unless NO_COLOR is set or TERM is dumb.",
       defaultValue = "auto")
   private Colour colour = Colour.auto;
 

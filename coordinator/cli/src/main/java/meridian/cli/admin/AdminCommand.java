@@ -68,8 +68,9 @@ public final class AdminCommand implements Runnable {
       scope = ScopeType.INHERIT,
       paramLabel = "FILES",
       description =
-          "Certificates: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or"
-              + " MERIDIAN_TLS. With them, only an address that begins with http:// may lack TLS.",
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS). To reach an address"
+              + " without TLS nevertheless, begin it with http://.",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -97,10 +98,14 @@ public final class AdminCommand implements Runnable {
               names = "--at",
               required = true,
               paramLabel = "HOST:PORT",
-              description = "The health address of any node, or several with commas.")
+              description = "The health address of any node. Separate several with commas.")
           String at,
-      @Parameters(paramLabel = "SHARD", description = "For example, s1.") String shard,
-      @Parameters(paramLabel = "NODE", description = "For example, n2, or none.") String node)
+      @Parameters(paramLabel = "SHARD", description = "The shard, such as s1.") String shard,
+      @Parameters(
+              paramLabel = "NODE",
+              description =
+                  "The server that is to lead the shard, such as n2, or none to remove the pin.")
+          String node)
       throws InterruptedException {
     return FailureReporter.report(
         spec,

@@ -37,7 +37,8 @@ abstract class ClusterCommand implements Callable<Integer> {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The health or client address of any server, or several with commas.")
+      description =
+          "The health address or client address of any server. Separate several with" + " commas.")
   String at = "";
 
   @Mixin private FormatOption format = new FormatOption();

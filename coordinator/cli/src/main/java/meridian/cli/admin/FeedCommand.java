@@ -38,7 +38,10 @@ final class FeedCommand extends ClusterCommand {
     drop
   }
 
-  @Parameters(index = "0", paramLabel = "create|list|drop", description = "What to do.")
+  @Parameters(
+      index = "0",
+      paramLabel = "create|list|drop",
+      description = "Whether to create a feed, list all feeds, or drop one.")
   private Action action = Action.list;
 
   @Parameters(

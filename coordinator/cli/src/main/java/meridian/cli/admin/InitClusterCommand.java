@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
       "",
       "  meridian init --at localhost:7101"
     },
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:the cluster exists",
       ExitCode.HELP_USAGE,
@@ -48,13 +48,16 @@ public final class InitClusterCommand implements Callable<Integer> {
       required = true,
       paramLabel = "HOST:PORT",
       description =
-          "The health or client address of a server of the cluster file, or several with commas.")
+          "The health address or client address of a server that the cluster file lists."
+              + " Separate several with commas.")
   private String at = "";
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
-      description = "Certificates, as for admin; or MERIDIAN_TLS.",
+      description =
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -76,7 +79,9 @@ public final class InitClusterCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "Further servers that could hold a cluster. Waits until each has asked the server of --at to join.")
+          "Servers outside the cluster file that might still hold an existing cluster."
+              + " The command waits until each has shown that it is empty, by asking the server"
+              + " of --at to let it join.")
   private List<String> awaited = List.of();
 
   @Option(

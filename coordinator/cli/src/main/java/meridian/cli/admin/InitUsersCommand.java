@@ -35,13 +35,15 @@ public final class InitUsersCommand implements Callable<Integer> {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The health address of any server, or several with commas.")
+      description = "The health address of any server. Separate several with commas.")
   private String at = "";
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
-      description = "Certificates, as for admin; or MERIDIAN_TLS.",
+      description =
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 

@@ -30,7 +30,9 @@ final class LostServerCheck {
 
   @Option(
       names = "--ignore-unidentified",
-      description = "Proceed although a lost server may be running, or an unknown member answers.")
+      description =
+          "Proceed even if something answers at the address of a lost server and cannot"
+              + " be identified, or an unknown member of the cluster answers.")
   private boolean ignoresUnidentified;
 
   /// Asks each server at its client address, and at the addresses of `--at`.

@@ -159,7 +159,9 @@ final class MapCommands {
         names = "--replace-after",
         paramLabel = "10m|off",
         converter = DurationOrOff.class,
-        description = "Move the replicas of a server that is unreachable for this long.")
+        description =
+            "Move the replicas of a server to other servers once it has been unreachable"
+                + " for this long.")
     private Optional<Duration> replaceAfter = Optional.empty();
 
     @Option(
@@ -178,14 +180,15 @@ final class MapCommands {
     @Option(
         names = "--split-load",
         paramLabel = "2500|off",
-        description = "Split a shard above this many requests per second.")
+        description = "Split a shard that receives more than this many requests per second.")
     private Optional<String> splitLoad = Optional.empty();
 
     @Option(
         names = "--merge-after",
         paramLabel = "10m|off",
         converter = DurationOrOff.class,
-        description = "Undo such a split once both halves have been small and idle for this long.")
+        description =
+            "Undo an automatic split once both halves have been small and idle for this" + " long.")
     private Optional<Duration> mergeAfter = Optional.empty();
 
     @Option(names = "--dry-run", description = DRY_RUN)

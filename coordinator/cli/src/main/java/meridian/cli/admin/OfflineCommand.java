@@ -60,7 +60,7 @@ public final class OfflineCommand implements Runnable {
               names = "--user",
               paramLabel = "NAME",
               defaultValue = "root",
-              description = "Default: root.")
+              description = "The administrator whose password to reset (default: root).")
           String user,
       @Option(
               names = "--password-file",

@@ -30,13 +30,18 @@ import picocli.CommandLine.Parameters;
 final class RebuildCommand extends ShardCommands.BackgroundChange {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  @Parameters(paramLabel = "SHARD", description = "For example, s3.")
+  @Parameters(paramLabel = "SHARD", description = "The shard, such as s3.")
   private String shard = "";
 
-  @Option(names = "--force-data-loss", description = "Discard data that only lost replicas had.")
+  @Option(
+      names = "--force-data-loss",
+      description =
+          "Carry out the rebuild, and give up the commits that only the lost replicas" + " had.")
   private boolean isForced;
 
-  @Option(names = "--clients-stopped", description = "Has no effect.")
+  @Option(
+      names = "--clients-stopped",
+      description = "Has no effect. Clients need not be stopped for a rebuild.")
   @SuppressWarnings("unused") // Released scripts pass it.
   private boolean areClientsStopped;
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
       "  meridian admin recover --backup ./backup --at localhost:7101",
       "  meridian admin recover --apply --fence n2,n3 --at localhost:7101"
     },
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:the plan is shown, or the cluster serves",
       "1:after --apply, the report lists damage",
@@ -79,7 +79,9 @@ final class RecoverCommand extends ClusterCommand {
   @Option(
       names = "--accept-repeats",
       description =
-          "After a recovery or rebuild, admit HTTP and gRPC request ids without firstEpoch at once. A repeat of an earlier request may then apply twice.")
+          "After a recovery or rebuild, stop refusing HTTP and gRPC requests that have a"
+              + " request id but no firstEpoch. A request that is repeated from before the"
+              + " recovery may then be applied twice.")
   private boolean acceptsRepeats;
 
   @Option(

@@ -134,7 +134,7 @@ final class ReplicaCommands {
   abstract static class SetState extends ClusterCommand {
     private final State state;
 
-    @Parameters(paramLabel = "NODE", description = "For example, n2.")
+    @Parameters(paramLabel = "NODE", description = "The server, such as n2.")
     private String node = "";
 
     SetState(State state) {
@@ -165,13 +165,19 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Move extends Change {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
+    @Parameters(index = "0", paramLabel = "SHARD", description = "The shard, such as s3.")
     private String shard = "";
 
-    @Parameters(index = "1", paramLabel = "FROM", description = "The source server.")
+    @Parameters(
+        index = "1",
+        paramLabel = "FROM",
+        description = "The server that gives up its replica, such as n2.")
     private String from = "";
 
-    @Parameters(index = "2", paramLabel = "TO", description = "The target server.")
+    @Parameters(
+        index = "2",
+        paramLabel = "TO",
+        description = "The server that receives the replica, such as n4.")
     private String to = "";
 
     @Override
@@ -189,10 +195,16 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Replace extends Change {
-    @Parameters(index = "0", paramLabel = "GONE", description = "For example, n3.")
+    @Parameters(
+        index = "0",
+        paramLabel = "GONE",
+        description = "The server that has failed or is leaving, such as n3.")
     private String gone = "";
 
-    @Parameters(index = "1", paramLabel = "BY", description = "For example, n5.")
+    @Parameters(
+        index = "1",
+        paramLabel = "BY",
+        description = "The server that takes over its replicas, such as n5.")
     private String by = "";
 
     @Override
@@ -213,10 +225,13 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Drain extends Change {
-    @Parameters(arity = "0..1", paramLabel = "NODE", description = "For example, n2.")
+    @Parameters(arity = "0..1", paramLabel = "NODE", description = "The server, such as n2.")
     private Optional<String> node = Optional.empty();
 
-    @Option(names = "--region", paramLabel = "NAME", description = "All servers of a region.")
+    @Option(
+        names = "--region",
+        paramLabel = "NAME",
+        description = "Drain all servers of this region instead of one server.")
     private Optional<String> region = Optional.empty();
 
     /// The servers that this command has seen draining. If the polled map shows a server in
@@ -317,7 +332,7 @@ final class ReplicaCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Cancel extends ClusterCommand {
-    @Parameters(paramLabel = "SHARD", description = "For example, s3.")
+    @Parameters(paramLabel = "SHARD", description = "The shard, such as s3.")
     private String shard = "";
 
     @Override
@@ -344,10 +359,10 @@ final class ReplicaCommands {
   static final class Replicas extends Change {
     private static final int PLANS_MAX = 5;
 
-    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
+    @Parameters(index = "0", paramLabel = "SHARD", description = "The shard, such as s3.")
     private String shard = "";
 
-    @Parameters(index = "1", paramLabel = "COUNT")
+    @Parameters(index = "1", paramLabel = "COUNT", description = "The new number of replicas.")
     private int count;
 
     @Override

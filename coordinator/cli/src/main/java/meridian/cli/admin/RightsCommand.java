@@ -29,16 +29,24 @@ import picocli.CommandLine.Spec;
 abstract class RightsCommand<E> implements Runnable {
   /// The options that specify the rights to grant.
   static final class GrantOptions {
-    @Option(names = "--read", paramLabel = "PREFIX", description = "May read these keys.")
+    @Option(
+        names = "--read",
+        paramLabel = "PREFIX",
+        description = "Grant the right to read the keys with this prefix. Repeatable.")
     private List<String> read = new ArrayList<>();
 
-    @Option(names = "--write", paramLabel = "PREFIX", description = "May read and write these.")
+    @Option(
+        names = "--write",
+        paramLabel = "PREFIX",
+        description = "Grant the right to read and write the keys with this prefix. Repeatable.")
     private List<String> write = new ArrayList<>();
 
     @Option(
         names = "--admin-of",
         paramLabel = "PREFIX",
-        description = "May read and write these, and grant or revoke rights to them.")
+        description =
+            "Grant the right to read and write the keys with this prefix, and to manage"
+                + " other users' rights to them. Repeatable.")
     private List<String> adminOf = new ArrayList<>();
 
     UserRequest.Allow request(String name, List<String> roles) {
@@ -52,7 +60,7 @@ abstract class RightsCommand<E> implements Runnable {
   @Option(
       names = "--at",
       paramLabel = "HOST:PORT",
-      description = "The health address of any node, or several with commas.",
+      description = "The health address of any node. Separate several with commas.",
       scope = ScopeType.INHERIT)
   private Optional<String> at = Optional.empty();
 
@@ -88,7 +96,7 @@ abstract class RightsCommand<E> implements Runnable {
     throw usage("missing subcommand: " + String.join(", ", spec.subcommands().keySet()));
   }
 
-  @Command(name = "list", description = "Lists all entries.")
+  @Command(name = "list", description = "Lists all ${PARENT-COMMAND-NAME}s.")
   int list(@Mixin FormatOption format) throws InterruptedException {
     Function<List<E>, String> shown =
         switch (format.value()) {

@@ -37,27 +37,39 @@ final class RoleCommand extends RightsCommand<RoleInfo> {
   }
 
   @Command(name = "add", description = "Adds a role.")
-  int add(@Parameters(paramLabel = "ROLE") String name, @Mixin GrantOptions grants)
+  int add(
+      @Parameters(paramLabel = "ROLE", description = "The role's name.") String name,
+      @Mixin GrantOptions grants)
       throws InterruptedException {
     return change(Routes.ADD_ROLE, grants.request(name, List.of()));
   }
 
   @Command(name = "allow", description = "Lets a role's users read or write more keys.")
-  int allow(@Parameters(paramLabel = "ROLE") String name, @Mixin GrantOptions grants)
+  int allow(
+      @Parameters(paramLabel = "ROLE", description = "The role's name.") String name,
+      @Mixin GrantOptions grants)
       throws InterruptedException {
     return change(Routes.ALLOW_ROLE, grants.request(name, List.of()));
   }
 
-  @Command(name = "forbid", description = "Revokes all rights that were given for prefixes.")
+  @Command(
+      name = "forbid",
+      description = "Revokes the rights that a role was granted for some prefixes.")
   int forbid(
-      @Parameters(paramLabel = "ROLE", index = "0") String name,
-      @Parameters(paramLabel = "PREFIX", index = "1..*", arity = "1..*") List<String> prefixes)
+      @Parameters(paramLabel = "ROLE", index = "0", description = "The role's name.") String name,
+      @Parameters(
+              paramLabel = "PREFIX",
+              index = "1..*",
+              arity = "1..*",
+              description = "A prefix whose rights to revoke, as it was granted.")
+          List<String> prefixes)
       throws InterruptedException {
     return change(Routes.FORBID_ROLE, new UserRequest.Forbid(name, prefixes, List.of()));
   }
 
   @Command(name = "remove", description = "Removes a role; its users lose it.")
-  int remove(@Parameters(paramLabel = "ROLE") String name) throws InterruptedException {
+  int remove(@Parameters(paramLabel = "ROLE", description = "The role's name.") String name)
+      throws InterruptedException {
     return change(Routes.REMOVE_ROLE, new UserRequest.Remove(name));
   }
 }

@@ -103,7 +103,7 @@ final class ShardCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Split extends BackgroundChange {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
+    @Parameters(index = "0", paramLabel = "SHARD", description = "The shard, such as s3.")
     private String shard = "";
 
     @Parameters(index = "1", paramLabel = "KEY", description = KEY)
@@ -153,10 +153,13 @@ final class ShardCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Merge extends BackgroundChange {
-    @Parameters(index = "0", paramLabel = "SHARD", description = "For example, s3.")
+    @Parameters(index = "0", paramLabel = "SHARD", description = "The shard, such as s3.")
     private String shard = "";
 
-    @Parameters(index = "1", paramLabel = "NEIGHBOUR")
+    @Parameters(
+        index = "1",
+        paramLabel = "NEIGHBOUR",
+        description = "The shard whose keys directly precede or follow those of SHARD.")
     private String other = "";
 
     @Override
@@ -187,29 +190,42 @@ final class ShardCommands {
     @Parameters(arity = "0..1", paramLabel = "PREFIX", description = KEY)
     private Optional<String> prefix = Optional.empty();
 
-    @Option(names = "--regions", split = ",", paramLabel = "NAME", description = "Default: any.")
+    @Option(
+        names = "--regions",
+        split = ",",
+        paramLabel = "NAME",
+        description = "Keep the replicas of these keys only in these regions (default: any).")
     private List<String> regions = new ArrayList<>();
 
-    @Option(names = "--replicas", paramLabel = "N", description = "Default: 3.")
+    @Option(
+        names = "--replicas",
+        paramLabel = "N",
+        description = "The number of replicas of these keys (default: 3).")
     private Optional<Integer> replicas = Optional.empty();
 
     @Option(
         names = "--survive",
         paramLabel = "node|region",
-        description = "The failure to survive. Default: node.")
+        description =
+            "Whether the keys must stay available after the loss of one node, or of a whole"
+                + " region (default: node).")
     private Optional<String> survive = Optional.empty();
 
     @Option(
         names = "--leader-region",
         paramLabel = "NAME",
-        description = "The region that leads. Alone, it keeps the placement. Default: any.")
+        description =
+            "Keep the leaders of these keys in this region (default: any). Without"
+                + " --regions, --replicas and --survive, the placement stays as it is.")
     private Optional<String> leaderRegion = Optional.empty();
 
     @Option(
         names = "--commit",
         paramLabel = "leader|leaderless",
         description =
-            "Whether commits need the shard's leader. Alone, it keeps the placement. Default: unchanged.")
+            "Whether commits go through the shard's leader, or continue without one"
+                + " (default: unchanged). Without --regions, --replicas and --survive, the"
+                + " placement stays as it is.")
     private Optional<String> commit = Optional.empty();
 
     @Option(names = "--remove", description = "Remove the policy without moving replicas.")
@@ -291,7 +307,12 @@ final class ShardCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Settings extends BackgroundChange {
-    @Parameters(paramLabel = "NAME=VALUE")
+    @Parameters(
+        paramLabel = "NAME=VALUE",
+        description =
+            "A setting to change: leaders.follow-load, leaders.gather, leaders.pin.SHARD,"
+                + " clocks.bound, clocks.prefer, clocks.ahead or shards.allow-dormancy. Without"
+                + " any, the command shows the overrides that are in force.")
     private List<String> settings = new ArrayList<>();
 
     @Override

@@ -128,7 +128,9 @@ final class SqlCommands {
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
   static final class Cancel extends ClusterCommand {
-    @Parameters(paramLabel = "PID", description = "The session, from `admin sessions`.")
+    @Parameters(
+        paramLabel = "PID",
+        description = "The session's number, as shown by `admin sessions`.")
     private int pid;
 
     @Option(

@@ -39,13 +39,16 @@ final class TokenCommand extends RightsCommand<TokenInfo> {
 
   @Command(name = "add", description = "Prints a new token. The cluster stores only its hash.")
   int add(
-      @Parameters(paramLabel = "USER") String name,
+      @Parameters(paramLabel = "USER", description = "The user for whom the token logs in.")
+          String name,
       @Option(
               names = "--for",
               paramLabel = "TIME",
               converter = DurationConverter.class,
               defaultValue = "1h",
-              description = "Lifetime: 15m, 8h, up to 366d (${DEFAULT-VALUE}).")
+              description =
+                  "How long the token is valid, such as 15m or 8h, and at most 366d (default:"
+                      + " ${DEFAULT-VALUE}).")
           Duration life)
       throws InterruptedException {
     return print(
@@ -59,8 +62,16 @@ final class TokenCommand extends RightsCommand<TokenInfo> {
 
   @Command(name = "revoke", description = "Revokes a token, for open connections too.")
   int revoke(
-      @Parameters(paramLabel = "USER", index = "0") String name,
-      @Parameters(paramLabel = "ID", index = "1", description = "The ID from `list`.") String id)
+      @Parameters(
+              paramLabel = "USER",
+              index = "0",
+              description = "The user for whom the token logs in.")
+          String name,
+      @Parameters(
+              paramLabel = "ID",
+              index = "1",
+              description = "The token's ID, as shown by `admin token list`.")
+          String id)
       throws InterruptedException {
     return change(Routes.REVOKE_TOKEN, new UserRequest.RevokeToken(name, id));
   }

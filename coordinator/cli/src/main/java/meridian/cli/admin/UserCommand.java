@@ -60,19 +60,24 @@ final class UserCommand extends RightsCommand<UserInfo> {
 
   @Command(name = "add", description = "Adds a user, and prompts for the password.")
   int add(
-      @Parameters(paramLabel = "NAME") String name,
+      @Parameters(paramLabel = "NAME", description = "The user's name.") String name,
       @Option(names = "--admin", description = "Make the user an administrator.") boolean isAdmin,
       @Mixin GrantOptions grants,
       @Option(names = "--role", paramLabel = "ROLE", description = "Grant this role.")
           List<String> roles,
-      @Option(names = "--no-password", description = "Logs in by certificate or token only.")
+      @Option(
+              names = "--no-password",
+              description =
+                  "Give the user no password, so that it logs in only with a certificate or a"
+                      + " token.")
           boolean hasNoPassword,
       @Option(names = "--if-absent", description = "Succeed without a change if the user exists.")
           boolean ifAbsent,
       @Option(
               names = "--once",
               description =
-                  "Succeed without a change if the user exists or was removed. For setup scripts that may run again.")
+                  "Succeed without a change if the user exists or was ever removed, so that a"
+                      + " setup script that runs again does not bring back a removed user.")
           boolean isOnce,
       @Option(names = "--password-file", paramLabel = "FILE", description = PASSWORD_FILE)
           Optional<Path> file)
@@ -100,7 +105,7 @@ final class UserCommand extends RightsCommand<UserInfo> {
 
   @Command(name = "allow", description = "Lets a user read or write more keys.")
   int allow(
-      @Parameters(paramLabel = "NAME") String name,
+      @Parameters(paramLabel = "NAME", description = "The user's name.") String name,
       @Mixin GrantOptions grants,
       @Option(names = "--role", paramLabel = "ROLE", description = "Grant this role.")
           List<String> roles)
@@ -108,10 +113,17 @@ final class UserCommand extends RightsCommand<UserInfo> {
     return change(Routes.ALLOW_USER, grants.request(name, orEmpty(roles)));
   }
 
-  @Command(name = "forbid", description = "Revokes roles, and all rights given for prefixes.")
+  @Command(
+      name = "forbid",
+      description = "Revokes a user's roles, or the rights that were granted for some prefixes.")
   int forbid(
-      @Parameters(paramLabel = "NAME", index = "0") String name,
-      @Parameters(paramLabel = "PREFIX", index = "1..*", arity = "0..*") List<String> prefixes,
+      @Parameters(paramLabel = "NAME", index = "0", description = "The user's name.") String name,
+      @Parameters(
+              paramLabel = "PREFIX",
+              index = "1..*",
+              arity = "0..*",
+              description = "A prefix whose rights to revoke, as it was granted.")
+          List<String> prefixes,
       @Option(names = "--role", paramLabel = "ROLE", description = "Revoke this role.")
           List<String> roles)
       throws InterruptedException {
@@ -126,7 +138,7 @@ final class UserCommand extends RightsCommand<UserInfo> {
       name = "password",
       description = "Changes a password: your own, or any as an administrator.")
   int password(
-      @Parameters(paramLabel = "NAME") String name,
+      @Parameters(paramLabel = "NAME", description = "The user's name.") String name,
       @Option(names = "--password-file", paramLabel = "FILE", description = PASSWORD_FILE)
           Optional<Path> file)
       throws InterruptedException {
@@ -134,7 +146,8 @@ final class UserCommand extends RightsCommand<UserInfo> {
   }
 
   @Command(name = "remove", description = "Removes a user.")
-  int remove(@Parameters(paramLabel = "NAME") String name) throws InterruptedException {
+  int remove(@Parameters(paramLabel = "NAME", description = "The user's name.") String name)
+      throws InterruptedException {
     return change(Routes.REMOVE_USER, new UserRequest.Remove(name));
   }
 

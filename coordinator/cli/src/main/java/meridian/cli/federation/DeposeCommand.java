@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
 final class DeposeCommand extends FederationSubcommand {
   @Mixin private ServerOptions server = new ServerOptions();
 
-  @Parameters(paramLabel = "SHARD", description = "For example, s1.")
+  @Parameters(paramLabel = "SHARD", description = "The shard, such as s1.")
   private String shard = "";
 
   @Override

@@ -15,14 +15,16 @@ final class ServerOptions {
       required = true,
       paramLabel = "HOST:PORT",
       description =
-          "The client or health address of a server of your organization, or several with commas.")
+          "The client address or health address of a server of your organization."
+              + " Separate several with commas.")
   private String at = "";
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: DIR/NAME, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
+          "The TLS certificates: DIR/NAME as written by `federation init`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).")
   private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
 
   AdminClient client() {

@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
       "A learner trusts no single replica, and serves snapshot reads and SQL queries to ordinary clients. It logs in with MERIDIAN_USER and MERIDIAN_PASSWORD, and requires the right to read all keys. SIGTERM stops it."
     },
     mixinStandardHelpOptions = true,
-    exitCodeListHeading = "%nEnds with%n",
+    exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       ExitCode.HELP_OK,
       ExitCode.HELP_USAGE,
@@ -95,7 +95,8 @@ public final class LearnerCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for connecting to the cluster: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
+          "The TLS certificates for connecting to the cluster: DIR/NAME as written by"
+              + " `meridian cert`, or ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).")
   private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
 
   @Option(

@@ -19,14 +19,15 @@ final class ClusterOptions {
       names = "--at",
       required = true,
       paramLabel = "HOST:PORT",
-      description = "The client address of any server, or several with commas.")
+      description = "The client address of any server. Separate several with commas.")
   private String at = "";
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.")
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).")
   private String tls = System.getenv().getOrDefault("MERIDIAN_TLS", "");
 
   ClusterLedger ledger(Duration wait, Consumer<String> warnings) {

@@ -53,7 +53,8 @@ final class LedgerCheck extends LedgerSubcommand {
   @Option(
       names = "--strict",
       description =
-          "Require that the head itself commits to the record. Signatures are not enough.")
+          "Accept the proof only if hashes link it to the head that you trust. By"
+              + " default, the servers' signatures also suffice.")
   private boolean isStrict;
 
   private Proof.Basis weakestBasis = Proof.Basis.HEAD;

@@ -82,7 +82,9 @@ public final class BenchCommand extends SuiteCommand {
     @Option(
         names = "--connect",
         paramLabel = "URI",
-        description = "Use the running cluster at meridian://host:port,host:port")
+        description =
+            "Use the running cluster at this address, such as"
+                + " `meridian://host:port,host:port`")
     private Optional<String> connect = Optional.empty();
 
     @Option(

@@ -61,15 +61,20 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Option(
       names = "--level",
+      paramLabel = "LEVEL",
       description = "A level to check, or `asked` for each transaction's own level (default: all).")
   private List<String> levels = new ArrayList<>();
 
   @Option(
       names = "--expect",
+      paramLabel = "LEVEL",
       description = "Check all levels and require this one, or `asked` (default: serializable).")
   private Optional<String> expect = Optional.empty();
 
-  @Option(names = "--format", description = "text or json (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--format",
+      paramLabel = "text|json",
+      description = "The output format: text or json (default: ${DEFAULT-VALUE}).")
   private String format = "text";
 
   @Option(names = "--certificate", paramLabel = "FILE", description = "Write the proofs to FILE.")
@@ -88,11 +93,15 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Option(
       names = "--initial",
-      description = "Initial value of registers; they may also read as absent.")
+      paramLabel = "VALUE",
+      description =
+          "The value that registers have before their first write. A read that finds no"
+              + " value is accepted too.")
   private @Nullable Long initial;
 
   @Option(
       names = "--budget",
+      paramLabel = "N",
       description = "Search effort before the verdict is unknown (default: ${DEFAULT-VALUE}).")
   private long budget = Options.DEFAULT_BUDGET;
 
@@ -107,27 +116,45 @@ public final class CheckCommand implements Callable<Integer> {
   @Option(names = "--self-test", description = "Inject each anomaly and show that it is found.")
   private boolean selfTest;
 
-  @Option(names = "--generate", paramLabel = "KIND", description = "Generate and print a history.")
+  @Option(
+      names = "--generate",
+      paramLabel = "KIND",
+      description =
+          "Print a generated history of this kind instead of checking one. An unknown"
+              + " KIND lists the valid ones.")
   private @Nullable String generate;
 
   @Option(
       names = "--txns",
+      paramLabel = "N",
       description = "Number of transactions to generate (default: ${DEFAULT-VALUE}).")
   private int transactions = 1000;
 
-  @Option(names = "--seed", description = "Random seed for --generate (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--seed",
+      paramLabel = "N",
+      description = "Random seed for --generate (default: ${DEFAULT-VALUE}).")
   private long seed = 1;
 
-  @Option(names = "--sessions", description = "Sessions in the generated history.")
+  @Option(
+      names = "--sessions",
+      paramLabel = "N",
+      description = "Sessions in the generated history.")
   private Optional<Integer> sessions = Optional.empty();
 
-  @Option(names = "--operations", description = "Operations in each generated transaction.")
+  @Option(
+      names = "--operations",
+      paramLabel = "N",
+      description = "Operations in each generated transaction.")
   private Optional<Integer> operations = Optional.empty();
 
-  @Option(names = "--keys", description = "Keys in the generated history.")
+  @Option(names = "--keys", paramLabel = "N", description = "Keys in the generated history.")
   private Optional<Integer> keys = Optional.empty();
 
-  @Option(names = "--reads", description = "Percentage of generated operations that are reads.")
+  @Option(
+      names = "--reads",
+      paramLabel = "PERCENT",
+      description = "Percentage of generated operations that are reads.")
   private Optional<Integer> reads = Optional.empty();
 
   private final HtmlPage page = new HtmlPage();

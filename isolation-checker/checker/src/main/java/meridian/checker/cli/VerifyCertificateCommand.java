@@ -44,7 +44,10 @@ public final class VerifyCertificateCommand implements Callable<Integer> {
       description = "The file written by `check --certificate`.")
   private Path certificate = Path.of("");
 
-  @Option(names = "--initial", description = "The --initial value given to check.")
+  @Option(
+      names = "--initial",
+      paramLabel = "VALUE",
+      description = "The --initial value given to check.")
   private @Nullable Long initial;
 
   @Override

@@ -71,14 +71,17 @@ public final class SoakCommand implements Callable<Integer> {
       names = "--minutes",
       paramLabel = "MINUTES",
       converter = DurationConverter.Minutes.class,
-      description = "Duration (default: 1h).")
+      description = "How long to run (default: 1h).")
   private Duration time = Duration.ofHours(1);
 
   @Option(
       names = "--faults",
       split = ",",
       paramLabel = "NAME",
-      description = "Any of dead, full, frozen, or none (default: all; none with --mixed).")
+      description =
+          "The faults to apply: dead for the killed server, full for the full disk,"
+              + " frozen for the stalling client, or none (default: all three; none with"
+              + " --mixed).")
   private List<String> faults = List.of();
 
   @Option(
@@ -131,7 +134,7 @@ public final class SoakCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       converter = Report.Format.Converter.class,
-      description = "table, json, csv or svg.")
+      description = "The output format: table (default), json, csv or svg.")
   private Report.Format format = Report.Format.TABLE;
 
   @Override

@@ -102,8 +102,8 @@ final class TortureOptions {
       names = "--upgrade-from",
       paramLabel = "DIR",
       description =
-          "Test a rolling upgrade instead of faults. DIR has the jars of an earlier release: the"
-              + " lib directory of its archive. Three servers with TLS and users are upgraded, rolled"
+          "Test a rolling upgrade instead of faults. DIR is the lib directory of the"
+              + " release to upgrade from. Three servers with TLS and users are upgraded, rolled"
               + " back and upgraded again. No client operation may fail.")
   private Optional<Path> upgradeFrom = Optional.empty();
 

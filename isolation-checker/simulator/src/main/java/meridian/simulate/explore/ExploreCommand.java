@@ -85,7 +85,10 @@ public final class ExploreCommand implements Callable<Integer> {
       description = "Inject the named bug from the mutant bank.")
   private Optional<String> mutant = Optional.empty();
 
-  @Option(names = "--threads", paramLabel = "N", description = "Threads to use.")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "The number of threads (default: one for each core, up to a limit).")
   private int threads = Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors());
 
   @Option(

@@ -76,7 +76,8 @@ public final class BackupCommand implements Callable<Integer> {
       paramLabel = "DIR",
       required = true,
       description =
-          "A new directory or s3://BUCKET/PREFIX, or that of an interrupted backup to resume.")
+          "Where to write the backup: a new directory or s3://BUCKET/PREFIX. The location"
+              + " of an interrupted backup resumes that backup.")
   private String location = "";
 
   @Option(
@@ -84,7 +85,8 @@ public final class BackupCommand implements Callable<Integer> {
       paramLabel = "TIME",
       converter = DurationConverter.class,
       description =
-          "Run as a service: take a full backup this often, store all changes in between, verify and prune.")
+          "Run as a service that takes a full backup this often, stores all changes in"
+              + " between, verifies the backups and deletes old ones.")
   private Optional<Duration> every = Optional.empty();
 
   @Option(
@@ -98,7 +100,9 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "DIR",
-      description = "Write only what has changed since the backup in this directory.")
+      description =
+          "Write an incremental backup, which holds only what has changed since the"
+              + " backup at this location. A restore needs both.")
   private Optional<String> since = Optional.empty();
 
   @Option(
@@ -112,37 +116,49 @@ public final class BackupCommand implements Callable<Integer> {
   @Option(
       names = "--rate",
       paramLabel = "MB",
-      description = "Maximum read rate in megabytes per second.",
+      description =
+          "Read at most this many megabytes per second, to limit the load on the cluster"
+              + " and the network (default: no limit).",
       defaultValue = "0")
   private long megabytesPerSecond;
 
-  @Option(names = "--full-speed", description = "Do not slow down while the cluster is busy.")
+  @Option(
+      names = "--full-speed",
+      description =
+          "Do not slow down while the cluster is busy. The backup finishes sooner, at the"
+              + " expense of other clients.")
   private boolean isFullSpeed;
 
   @Option(
       names = "--codec",
       paramLabel = "gzip|zstd",
       description =
-          "zstd takes half the CPU time; earlier releases read only gzip (${DEFAULT-VALUE}).",
+          "The compression method (default: ${DEFAULT-VALUE}). zstd takes about half the"
+              + " CPU time.",
       defaultValue = "gzip")
   private CompressionCodec codec = CompressionCodec.gzip;
 
   @Option(
       names = "--compression",
       paramLabel = "LEVEL",
-      description = "Compression level, from 0 (fastest) to 9 (${DEFAULT-VALUE}).",
+      description =
+          "The compression level, from 0 for the fastest to 9 for the smallest files"
+              + " (default: ${DEFAULT-VALUE}).",
       defaultValue = "1")
   private int compression;
 
   @Option(
       names = "--no-metadata",
-      description = "Omit users, settings and procedures, as --prefix does.")
+      description =
+          "Back up only keys and values, without users, settings and procedures. --prefix"
+              + " implies this.")
   private boolean skipsMetadata;
 
   @Option(
       names = "--follow",
       description =
-          "Then append every change until stopped, for `restore --at`. Repeat the command to resume.")
+          "After the snapshot, keep appending every change until stopped, so that"
+              + " `restore --at` can restore any point in time. Repeat the command to resume.")
   private boolean follows;
 
   @Option(

@@ -85,26 +85,31 @@ public final class ChangesCommand implements Callable<Integer> {
   @Option(
       names = "--table",
       paramLabel = "NAME",
-      description = "The rows of this SQL table, in Debezium's envelope. Repeatable.")
+      description = "Write the changes of this SQL table's rows, in Debezium's format. Repeatable.")
   private List<String> tables = new ArrayList<>();
 
   @Option(
       names = "--feed",
       paramLabel = "NAME",
       description =
-          "Start at this feed's position. With --to, advance it behind the file; on standard output, only to the token of --after.")
+          "Start at the position of this feed. With --to, changes are confirmed to the"
+              + " feed once the file is synced. Changes on standard output are confirmed only by"
+              + " a later --after or --confirm.")
   private Optional<String> feedName = Optional.empty();
 
   @Option(
       names = "--no-confirm",
-      description = "Advance the feed only to --after, not behind the file of --to.")
+      description =
+          "Do not confirm the changes that are written to the file of --to. Confirm them"
+              + " later with --after or --confirm.")
   private boolean skipsConfirm;
 
   @Option(
       names = "--confirm",
       paramLabel = "TOKEN",
       description =
-          "Write nothing, but advance the feed to a token whose changes the consumer has stored.")
+          "Write nothing, but confirm to the feed that the consumer has stored all"
+              + " changes up to this token.")
   private Optional<String> confirmed = Optional.empty();
 
   @Option(
@@ -114,7 +119,9 @@ public final class ChangesCommand implements Callable<Integer> {
           "Start after a token from the output, or after a time such as 2026-12-22T04:00:00Z.")
   private Optional<String> after = Optional.empty();
 
-  @Option(names = "--snapshot", description = "Start with the present contents.")
+  @Option(
+      names = "--snapshot",
+      description = "First write the current contents, and then the changes after them.")
   private boolean hasSnapshot;
 
   @Option(names = "--follow", description = "Keep waiting for new changes.")
@@ -122,7 +129,9 @@ public final class ChangesCommand implements Callable<Integer> {
 
   @Option(
       names = "--resolved",
-      description = "Also write a line with a fresh token every few seconds.")
+      description =
+          "Also write a line with a new token every few seconds, so that a consumer's"
+              + " position advances while nothing changes.")
   private boolean reportsProgress;
 
   @Option(

@@ -25,15 +25,17 @@ final class ClusterConnectionOptions {
   @Option(
       names = {"-c", "--connect"},
       paramLabel = "HOST:PORT,...",
-      description = "Coordinators to use, the nearest first; or MERIDIAN_CONNECT.")
+      description =
+          "The client addresses of servers or coordinators, the nearest first (default:"
+              + " MERIDIAN_CONNECT).")
   private Optional<String> endpoints = Optional.empty();
 
   @Option(
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
-              + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 

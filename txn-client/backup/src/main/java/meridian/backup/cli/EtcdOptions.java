@@ -58,34 +58,35 @@ final class EtcdOptions {
   @Option(
       names = "--etcd-cacert",
       paramLabel = "FILE",
-      description = "The authority of etcd's certificates; or ETCDCTL_CACERT.",
+      description =
+          "The certificate of the authority that has signed etcd's (default:" + " ETCDCTL_CACERT).",
       defaultValue = "${env:ETCDCTL_CACERT:-}")
   private String authorities = "";
 
   @Option(
       names = "--etcd-cert",
       paramLabel = "FILE",
-      description = "A client certificate for etcd; or ETCDCTL_CERT.",
+      description = "A client certificate for etcd (default: ETCDCTL_CERT).",
       defaultValue = "${env:ETCDCTL_CERT:-}")
   private String certificate = "";
 
   @Option(
       names = "--etcd-key",
       paramLabel = "FILE",
-      description = "Its private key; or ETCDCTL_KEY.",
+      description = "The private key of that certificate (default: ETCDCTL_KEY).",
       defaultValue = "${env:ETCDCTL_KEY:-}")
   private String key = "";
 
   @Option(
       names = "--etcd-user",
       paramLabel = "NAME",
-      description = "A user of etcd; or ETCDCTL_USER.")
+      description = "The user as whom to log in to etcd (default: ETCDCTL_USER).")
   private Optional<String> user = Optional.empty();
 
   @Option(
       names = "--etcd-password-file",
       paramLabel = "FILE",
-      description = "A file with that user's password; or the password in ETCDCTL_PASSWORD.")
+      description = "A file with that user's password (default: the password in ETCDCTL_PASSWORD).")
   private Optional<Path> passwordFile = Optional.empty();
 
   boolean isSelected() {

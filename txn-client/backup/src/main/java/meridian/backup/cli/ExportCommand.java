@@ -67,7 +67,9 @@ public final class ExportCommand extends ImportExportCommand {
   @Option(
       names = "--guard-formulas",
       description =
-          "For a spreadsheet: puts ' before CSV cells that begin with = + - @. An import keeps it.")
+          "Put an apostrophe before each CSV cell that begins with =, +, - or @, so that"
+              + " a spreadsheet does not run it as a formula. An import does not remove the"
+              + " apostrophe.")
   private boolean guardsFormulas;
 
   @Option(

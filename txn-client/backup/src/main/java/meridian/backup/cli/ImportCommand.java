@@ -66,7 +66,9 @@ public final class ImportCommand extends ImportExportCommand {
   @Option(
       names = "--bad",
       paramLabel = "HOW",
-      description = "What to do with an invalid row: abort or skip (${DEFAULT-VALUE}).",
+      description =
+          "What to do with an invalid row: abort, or skip and report it (default:"
+              + " ${DEFAULT-VALUE}).",
       defaultValue = "abort")
   private BadRows bad = BadRows.abort;
 

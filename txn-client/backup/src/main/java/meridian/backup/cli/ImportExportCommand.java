@@ -28,7 +28,8 @@ abstract class ImportExportCommand implements Callable<Integer> {
       names = "--format",
       paramLabel = "FORMAT",
       description =
-          "jsonl or csv, or etcd to import the JSON of etcdctl (default: from the file extension, else jsonl).")
+          "The file's format: jsonl or csv (default: by the file's extension, or else"
+              + " jsonl). An import also accepts etcd, for the JSON that etcdctl prints.")
   private Optional<String> format = Optional.empty();
 
   @Spec private CommandSpec spec;

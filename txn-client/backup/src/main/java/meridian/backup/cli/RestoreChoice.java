@@ -22,7 +22,9 @@ final class RestoreChoice {
               + " triggers or foreign-keys. Without users, a new cluster is open to everybody.")
   private List<String> without = new ArrayList<>();
 
-  @Option(names = "--no-keys", description = "Restore no keys, but only the metadata.")
+  @Option(
+      names = "--no-keys",
+      description = "Restore only users, policies, settings and procedures, and no keys.")
   private boolean skipsKeys;
 
   @Option(
@@ -30,8 +32,9 @@ final class RestoreChoice {
       paramLabel = "KIND",
       split = ",",
       description =
-          "Fail if the backup has only keys. With --no-keys, restore only these: users, policies,"
-              + " settings (and policies), procedures, or all.")
+          "With --no-keys, restore only these kinds of metadata: users, policies,"
+              + " settings (which include policies), procedures, or all. Without --no-keys, it"
+              + " only makes the restore fail if the backup has no metadata.")
   private List<String> with = new ArrayList<>();
 
   boolean skipsKeys() {

@@ -86,7 +86,9 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--at",
       paramLabel = "TIME",
       description =
-          "Restore the state at this time, such as 2026-12-22T04:00:00Z. Without a continuous backup, the chain's latest backup up to that time.")
+          "Restore the state at this time, such as 2026-12-22T04:00:00Z. Without a"
+              + " continuous backup, this restores the latest full or incremental backup up to"
+              + " that time.")
   private Optional<String> time = Optional.empty();
 
   @Option(
@@ -111,7 +113,9 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--under",
       paramLabel = "PREFIX",
-      description = "Add this prefix to each key: text, a tuple, or 0x and hexadecimal digits.",
+      description =
+          "Put this prefix before each key, to inspect a backup beside live data. It is"
+              + " text, a tuple, or 0x and hexadecimal digits, and no key may have it yet.",
       defaultValue = "")
   private String prefix = "";
 
@@ -121,7 +125,8 @@ public final class RestoreCommand implements Callable<Integer> {
       names = "--shards",
       paramLabel = "N",
       description =
-          "First split the empty range into up to N shards of similar size, as an administrator.")
+          "First split the empty key range into up to N shards of similar size, so that"
+              + " many servers share the writes. Requires an administrator.")
   private int shards = 1;
 
   @Option(
@@ -132,12 +137,14 @@ public final class RestoreCommand implements Callable<Integer> {
   @Option(
       names = "--check",
       description =
-          "Only verify the whole chain or, with --at, the files for that time; needs no cluster.")
+          "Restore nothing, but verify the backup and those that it builds on or, with"
+              + " --at, the files for that time. This needs no cluster.")
   private boolean isCheck;
 
   @Option(
       names = "--list",
-      description = "Only list the periods that can be restored; needs no cluster.")
+      description =
+          "Restore nothing, but list the periods that can be restored. This needs no" + " cluster.")
   private boolean isList;
 
   @Mixin private FormatOption format = new FormatOption();

@@ -32,20 +32,24 @@ public final class StorageOptions {
       names = "--key-file",
       paramLabel = "FILE",
       description =
-          "The encryption key, as written by `openssl rand -hex 32`; or MERIDIAN_BACKUP_KEY_FILE.",
+          "The file with the backup's encryption key, as written by `openssl rand -hex"
+              + " 32` (default: MERIDIAN_BACKUP_KEY_FILE, or no encryption).",
       defaultValue = "${env:MERIDIAN_BACKUP_KEY_FILE}")
   private Optional<Path> keyFile = Optional.empty();
 
   @Option(
       names = "--s3-endpoint",
       paramLabel = "URL",
-      description = "An S3-compatible service (default: Amazon S3); or AWS_ENDPOINT_URL.")
+      description =
+          "The address of an S3-compatible service (default: AWS_ENDPOINT_URL, or Amazon" + " S3).")
   private Optional<URI> endpoint = Optional.empty();
 
   @Option(
       names = "--s3-region",
       paramLabel = "REGION",
-      description = "The bucket's region (default: the profile's, or us-east-1); or AWS_REGION.",
+      description =
+          "The bucket's region (default: AWS_REGION, or that of the AWS profile, or"
+              + " us-east-1).",
       defaultValue = "${env:AWS_REGION}")
   private Optional<String> region = Optional.empty();
 

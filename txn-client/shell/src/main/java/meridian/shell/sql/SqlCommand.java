@@ -79,7 +79,9 @@ public final class SqlCommand implements Callable<Integer> {
     @Option(
         names = "--connect",
         paramLabel = "HOST:PORT,...",
-        description = "Coordinators to use, the nearest first; or MERIDIAN_CONNECT.")
+        description =
+            "The client addresses of servers or coordinators, the nearest first (default:"
+                + " MERIDIAN_CONNECT).")
     private Optional<String> endpoints = Optional.empty();
 
     @Option(
@@ -92,8 +94,8 @@ public final class SqlCommand implements Callable<Integer> {
       names = "--tls",
       paramLabel = "FILES",
       description =
-          "Certificates for TLS: DIR/NAME as written by `meridian cert`, or"
-              + " ca=FILE,cert=FILE,key=FILE; or MERIDIAN_TLS.",
+          "The TLS certificates: DIR/NAME as written by `meridian cert`, or"
+              + " ca=FILE,cert=FILE,key=FILE (default: MERIDIAN_TLS).",
       defaultValue = "${env:MERIDIAN_TLS:-}")
   private String tls = "";
 
@@ -144,14 +146,16 @@ public final class SqlCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       converter = DurationConverter.Seconds.class,
       description =
-          "How long to wait for the first connection, and for the cluster in each statement (${DEFAULT-VALUE}). Computation, large queries and schema changes in steps can take longer; Ctrl-C ends them.",
+          "How long to wait for the first connection, and for the cluster in each"
+              + " statement (default: ${DEFAULT-VALUE}). Computations, large queries and online"
+              + " schema changes can take longer; Ctrl-C ends them.",
       defaultValue = "10s")
   private Duration timeout = Duration.ofSeconds(10);
 
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "The history file, or none to disable history.",
+      description = "The file that keeps the lines that you have typed, or none to keep none.",
       defaultValue = "${env:MERIDIAN_SQL_HISTORY:-${sys:user.home}/.meridian_sql_history}")
   private String history = "none";
 
