@@ -4,7 +4,9 @@ import java.sql.SQLDataException;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLSyntaxErrorException;
+import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 
@@ -20,6 +22,20 @@ public final class SqlError extends RuntimeException {
   private final String state;
   private int offset = -1;
   private String statement = "";
+  private final EnumMap<Part, String> parts = new EnumMap<>(Part.class);
+
+  /// The optional parts of an error, as in PostgreSQL's protocol.
+  public enum Part {
+    DETAIL,
+    HINT,
+    /// The routines through which the error has passed, one on each line, from the innermost.
+    CONTEXT,
+    SCHEMA,
+    TABLE,
+    COLUMN,
+    DATATYPE,
+    CONSTRAINT
+  }
 
   /// A computation that reports invalid input as an [SQLException].
   public interface Checked<T> {
@@ -63,6 +79,22 @@ public final class SqlError extends RuntimeException {
   /// Sets the offset in the statement, unless a more precise one is known.
   public SqlError at(int position) {
     offset = offset < 0 ? position : offset;
+    return this;
+  }
+
+  public SqlError with(Part part, String text) {
+    parts.put(part, text);
+    return this;
+  }
+
+  public Optional<String> part(Part part) {
+    return Optional.ofNullable(parts.get(part));
+  }
+
+  /// Notes that the error has left a routine. An offset in the routine's text is forgotten.
+  public SqlError leaving(String place) {
+    offset = -1;
+    parts.merge(Part.CONTEXT, place, (inner, outer) -> inner + "\n" + outer);
     return this;
   }
 

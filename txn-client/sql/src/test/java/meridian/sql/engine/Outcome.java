@@ -28,9 +28,20 @@ record Outcome(String header, List<String> rows, String message) {
     return ofEngine(sql, catalog, context, MEMORY_BYTES);
   }
 
-  /// A query with parameters is only prepared, and gives their types.
   static Outcome ofEngine(String sql, Catalog catalog, Context context, long memoryBytes) {
-    try {
+    return ofEngine(sql, catalog, context, new Memory(memoryBytes));
+  }
+
+  /// Runs a query with so little memory that all rows but `borrowedBytes` go to files.
+  static Outcome ofSpillingEngine(
+      String sql, Catalog catalog, Context context, long borrowedBytes) {
+    return ofEngine(
+        sql, catalog, context, new Memory(MEMORY_BYTES, borrowedBytes, new FilesInMemory()));
+  }
+
+  /// A query with parameters is only prepared, and gives their types.
+  static Outcome ofEngine(String sql, Catalog catalog, Context context, Memory memory) {
+    try (memory) {
       PreparedQuery query = PreparedQuery.of(sql, List.of(), catalog, context);
       if (hasParameters(sql)) {
         return ofParameters(
@@ -39,7 +50,7 @@ record Outcome(String header, List<String> rows, String message) {
       List<Field> fields = query.fields();
       var rows = new ArrayList<String>();
       query
-          .run(List.of(), context, new Memory(memoryBytes))
+          .run(List.of(), context, memory)
           .forEach(
               row ->
                   rows.add(

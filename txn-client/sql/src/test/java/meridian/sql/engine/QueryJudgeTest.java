@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares generated queries with PostgreSQL 15. Each runs under several plans: with and without
-/// secondary indexes, and with different claims about the sizes of the tables.
+/// secondary indexes, and with different claims about the sizes of the tables. Each plan runs again
+/// with so little memory that its operators spill.
 @Tag("slow")
 class QueryJudgeTest {
   private static final long SEED = Long.getLong("engine.seed", 1);
@@ -52,6 +53,10 @@ class QueryJudgeTest {
           Catalog catalog = tables.catalog(plan > 0, () -> 1 << random.nextInt(24));
           verdicts.add(
               sql, expected, normal.apply(Outcome.ofEngine(sql, catalog, oracle.context())));
+          verdicts.add(
+              sql,
+              expected,
+              normal.apply(Outcome.ofSpillingEngine(sql, catalog, oracle.context(), plan * 500L)));
         }
       }
     }

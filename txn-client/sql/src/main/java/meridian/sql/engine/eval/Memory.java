@@ -1,35 +1,81 @@
 package meridian.sql.engine.eval;
 
 import java.math.BigDecimal;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import meridian.sql.engine.json.JsonText;
+import meridian.sql.engine.json.Jsonb;
+import meridian.sql.engine.spill.TemporaryFiles;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// Accounts for the rows that one run of a statement holds, and bounds them.
-public final class Memory {
+/// The memory and the temporary files of one run of a statement. Whoever starts the run closes it.
+///
+/// There are two budgets. What an operator can move to a file is *borrowed*, and it spills when
+/// that budget is used up. What must stay in memory, such as an array that is being built, is
+/// *held*, and the statement fails when that budget is exceeded.
+
+public final class Memory implements AutoCloseable {
   private static final int OBJECT_BYTES = 24;
   private static final int REFERENCE_BYTES = 8;
 
-  private final long bytesMax;
-  private long bytes;
+  /// Each account may borrow this fraction of the budget even if others have used it up. It would
+  /// otherwise write its rows one at a time.
+  private static final int SHARES = 32;
 
+  private static final class Budget {
+    final long heldMax;
+    final long borrowedMax;
+    final TemporaryFiles files;
+    long held;
+    long borrowed;
+
+    Budget(long heldMax, long borrowedMax, TemporaryFiles files) {
+      this.heldMax = heldMax;
+      this.borrowedMax = borrowedMax;
+      this.files = files;
+    }
+  }
+
+  private final Budget budget;
+  private final Account root;
+
+  /// A memory without files.
   public Memory(long bytesMax) {
-    this.bytesMax = bytesMax;
+    this(bytesMax, bytesMax, TemporaryFiles.NONE);
+  }
+
+  public Memory(long bytesMax, TemporaryFiles files) {
+    this(bytesMax / 2, bytesMax / 2, files);
+  }
+
+  public Memory(long heldBytesMax, long borrowedBytesMax, TemporaryFiles files) {
+    this(new Budget(heldBytesMax, borrowedBytesMax, files), null);
+  }
+
+  private Memory(Budget budget, @Nullable Account parent) {
+    this.budget = budget;
+    this.root = parent == null ? new Account(null) : parent.open();
   }
 
   /// Estimates the size of a value or a row.
   public static long sizeOf(@Nullable Object value) {
     return switch (value) {
       case null -> 0;
-      case String text -> 2 * OBJECT_BYTES + text.length();
+      case String text -> 2 * OBJECT_BYTES + 2L * text.length();
       case byte[] data -> OBJECT_BYTES + data.length;
       case BigDecimal number -> 2 * OBJECT_BYTES + number.precision() / 2;
       case Object[] row -> sizeOfAll(Arrays.asList(row));
       case ArrayValue array -> sizeOfAll(array.elements());
       case RecordValue record -> sizeOfAll(record.values());
+      case JsonText json -> OBJECT_BYTES + sizeOf(json.text());
+      case Jsonb json -> OBJECT_BYTES + (long) REFERENCE_BYTES * json.approximateLength();
       default -> OBJECT_BYTES;
     };
   }
@@ -43,31 +89,94 @@ public final class Memory {
   }
 
   public Account open() {
-    return new Account();
+    return root.open();
   }
 
-  /// The memory of one operator.
+  /// Returns the memory for a statement that runs within this one, and shares its budgets.
+  public Memory nested() {
+    return new Memory(budget, root);
+  }
+
+  /// Deletes all files, and gives back all memory.
+  @Override
+  public void close() {
+    root.close();
+  }
+
+  /// The memory and the files of one operator, or of one of its parts.
   public final class Account {
+    private final @Nullable Account parent;
+    private final Set<Account> parts = new LinkedHashSet<>();
+    private final Deque<TemporaryFiles.File> files = new ArrayDeque<>(0);
     private long held;
+    private long borrowed;
 
-    private Account() {}
+    private Account(@Nullable Account parent) {
+      this.parent = parent;
+    }
 
-    /// Accounts for a value or a row that the operator keeps.
+    /// Returns the account of a part, which ends when this one is released.
+    public Account open() {
+      var part = new Account(this);
+      parts.add(part);
+      return part;
+    }
+
+    /// Accounts for a value or a row that must stay in memory.
     public void hold(@Nullable Object value) {
       long size = sizeOf(value);
       held += size;
-      bytes += size;
-      if (bytes > bytesMax) {
+      budget.held += size;
+      if (budget.held > budget.heldMax) {
         throw SqlState.OUT_OF_MEMORY.error(
             "the statement needs more than %d bytes of memory: select fewer rows or columns",
-            bytesMax);
+            budget.heldMax);
       }
     }
 
-    /// Gives back all that the operator holds.
+    /// Accounts for a value or a row that the owner can spill, and returns its size.
+    public long borrow(@Nullable Object value) {
+      long size = sizeOf(value);
+      borrowed += size;
+      budget.borrowed += size;
+      return size;
+    }
+
+    /// Whether the owner must spill before it borrows more.
+    public boolean isFull() {
+      return budget.borrowed > budget.borrowedMax && borrowed > budget.borrowedMax / SHARES;
+    }
+
+    /// How many things of this size the owner may keep without accounting for them.
+    long countWithinShare(long bytes) {
+      return budget.borrowedMax / SHARES / bytes;
+    }
+
+    TemporaryFiles.File newFile() {
+      files.add(budget.files.create());
+      return files.getLast();
+    }
+
+    /// Gives back its memory, deletes its files, and closes its parts. It can then be used again.
     public void release() {
-      bytes -= held;
+      budget.held -= held;
+      budget.borrowed -= borrowed;
       held = 0;
+      borrowed = 0;
+      while (!parts.isEmpty()) {
+        parts.iterator().next().close();
+      }
+      while (!files.isEmpty()) {
+        files.remove().close();
+      }
+    }
+
+    /// Releases it for the last time.
+    public void close() {
+      if (parent != null) {
+        parent.parts.remove(this);
+      }
+      release();
     }
   }
 }

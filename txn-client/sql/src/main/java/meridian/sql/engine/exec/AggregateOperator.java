@@ -1,35 +1,41 @@
 package meridian.sql.engine.exec;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.eval.ScalarCompiler;
+import meridian.sql.engine.eval.Sorter;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
 import org.jspecify.annotations.Nullable;
 
 /// Groups rows in a hash table for each grouping set, in one pass over the input.
+///
+/// Once a table is full, the rows of all further groups are sorted by their keys instead. Those
+/// groups then go through new tables, as many at a time as fit.
+
 final class AggregateOperator implements Operator {
   private final Operator input;
   private final Keys keys;
+  private final KeyOrder order;
   private final List<List<Integer>> sets;
   private final List<AggregateCall> calls;
   private final int account;
 
   AggregateOperator(Compiler compiler, Relation.Aggregate aggregate) {
     ScalarCompiler scalars = compiler.over(aggregate.input());
+    List<Scalar> values = Compiler.valuesOf(aggregate.keys());
     this.input = compiler.compile(aggregate.input());
-    this.keys = Keys.of(scalars, Compiler.valuesOf(aggregate.keys()));
+    this.keys = Keys.of(scalars, values);
+    this.order =
+        new KeyOrder(values.stream().map(key -> new Relation.Order(key, false, false)).toList());
     this.sets = aggregate.sets();
     this.calls =
         aggregate.aggregations().stream().map(one -> new AggregateCall(scalars, one)).toList();
@@ -38,52 +44,58 @@ final class AggregateOperator implements Operator {
 
   @Override
   public Batches open(Frame frame) {
-    return Streaming.lazily(() -> new Run(frame).results());
+    return Streaming.lazily(() -> group(frame));
   }
 
-  private final class Run {
+  private Batches group(Frame frame) {
+    Memory.Account memory = frame.account(account);
+    List<GroupingSet> all =
+        IntStream.range(0, sets.size()).mapToObj(i -> new GroupingSet(i, frame, memory)).toList();
+    input
+        .open(frame)
+        .forEach(
+            row -> {
+              @Nullable Object[] values = Evaluator.all(keys.values(), row, frame);
+              @Nullable Object[] inputs = new Object[calls.size()];
+              for (int i = 0; i < inputs.length; i++) {
+                inputs[i] = calls.get(i).input(row, frame);
+              }
+              for (GroupingSet set : all) {
+                set.add(values, inputs);
+              }
+            });
+    Iterator<GroupingSet> rest = all.iterator();
+    return Streaming.chain(
+        _ -> rest.hasNext() ? Optional.of(rest.next().results()) : Optional.empty());
+  }
+
+  private final class GroupingSet {
+    private final int number;
     private final Frame frame;
     private final Memory.Account memory;
-    private final AggregateCall.Run[] runs;
-    private final List<Map<RowKey, AggregateCall.Group[]>> tables = new ArrayList<>();
+    private final GroupTable table;
 
-    /// For each set, the groups of the current row.
-    private final AggregateCall.Group[][] current = new AggregateCall.Group[sets.size()][];
+    /// The rows whose groups are not in `table`: the values of the keys, and then the inputs.
+    private @Nullable Sorter overflow;
 
-    Run(Frame frame) {
+    GroupingSet(int number, Frame frame, Memory.Account memory) {
+      this.number = number;
       this.frame = frame;
-      this.memory = frame.account(account);
-      this.runs =
-          calls.stream().map(call -> call.start(frame, memory)).toArray(AggregateCall.Run[]::new);
-      for (int set = 0; set < sets.size(); set++) {
-        tables.add(new LinkedHashMap<>());
-        // A set without keys has its one group even if there is no row.
-        if (sets.get(set).isEmpty()) {
-          current[set] = groups(set, new Object[keys.values().length]);
-        }
+      this.memory = memory;
+      this.table = new GroupTable(calls, frame, memory);
+      // A set without keys has its one group even if there is no row.
+      if (sets.get(number).isEmpty()) {
+        table.add(new RowKey(keys.types(), new Object[keys.values().length]), Frame.NO_ROW, true);
       }
     }
 
-    Batches results() {
-      input.open(frame).forEach(this::add);
-      Iterator<Integer> rest = IntStream.range(0, sets.size()).iterator();
-      return Streaming.chain(
-          _ -> rest.hasNext() ? Optional.of(results(rest.next())) : Optional.empty());
-    }
-
-    private void add(@Nullable Object[] row) {
-      @Nullable Object[] values = Evaluator.all(keys.values(), row, frame);
-      for (int set = 0; set < current.length; set++) {
-        if (!sets.get(set).isEmpty()) {
-          current[set] = groups(set, within(sets.get(set), values));
+    void add(@Nullable Object[] values, @Nullable Object[] inputs) {
+      @Nullable Object[] own = within(sets.get(number), values);
+      if (!table.add(new RowKey(keys.types(), own), inputs, overflow == null && !table.isFull())) {
+        if (overflow == null) {
+          overflow = new Sorter(order, memory, frame.context());
         }
-      }
-      for (int i = 0; i < runs.length; i++) {
-        if (runs[i].accept(row)) {
-          for (AggregateCall.Group[] groups : current) {
-            groups[i].add(row);
-          }
-        }
+        overflow.add(Streaming.concat(own, inputs));
       }
     }
 
@@ -96,41 +108,31 @@ final class AggregateOperator implements Operator {
       return some;
     }
 
-    private AggregateCall.Group[] groups(int set, @Nullable Object[] values) {
-      var key = new RowKey(keys.types(), values);
-      AggregateCall.Group[] groups = tables.get(set).get(key);
-      if (groups == null) {
-        groups =
-            Stream.of(runs).map(AggregateCall.Run::newGroup).toArray(AggregateCall.Group[]::new);
-        tables.get(set).put(key, groups);
-        memory.hold(values);
-        memory.hold(groups);
+    Batches results() {
+      Batches first = table.results(number);
+      if (overflow == null) {
+        return first;
       }
-      return groups;
+      var rest = new Lookahead(overflow.sorted());
+      Iterator<Batches> once = List.of(first).iterator();
+      return Streaming.chain(_ -> once.hasNext() ? Optional.of(once.next()) : nextGroups(rest));
     }
 
-    private Batches results(int set) {
-      var entries = tables.get(set).entrySet().iterator();
-      return Streaming.checked(
-          max -> {
-            var batch = new ArrayList<@Nullable Object[]>();
-            while (batch.size() < max && entries.hasNext()) {
-              var entry = entries.next();
-              batch.add(row(entry.getKey().values(), set, entry.getValue()));
-            }
-            return batch;
-          },
-          frame);
-    }
-
-    private static @Nullable Object[] row(
-        @Nullable Object[] values, int set, AggregateCall.Group[] groups) {
-      @Nullable Object[] row = Arrays.copyOf(values, values.length + 1 + groups.length);
-      row[values.length] = set;
-      for (int i = 0; i < groups.length; i++) {
-        row[values.length + 1 + i] = groups[i].result();
+    private Optional<Batches> nextGroups(Lookahead rest) {
+      if (!rest.hasNext()) {
+        return Optional.empty();
       }
-      return row;
+      var next = new GroupTable(calls, frame, memory);
+      int width = keys.values().length;
+      while (rest.hasNext()) {
+        @Nullable Object[] entry = rest.peek();
+        var key = new RowKey(keys.types(), Arrays.copyOf(entry, width));
+        if (!next.add(key, Arrays.copyOfRange(entry, width, entry.length), !next.isFull())) {
+          break;
+        }
+        rest.next();
+      }
+      return Optional.of(next.results(number));
     }
   }
 }

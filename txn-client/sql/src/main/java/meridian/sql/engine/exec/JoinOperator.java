@@ -1,12 +1,13 @@
 package meridian.sql.engine.exec;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
@@ -49,14 +50,14 @@ final class JoinOperator implements Operator {
     private final Frame frame;
     private final Batches leftRows;
     private final RightSide.Finder finder;
-    private final Set<RightSide.Entry> matched = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final BitSet matched = new BitSet(0);
     private Iterator<@Nullable Object[]> waiting = Collections.emptyIterator();
     private @Nullable Batches afterLeft;
     private int pairs;
 
     // The current left row, and the rest of its candidates.
     private @Nullable Object @Nullable [] current;
-    private Iterator<RightSide.Entry> candidates = Collections.emptyIterator();
+    private Iterator<@Nullable Object[]> candidates = Collections.emptyIterator();
     private boolean hasMatch;
 
     Run(Frame frame) {
@@ -73,7 +74,7 @@ final class JoinOperator implements Operator {
           step(current, out);
         } else if (waiting.hasNext()) {
           current = waiting.next();
-          candidates = finder.candidates(current).iterator();
+          candidates = finder.candidates(current);
           hasMatch = false;
         } else if (!out.isEmpty()) {
           return out;
@@ -91,16 +92,16 @@ final class JoinOperator implements Operator {
       if (++pairs % PAIRS_PER_CHECK == 0) {
         frame.context().checkCanceled();
       }
-      if (candidates.hasNext() && (kind.hasRightColumns() || !hasMatch)) {
-        RightSide.Entry candidate = candidates.next();
-        @Nullable Object[] pair = Streaming.concat(row, candidate.row());
+      if ((kind.hasRightColumns() || !hasMatch) && candidates.hasNext()) {
+        @Nullable Object[] candidate = candidates.next();
+        @Nullable Object[] pair = pair(row, candidate);
         if (condition.holds(pair, frame)) {
           hasMatch = true;
           if (kind != Kind.ANTI) {
             out.add(kind == Kind.SEMI ? row : pair);
           }
           if (kind == Kind.FULL) {
-            matched.add(candidate);
+            matched.set(positionOf(candidate));
           }
         }
         return;
@@ -112,14 +113,23 @@ final class JoinOperator implements Operator {
     }
 
     private Batches unmatchedRight() {
-      var rows = new ArrayList<@Nullable Object[]>();
-      for (RightSide.Entry entry : kind == Kind.FULL ? finder.all() : List.<RightSide.Entry>of()) {
-        if (!matched.contains(entry)) {
-          rows.add(entry.row());
-        }
+      if (kind != Kind.FULL) {
+        return _ -> List.of();
       }
       return Streaming.map(
-          Streaming.of(rows, frame), row -> Streaming.concat(new Object[leftWidth], row));
+          Streaming.filter(
+              Streaming.checked(finder.all(), frame), row -> !matched.get(positionOf(row))),
+          row -> pair(Frame.NO_ROW, row));
+    }
+
+    private int positionOf(@Nullable Object[] rightRow) {
+      return (Integer) requireNonNull(rightRow[rightWidth]);
+    }
+
+    private @Nullable Object[] pair(@Nullable Object[] leftRow, @Nullable Object[] rightRow) {
+      @Nullable Object[] both = Arrays.copyOf(leftRow, leftWidth + rightWidth);
+      System.arraycopy(rightRow, 0, both, leftWidth, rightWidth);
+      return both;
     }
   }
 }

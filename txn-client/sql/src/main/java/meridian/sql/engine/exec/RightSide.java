@@ -1,14 +1,17 @@
 package meridian.sql.engine.exec;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowBuffer;
+import meridian.sql.engine.eval.RowIndex;
 import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
@@ -18,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 /// Finds the right rows of a join that may match a left row, by the join's [JoinMethod]. A loop is
 /// a hash join without keys, whose table has a single bucket.
 final class RightSide {
-  /// A right row. The same array can stand for several rows, but an entry cannot.
-  record Entry(@Nullable Object[] row) {}
-
-  private record Buckets(Map<RowKey, List<Entry>> byKey, List<Entry> all) {}
+  /// The right rows by their keys. A full join also keeps all of them in order, and appends to each
+  /// its position there.
+  private record Buckets(RowIndex byKey, RowBuffer all) {}
 
   private final Operator rows;
   private final Keys leftKeys;
   private final Keys rightKeys;
   private final boolean isLookup;
+  private final boolean isFull;
   private final Correlation correlation;
   private final Reuse<Buckets> reuse;
   private final int account;
@@ -41,6 +44,7 @@ final class RightSide {
     this.leftKeys = Keys.of(compiler.over(join.left()), hash.leftKeys());
     this.rightKeys = Keys.of(compiler.over(join.right()), hash.rightKeys());
     this.isLookup = hash.isLookup();
+    this.isFull = join.kind() == Relation.Join.Kind.FULL;
     this.correlation = Correlation.of(compiler, join.left().columns(), outer);
     BitSet own = Scalars.ids(join.right().columns());
     hash.rightKeys()
@@ -87,17 +91,18 @@ final class RightSide {
       return batch;
     }
 
-    List<Entry> candidates(@Nullable Object[] left) {
+    Iterator<@Nullable Object[]> candidates(@Nullable Object[] left) {
       if (!isLookup && !correlation.isEmpty()) {
         correlation.pass(left, frame);
         buckets = build(rows.open(frame), frame.account(account));
       }
-      Map<RowKey, List<Entry>> byKey = buckets().byKey();
-      return byKey.isEmpty() ? List.of() : byKey.getOrDefault(leftKeys.of(left, frame), List.of());
+      RowIndex byKey = buckets().byKey();
+      return byKey.isEmpty() ? Collections.emptyIterator() : byKey.get(leftKeys.of(left, frame));
     }
 
-    List<Entry> all() {
-      return buckets().all();
+    /// Returns all right rows of a full join.
+    Batches all() {
+      return buckets().all().reader();
     }
 
     private Buckets buckets() {
@@ -108,17 +113,23 @@ final class RightSide {
     }
 
     private Buckets build(Batches source, Memory.Account memory) {
-      var built = new Buckets(new HashMap<>(), new ArrayList<>());
+      var built =
+          new Buckets(
+              new RowIndex(rightKeys.types(), memory, frame.context()), new RowBuffer(memory));
       source.forEach(
           row -> {
-            memory.hold(row);
-            var entry = new Entry(row);
-            built.all().add(entry);
             RowKey key = rightKeys.of(row, frame);
+            @Nullable Object[] kept = row;
+            if (isFull) {
+              kept = Arrays.copyOf(row, row.length + 1);
+              kept[row.length] = Streaming.checkedCount(built.all().size(), "a full join");
+              built.all().add(kept);
+            }
             if (!key.hasNull()) {
-              built.byKey().computeIfAbsent(key, _ -> new ArrayList<>(1)).add(entry);
+              built.byKey().add(key, kept);
             }
           });
+      built.byKey().compact();
       return built;
     }
   }

@@ -1,10 +1,8 @@
 package meridian.sql.engine.exec;
 
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowIndex;
 import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Type;
@@ -18,9 +16,8 @@ final class SetOperators {
     Keys keys = Keys.of(compiler.over(distinct.input()), distinct.keys());
     int account = compiler.slots.reserve(1);
     return frame -> {
-      var seen = new HashSet<RowKey>();
-      Memory.Account memory = frame.account(account);
-      return Streaming.filter(input.open(frame), row -> add(seen, keys.of(row, frame), memory));
+      var seen = new RowIndex(keys.types(), frame.account(account), frame.context());
+      return Streaming.filter(input.open(frame), row -> seen.addIfAbsent(keys.of(row, frame)));
     };
   }
 
@@ -34,35 +31,19 @@ final class SetOperators {
             () -> {
               Memory.Account memory = frame.account(account);
               // For each row, how many of its copies on the right are still unmatched.
-              var counts = new HashMap<RowKey, Long>();
-              right
-                  .open(frame)
-                  .forEach(
-                      row -> {
-                        if (counts.merge(new RowKey(types, row), 1L, Long::sum) == 1) {
-                          memory.hold(row);
-                        }
-                      });
-              var seen = new HashSet<RowKey>();
+              var counts = new RowIndex(types, memory, frame.context());
+              right.open(frame).forEach(row -> counts.count(new RowKey(types, row), 1));
+              counts.compact();
+              var seen = new RowIndex(types, memory, frame.context());
               return Streaming.filter(
                   left.open(frame),
                   row -> {
                     var key = new RowKey(types, row);
-                    if (!match.isAll() && !add(seen, key, memory)) {
-                      return false;
+                    if (!match.isAll()) {
+                      return counts.contains(key) != match.isExcept() && seen.addIfAbsent(key);
                     }
-                    Long unmatched = counts.computeIfPresent(key, (_, count) -> count - 1);
-                    return (unmatched != null && unmatched >= 0) != match.isExcept();
+                    return (counts.contains(key) && counts.count(key, -1) >= 0) != match.isExcept();
                   });
             });
-  }
-
-  /// Adds a key to a set, and returns whether it is new.
-  static boolean add(Set<RowKey> set, RowKey key, Memory.Account memory) {
-    boolean isNew = set.add(key);
-    if (isNew) {
-      memory.hold(key.values());
-    }
-    return isNew;
   }
 }

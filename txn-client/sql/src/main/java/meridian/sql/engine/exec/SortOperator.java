@@ -2,13 +2,12 @@ package meridian.sql.engine.exec;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Iterator;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
-import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.Sorter;
 import meridian.sql.engine.tree.Relation;
 import org.jspecify.annotations.Nullable;
 
@@ -38,9 +37,8 @@ final class SortOperator implements Operator {
   }
 
   /// Each entry has the values of the keys, and then the row.
-  private List<@Nullable Object[]> sorted(long count, Frame frame) {
-    Memory.Account memory = frame.account(account);
-    var entries = new ArrayList<@Nullable Object[]>();
+  private Iterator<@Nullable Object[]> sorted(long count, Frame frame) {
+    var sorter = new Sorter(order, count, frame.account(account), frame.context());
     input
         .open(frame)
         .forEach(
@@ -48,17 +46,9 @@ final class SortOperator implements Operator {
               @Nullable Object[] entry =
                   Arrays.copyOf(Evaluator.all(keys, row, frame), keys.length + 1);
               entry[keys.length] = row;
-              memory.hold(entry);
-              entries.add(entry);
-              if (entries.size() >= Batches.SIZE && entries.size() / 2 > count) {
-                entries.sort(order);
-                entries.subList((int) count, entries.size()).clear();
-                memory.release();
-                entries.forEach(memory::hold);
-              }
+              sorter.add(entry);
             });
-    entries.sort(order);
-    return entries;
+    return sorter.sorted();
   }
 
   private @Nullable Object[] rowOf(@Nullable Object[] entry) {

@@ -16,6 +16,7 @@ import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// The operators that hold no rows, and the parts from which others are built.
@@ -104,7 +105,11 @@ final class Streaming {
   }
 
   static Batches of(List<@Nullable Object[]> rows, Frame frame) {
-    return checked(Batches.of(rows.iterator()), frame);
+    return of(rows.iterator(), frame);
+  }
+
+  static Batches of(Iterator<@Nullable Object[]> rows, Frame frame) {
+    return checked(Batches.of(rows), frame);
   }
 
   static Batches checked(Batches source, Frame frame) {
@@ -122,6 +127,14 @@ final class Streaming {
           rows.add(row);
         });
     return rows;
+  }
+
+  /// Returns a number of rows for an operator that numbers them with an `int`.
+  static int checkedCount(long rows, String place) {
+    if (rows >= Integer.MAX_VALUE) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error("%s has more than %d rows", place, rows - 1);
+    }
+    return (int) rows;
   }
 
   static @Nullable Object[] concat(@Nullable Object[] left, @Nullable Object[] right) {

@@ -4,15 +4,14 @@ import static meridian.sql.engine.types.PseudoType.ANY;
 
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Equalities;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowIndex;
 import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.functions.ArrayShapes;
 import meridian.sql.engine.tree.NamedQuery;
@@ -123,9 +122,9 @@ final class Subqueries {
     Operator rows = compiler.compile(relation);
     Keys keys = Keys.of(compiler.over(relation), List.of(value));
     var nullKey = new RowKey(keys.types(), new Object[1]);
-    var reuse = new Reuse<Set<RowKey>>(compiler, relation.outerColumns());
+    var reuse = new Reuse<RowIndex>(compiler, relation.outerColumns());
     return (row, frame) -> {
-      Set<RowKey> set = reuse.get(frame, memory -> toSet(rows.open(frame), keys, frame, memory));
+      RowIndex set = reuse.get(frame, memory -> toSet(rows.open(frame), keys, frame, memory));
       if (set.isEmpty()) {
         return false;
       }
@@ -137,9 +136,10 @@ final class Subqueries {
     };
   }
 
-  private static Set<RowKey> toSet(Batches rows, Keys keys, Frame frame, Memory.Account memory) {
-    var set = new HashSet<RowKey>();
-    rows.forEach(row -> SetOperators.add(set, keys.of(row, frame), memory));
+  private static RowIndex toSet(Batches rows, Keys keys, Frame frame, Memory.Account memory) {
+    var set = new RowIndex(keys.types(), memory, frame.context());
+    rows.forEach(row -> set.addIfAbsent(keys.of(row, frame)));
+    set.compact();
     return set;
   }
 }

@@ -5,10 +5,8 @@ import static meridian.sql.engine.types.BooleanType.BOOL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import meridian.sql.engine.eval.Evaluator;
 import meridian.sql.engine.eval.Frame;
-import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.CallSite;
@@ -29,36 +27,26 @@ final class WindowCursor {
   private final WindowSpec spec;
   private final WindowFrame frame;
   private final List<Object> offsets;
-  private final List<@Nullable Object[]> rows;
-  private final List<RowKey> keys;
+  private final PartitionRows rows;
   private final Context context;
-
-  /// The position of the first row of each group of peers, and then the number of rows.
-  private final int[] groupStarts;
 
   private int position = -1;
   private int group = -1;
+
+  // The current row's peers; `peersEnd` is the position after the last.
+  private int peersStart;
+  private int peersEnd;
 
   // The frame before its exclusion; `end` is the position after its last row. Both only increase.
   private int start;
   private int end;
 
-  WindowCursor(
-      WindowSpec spec,
-      List<Object> offsets,
-      List<@Nullable Object[]> rows,
-      List<RowKey> keys,
-      Context context) {
+  WindowCursor(WindowSpec spec, List<Object> offsets, PartitionRows rows, Context context) {
     this.spec = spec;
     this.frame = spec.frame();
     this.offsets = offsets;
     this.rows = rows;
-    this.keys = keys;
     this.context = context;
-    this.groupStarts =
-        IntStream.rangeClosed(0, rows.size())
-            .filter(i -> i == 0 || i == rows.size() || !keys.get(i).equals(keys.get(i - 1)))
-            .toArray();
   }
 
   static List<Object> checked(WindowSpec spec, @Nullable Object[] offsets) {
@@ -76,9 +64,14 @@ final class WindowCursor {
     return checked;
   }
 
-  void advance() {
-    position++;
-    group += position == groupStarts[group + 1] ? 1 : 0;
+  /// Moves to the next row, and returns it.
+  @Nullable Object[] advance() {
+    if (++position == peersEnd) {
+      group++;
+      peersStart = position;
+      peersEnd = rows.groupStart(group + 1L);
+    }
+    return rows.get(position);
   }
 
   /// Finds the frame. Functions such as `rank` never ask for it.
@@ -103,14 +96,14 @@ final class WindowCursor {
     long step = (bound == Bound.PRECEDING ? -distance : distance) + (isEnd ? 1 : 0);
     return frame.unit() == Unit.ROWS
         ? Math.clamp(position + step, 0, rows.size())
-        : groupStarts[Math.clamp(group + step, 0, groupStarts.length - 1)];
+        : rows.groupStart(group + step);
   }
 
   /// Whether a row lies before an edge of a RANGE frame. NULL is in range only of NULL.
   private boolean isBefore(int row, Bound bound, boolean isEnd, int index) {
     Relation.Order order = spec.order().getFirst();
-    Object value = keys.get(row).values()[0];
-    Object base = keys.get(position).values()[0];
+    Object value = rows.firstKey(row);
+    Object base = rows.firstKey(position);
     if (value == null || base == null) {
       return (value == null && base == null) ? isEnd : (value == null) == order.hasNullsFirst();
     }
@@ -153,12 +146,11 @@ final class WindowCursor {
   }
 
   private int excludedStart() {
-    return Math.max(
-        start, frame.exclusion() == Exclusion.CURRENT_ROW ? position : groupStarts[group]);
+    return Math.max(start, frame.exclusion() == Exclusion.CURRENT_ROW ? position : peersStart);
   }
 
   private int excludedCount() {
-    int after = frame.exclusion() == Exclusion.CURRENT_ROW ? position + 1 : groupStarts[group + 1];
+    int after = frame.exclusion() == Exclusion.CURRENT_ROW ? position + 1 : peersEnd;
     return hasExclusion() ? Math.max(0, Math.min(end, after) - excludedStart()) : 0;
   }
 
@@ -182,12 +174,12 @@ final class WindowCursor {
 
       @Override
       public int firstPeer() {
-        return groupStarts[group];
+        return peersStart;
       }
 
       @Override
       public int lastPeer() {
-        return groupStarts[group + 1] - 1;
+        return peersEnd - 1;
       }
 
       @Override

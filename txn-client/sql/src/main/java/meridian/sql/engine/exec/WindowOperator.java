@@ -1,8 +1,8 @@
 package meridian.sql.engine.exec;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +18,6 @@ import meridian.sql.engine.functions.Partition;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Aggregation;
 import meridian.sql.engine.tree.WindowSpec;
-import meridian.sql.engine.types.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Computes window functions. Its input is sorted, so it holds one partition at a time.
@@ -71,18 +70,17 @@ final class WindowOperator implements Operator {
           var waiting = new ArrayDeque<@Nullable Object[]>();
           return Streaming.chain(
               _ -> {
-                List<@Nullable Object[]> next = nextPartition(rows, waiting, frame);
-                return next.isEmpty()
+                PartitionRows next = nextPartition(rows, waiting, frame);
+                return next.size() == 0
                     ? Optional.empty()
                     : Optional.of(results(next, distances, frame));
               });
         });
   }
 
-  private List<@Nullable Object[]> nextPartition(
+  private PartitionRows nextPartition(
       Batches rows, Deque<@Nullable Object[]> waiting, Frame frame) {
-    Memory.Account memory = frame.account(account);
-    var found = new ArrayList<@Nullable Object[]>();
+    var found = new PartitionRows(frame.account(account));
     RowKey first = null;
     while (!waiting.isEmpty() || waiting.addAll(rows.next(Batches.SIZE))) {
       RowKey key = partition.of(waiting.getFirst(), frame);
@@ -90,26 +88,20 @@ final class WindowOperator implements Operator {
         break;
       }
       first = key;
-      found.add(waiting.removeFirst());
-      memory.hold(found.getLast());
+      @Nullable Object[] row = waiting.removeFirst();
+      found.add(row, order.of(row, frame));
     }
     return found;
   }
 
-  private Batches results(List<@Nullable Object[]> rows, List<Object> distances, Frame frame) {
-    var cursor =
-        new WindowCursor(
-            spec,
-            distances,
-            rows,
-            rows.stream().map(row -> order.of(row, frame)).toList(),
-            frame.context());
+  private Batches results(PartitionRows rows, List<Object> distances, Frame frame) {
+    var cursor = new WindowCursor(spec, distances, rows, frame.context());
     List<Supplier<@Nullable Object>> started =
         functions.stream().map(one -> one.start(cursor, frame)).toList();
     return Streaming.map(
-        Streaming.of(rows, frame),
-        row -> {
-          cursor.advance();
+        Streaming.of(Collections.nCopies(rows.size(), Frame.NO_ROW), frame),
+        _ -> {
+          @Nullable Object[] row = cursor.advance();
           @Nullable Object[] result = Arrays.copyOf(row, row.length + started.size());
           for (int i = 0; i < started.size(); i++) {
             result[row.length + i] = started.get(i).get();
@@ -122,41 +114,41 @@ final class WindowOperator implements Operator {
   /// same state, so that a running total takes linear time.
   private static final class FrameAggregate implements Supplier<@Nullable Object> {
     private final WindowCursor cursor;
-    private final Context context;
+    private final AggregateCall call;
+    private final Frame frame;
     private final Memory.Account memory;
-    private final AggregateCall.Run run;
-    private AggregateCall.Group group;
+    private AggregateCall.State state;
     private @Nullable Object result;
     private int start = -1;
     private int added;
 
     FrameAggregate(AggregateCall call, WindowCursor cursor, Frame frame, Memory.Account memory) {
       this.cursor = cursor;
-      this.context = frame.context();
+      this.call = call;
+      this.frame = frame;
       this.memory = memory;
-      this.run = call.start(frame, memory);
-      this.group = run.newGroup();
+      this.state = call.start(frame, memory);
     }
 
     @Override
     public @Nullable Object get() {
       int size = cursor.frameSize();
       if (cursor.frameStart() != start || size < added || cursor.hasExclusion()) {
-        context.checkCanceled();
+        frame.context().checkCanceled();
         memory.release();
-        group = run.newGroup();
+        state = call.start(frame, memory);
         start = cursor.frameStart();
         added = 0;
       } else if (size == added) {
         return result;
       }
       for (; added < size; added++) {
-        @Nullable Object[] row = cursor.row(cursor.framePosition(added));
-        if (run.accept(row)) {
-          group.add(row);
+        @Nullable Object[] input = call.input(cursor.row(cursor.framePosition(added)), frame);
+        if (input != null) {
+          state.add(input);
         }
       }
-      result = group.result();
+      result = state.result();
       return result;
     }
   }

@@ -2,13 +2,12 @@ package meridian.sql.engine.exec;
 
 import static java.util.Objects.requireNonNull;
 
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import meridian.sql.engine.catalog.Batches;
-import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowBuffer;
+import meridian.sql.engine.eval.RowIndex;
 import meridian.sql.engine.eval.RowKey;
 import meridian.sql.engine.tree.NamedQuery;
 import meridian.sql.engine.tree.Relation;
@@ -25,34 +24,25 @@ final class WithOperators {
     return frame ->
         Streaming.checked(
             reuse
-                .get(frame, memory -> new Spool(source.open(frame), memory, new ArrayList<>()))
+                .get(frame, memory -> new Spool(source.open(frame), new RowBuffer(memory)))
                 .reader(),
             frame);
   }
 
   /// Keeps the rows of a stream for several readers.
-  private record Spool(Batches source, Memory.Account memory, List<@Nullable Object[]> rows) {
+  private record Spool(Batches source, RowBuffer rows) {
     Batches reader() {
-      return new Batches() {
-        private int position;
-
-        @Override
-        public List<@Nullable Object[]> next(int max) {
-          if (position == rows.size()) {
-            List<@Nullable Object[]> more = source.next(max);
-            more.forEach(memory::hold);
-            rows.addAll(more);
-          }
-          int start = position;
-          position += Math.min(max, rows.size() - start);
-          return new ArrayList<>(rows.subList(start, position));
+      Batches kept = rows.reader();
+      return max -> {
+        List<@Nullable Object[]> batch = kept.next(max);
+        if (!batch.isEmpty()) {
+          return batch;
         }
+        source.next(max).forEach(rows::add);
+        return kept.next(max);
       };
     }
   }
-
-  /// The rows that one round of a recursion has found.
-  private record Round(List<@Nullable Object[]> rows) {}
 
   static Operator recursion(Compiler compiler, Relation.Recursion recursion) {
     Operator initial = compiler.compile(recursion.initial());
@@ -61,31 +51,28 @@ final class WithOperators {
     int previous = compiler.slots.ofColumn(recursion.previous().id());
     int accounts = compiler.slots.reserve(3);
     return frame -> {
-      var seen = new HashSet<RowKey>();
-      Memory.Account ofSeen = frame.account(accounts + 2);
+      var seen = new RowIndex(types, frame.account(accounts + 2), frame.context());
       return Streaming.chain(
           new IntFunction<>() {
             private long rounds;
-            private List<@Nullable Object[]> found = List.of();
+            private @Nullable RowBuffer last;
 
             @Override
             public Optional<Batches> apply(int max) {
-              if (rounds > 0 && found.isEmpty()) {
+              if (last != null && last.size() == 0) {
                 return Optional.empty();
               }
-              frame.slots()[previous] = new Round(found);
-              found = new ArrayList<>();
+              frame.slots()[previous] = last;
               // Two accounts take turns, because only the last two rounds are kept.
-              Memory.Account memory = frame.account(accounts + (int) (rounds % 2));
+              var found = new RowBuffer(frame.account(accounts + (int) (rounds % 2)));
+              last = found;
               Batches rows = (rounds++ == 0 ? initial : step).open(frame);
-              return Optional.of(Streaming.filter(rows, row -> keep(row, memory)));
+              return Optional.of(Streaming.filter(rows, row -> keep(row, found)));
             }
 
-            private boolean keep(@Nullable Object[] row, Memory.Account memory) {
-              boolean isNew =
-                  recursion.isAll() || SetOperators.add(seen, new RowKey(types, row), ofSeen);
+            private boolean keep(@Nullable Object[] row, RowBuffer found) {
+              boolean isNew = recursion.isAll() || seen.addIfAbsent(new RowKey(types, row));
               if (isNew) {
-                memory.hold(row);
                 found.add(row);
               }
               return isNew;
@@ -96,6 +83,7 @@ final class WithOperators {
 
   static Operator previousRound(Compiler compiler, Relation.PreviousRound round) {
     int slot = compiler.slots.ofColumn(round.previous().id());
-    return frame -> Streaming.of(((Round) requireNonNull(frame.slots()[slot])).rows(), frame);
+    return frame ->
+        Streaming.of(((RowBuffer) requireNonNull(frame.slots()[slot])).iterator(), frame);
   }
 }

@@ -72,6 +72,11 @@ public abstract sealed class Jsonb implements Json<Jsonb> {
   /// About as many characters as the text has. Parts can be shared, so this may exceed the memory.
   abstract int weight();
 
+  /// Estimates the length of the text without building it.
+  public final int approximateLength() {
+    return weight();
+  }
+
   @Override
   public final List<Jsonb> elements() {
     return kind() == Kind.ARRAY ? values() : List.of();

@@ -14,6 +14,9 @@ public final class PseudoType<T> extends Type<T> {
   /// The result of a function that returns nothing. Its only value is the empty string.
   public static final PseudoType<String> VOID = pseudo(2278, "void");
 
+  /// The result type of a function that only a trigger can call.
+  public static final PseudoType<Object> TRIGGER = pseudo(2279, "trigger");
+
   /// Accepts each argument as it is.
   public static final PseudoType<Object> ANY = pseudo(2276, "any");
 
