@@ -39,7 +39,8 @@ public final class ExploreCommand implements Callable<Integer> {
       description = {
         "one-shard (the default), two-shards, or batch: a program over two shards.",
         "leaderless: two conflicting transactions with different proposers.",
-        "split, merge, members: such a change, and a transaction that is sent again to a coordinator with a stale map."
+        "split, merge, members: such a change, and a transaction that is sent again to a coordinator with a stale map.",
+        "split-copy, merge-copy: the same, but the keys are copied instead of passed by reference."
       })
   private String name = "one-shard";
 

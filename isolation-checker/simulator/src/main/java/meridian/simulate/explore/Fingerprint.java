@@ -30,8 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// State that cannot affect an exploration is excluded; the lists below give each reason.
 record Fingerprint(long high, long low) {
-  /// Excluded as constant: a node's configuration, its state store, to which an exploration never
-  /// flushes, and its view of other clocks, which all show the same time.
+  /// Excluded as constant: a node's configuration, and its view of other clocks, which all show the
+  /// same time. The state store is hashed by its content instead ([ExploredStore#content]).
   private static final List<Class<?>> CONSTANT =
       List.of(
           Tuning.class,
@@ -64,7 +64,7 @@ record Fingerprint(long high, long low) {
           "meridian.shard.LeaderMover.retryMicros",
           "meridian.coordinate.Coordinator.hints",
           "meridian.shard.placement.LeaderPlacement",
-          // Read only to verify stored state, and explorations store none.
+          // Read only to look for damage, which no exploration has.
           "meridian.shard.transfer.StateRepairer.pollAtMicros",
           // These only skip ticks on nodes with many replicas, which no exploration has.
           "meridian.shard.TickScheduler",

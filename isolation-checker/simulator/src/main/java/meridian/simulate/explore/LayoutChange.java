@@ -31,7 +31,8 @@ import meridian.txn.ClientMessage;
 /// @param goal the shards and their members when the change is complete
 /// @param calmTicks the number of initial ticks without requests or preemptions, which narrows the
 ///   search
-record LayoutChange(Input order, ShardMap goal, int calmTicks) {
+/// @param copies whether a migration copies its keys, instead of passing them by reference
+record LayoutChange(Input order, ShardMap goal, int calmTicks, boolean copies) {
   static final long TICK_MICROS = 200_000;
   static final int TICKS_TO_ASK = 5;
 
@@ -55,15 +56,15 @@ record LayoutChange(Input order, ShardMap goal, int calmTicks) {
 
   /// Returns a scenario in which one shard is split between the two keys. The transaction is a
   /// program, which is sent in a cross-shard batch under the new map, and alone under the old one.
-  static Scenario split(Optional<Integer> preemptions) {
+  static Scenario split(String name, boolean copies, Optional<Integer> preemptions) {
     ShardMap first = map(new ShardMap.Shard(S1, KeyRange.ALL, 1, nodes(1, 2, 3)));
     Program add =
         Program.of(Syntax.put(A, Syntax.get(A).plus(1)), Syntax.put(Z, Syntax.get(Z).plus(1)));
     ClientMessage.Commit commit = commit();
     return scenario(
-        "split",
+        name,
         first,
-        migration(first, new Migrations.Plan(S1, S2, KeyRange.from(H), nodes(2, 3, 1))),
+        migration(first, new Migrations.Plan(S1, S2, KeyRange.from(H), nodes(2, 3, 1)), copies),
         new ClientMessage.Execute(
             1,
             commit.txn(),
@@ -76,15 +77,15 @@ record LayoutChange(Input order, ShardMap goal, int calmTicks) {
   /// Returns a scenario in which the first of three shards is merged into the second. The
   /// transaction's participants are shards 1 and 3 under the old map, and 2 and 3 under the new
   /// one.
-  static Scenario merge(Optional<Integer> preemptions) {
+  static Scenario merge(String name, boolean copies, Optional<Integer> preemptions) {
     KeyRange low = KeyRange.of(Key.EMPTY, H);
     ShardMap first =
         map(
             new ShardMap.Shard(S1, low, 1, nodes(1, 2, 3)),
             new ShardMap.Shard(S2, KeyRange.of(H, P), 1, nodes(2, 3, 1)),
             new ShardMap.Shard(S3, KeyRange.from(P), 1, nodes(3, 1, 2)));
-    LayoutChange change = migration(first, new Migrations.Plan(S1, S2, low, List.of()));
-    return scenario("merge", first, change, commit(), preemptions);
+    LayoutChange change = migration(first, new Migrations.Plan(S1, S2, low, List.of()), copies);
+    return scenario(name, first, change, commit(), preemptions);
   }
 
   /// The first of two shards moves its leader's replica to a fourth server.
@@ -97,13 +98,14 @@ record LayoutChange(Input order, ShardMap goal, int calmTicks) {
         new LayoutChange(
             new Input.Deliver(Scenario.ELSEWHERE, Timestamp.ZERO, order),
             map(moving.with(next), other),
-            0);
+            0,
+            false);
     return scenario("members", map(moving, other), change, commit(), preemptions);
   }
 
-  private static LayoutChange migration(ShardMap first, Migrations.Plan plan) {
+  private static LayoutChange migration(ShardMap first, Migrations.Plan plan, boolean copies) {
     ShardMap planned = first.planning(plan);
-    return new LayoutChange(mapped(planned), planned.ceded(Timestamp.ZERO), 0);
+    return new LayoutChange(mapped(planned), planned.ceded(Timestamp.ZERO), 0, copies);
   }
 
   /// Returns the input that gives a node a shard map.

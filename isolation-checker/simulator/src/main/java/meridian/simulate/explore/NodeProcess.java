@@ -27,9 +27,7 @@ import meridian.simulate.cluster.NodeAssemblyFactory;
 import meridian.simulate.kernel.DurableLogs;
 import meridian.simulate.kernel.StaticShardHost;
 import meridian.state.ShardState;
-import meridian.storage.EmptyStateReader;
 import meridian.storage.LogArchive;
-import meridian.storage.StateFlush;
 import meridian.storage.Version;
 import meridian.txn.ClientMessage;
 
@@ -48,7 +46,7 @@ abstract sealed class NodeProcess {
   private static final long HOUR_MILLIS = 3_600_000;
   private static final Timestamp START = Timestamp.ofMicros(START_MICROS);
 
-  /// Makes migrations copy and delete their keys one by one, since there is no state store.
+  /// Makes migrations copy and delete their keys one by one, as they do beside a ledger.
   private static final StaticShardHost COPYING_HOST =
       new StaticShardHost() {
         @Override
@@ -129,6 +127,7 @@ abstract sealed class NodeProcess {
   static final class Server extends NodeProcess {
     private final NodeId self;
     private final DurableLogs disk = new DurableLogs();
+    private final ExploredStore store = new ExploredStore();
     private ShardNode node;
     private boolean stalled;
 
@@ -147,12 +146,10 @@ abstract sealed class NodeProcess {
       return assembly.shards(
           assembly.clock(START),
           new RecoveredStores(
-              START.plusMillis(HOUR_MILLIS),
-              disk.recovered(),
-              LogArchive.NONE,
-              // Explorations are too short to flush, so all state derives from the log.
-              new EmptyStateReader()),
-          scenario.change().isPresent() ? COPYING_HOST : NodeAssemblyFactory.HOST,
+              START.plusMillis(HOUR_MILLIS), disk.recovered(), LogArchive.NONE, store.reader()),
+          scenario.change().filter(LayoutChange::copies).isPresent()
+              ? COPYING_HOST
+              : NodeAssemblyFactory.HOST,
           scenario.change().isPresent() ? new SequentialRandom() : new ZeroRandom(),
           now);
     }
@@ -161,6 +158,8 @@ abstract sealed class NodeProcess {
     List<Effects.Send> handle(NodeEvent happening, Now now) {
       Effects out = new Effects();
       switch (happening) {
+        case NodeEvent.Arrives m when m.message() instanceof ExploredStore.FlushEnds ->
+            node.stepAt(store.end(), now, out);
         case NodeEvent.Arrives m ->
             node.stepAt(new Input.Deliver(m.from(), Timestamp.ZERO, m.message()), now, out);
         case NodeEvent.Waits waits -> node.stepAt(new Input.Tick(), now, out);
@@ -178,10 +177,9 @@ abstract sealed class NodeProcess {
       }
       node.finish(now, out);
       Invariant.check(out.contradictions().isEmpty(), "%s", out.contradictions());
-      // The only flush allowed is the erasure of a removed replica. It can be ignored, since that
-      // replica has no stored state and never returns.
+      // A crash would drop the message that ends a flush, and scenarios with a change have none.
       Invariant.check(
-          out.flushes().stream().allMatch(flush -> flush.equals(StateFlush.erasure(flush.shard()))),
+          scenario.change().isPresent() || out.flushes().isEmpty(),
           "%s flushes %s",
           self,
           out.flushes());
@@ -189,6 +187,7 @@ abstract sealed class NodeProcess {
       if (!stalled) {
         out.writes().forEach(disk::apply);
         leaving.addAll(out.sends());
+        out.flushes().forEach(flush -> leaving.add(new Effects.Send(self, store.begin(flush))));
       }
       return leaving;
     }
@@ -196,7 +195,7 @@ abstract sealed class NodeProcess {
     /// Hashes the disk only if it has stalled; otherwise it matches the state in memory.
     @Override
     Fingerprint fingerprint() {
-      return stalled ? fingerprintOf(node, disk) : fingerprintOf(node);
+      return stalled ? fingerprintOf(node, disk) : fingerprintOf(node, store.content());
     }
 
     @Override

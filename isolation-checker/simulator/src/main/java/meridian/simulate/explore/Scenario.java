@@ -116,7 +116,16 @@ record Scenario(
   }
 
   static List<String> names() {
-    return List.of("one-shard", "two-shards", "batch", LEADERLESS, "split", "merge", "members");
+    return List.of(
+        "one-shard",
+        "two-shards",
+        "batch",
+        LEADERLESS,
+        "split",
+        "merge",
+        "split-copy",
+        "merge-copy",
+        "members");
   }
 
   /// @param preemptions the bound on preemptions; empty for no bound
@@ -126,8 +135,10 @@ record Scenario(
       case "two-shards" -> twoShards(preemptions);
       case "batch" -> batch(preemptions);
       case LEADERLESS -> leaderless(preemptions);
-      case "split" -> LayoutChange.split(preemptions);
-      case "merge" -> LayoutChange.merge(preemptions);
+      case "split" -> LayoutChange.split(name, false, preemptions);
+      case "merge" -> LayoutChange.merge(name, false, preemptions);
+      case "split-copy" -> LayoutChange.split(name, true, preemptions);
+      case "merge-copy" -> LayoutChange.merge(name, true, preemptions);
       case "members" -> LayoutChange.members(preemptions);
       default -> throw new IllegalArgumentException("no scenario is called " + name);
     };
@@ -240,7 +251,9 @@ record Scenario(
   /// Returns a copy in which the transaction starts only after the change.
   Scenario afterChange() {
     Optional<LayoutChange> calm =
-        change.map(any -> new LayoutChange(any.order(), any.goal(), LayoutChange.TICKS_TO_ASK));
+        change.map(
+            any ->
+                new LayoutChange(any.order(), any.goal(), LayoutChange.TICKS_TO_ASK, any.copies()));
     return new Scenario(
         name, layout, wishes, leaderChanges, crashes, preemptions, slowAnswers, calm);
   }

@@ -34,6 +34,12 @@ class LayoutChangeTest {
   }
 
   @Test
+  void theSameHoldsIfTheKeysAreCopied() {
+    assertComplete("split-copy");
+    assertComplete("merge-copy");
+  }
+
+  @Test
   void aTransactionThatIsSentTwiceDuringAMemberChangeTakesEffectOnce() {
     assertComplete("members");
   }
@@ -48,7 +54,8 @@ class LayoutChangeTest {
   /// id, and it would run twice.
   @Test
   void aRefusalOfAProgramThatItsBatchCommitsIsFound() throws Exception {
-    String story = storyWith("a program in a batch is refused under its own id", "split", 0);
+    String story =
+        storyWith("a program in a batch is refused under its own id", "story", "split", 0);
     assertTrue(story.contains("Fence(T1)") && story.contains("aborted"), story);
   }
 
@@ -58,8 +65,21 @@ class LayoutChangeTest {
   void votesOnTwoDivisionsThatAreAddedUpAreFound() throws Exception {
     String story =
         storyWith(
-            "votes on two divisions among initial shards are added up", "merge", MERGE_PREEMPTIONS);
+            "votes on two divisions among initial shards are added up",
+            "story",
+            "merge",
+            MERGE_PREEMPTIONS);
     assertTrue(story.contains("Decide(T1, commit)") && story.contains("abort"), story);
+  }
+
+  /// H16: the target would lack an addition that the source had applied but not yet flushed.
+  @Test
+  void aParcelWithoutTheUnflushedRowsIsFound() throws Exception {
+    for (String scenario : List.of("split", "merge")) {
+      String story =
+          storyWith("a parcel omits the unflushed rows", "storyFromTheStart", scenario, 0);
+      assertTrue(story.contains("Attach") && story.contains("took effect in part"), story);
+    }
   }
 
   @Test
@@ -68,7 +88,10 @@ class LayoutChangeTest {
     LayoutChange real = members.change().orElseThrow();
     LayoutChange unordered =
         new LayoutChange(
-            LayoutChange.mapped(members.layout().map()), real.goal(), real.calmTicks());
+            LayoutChange.mapped(members.layout().map()),
+            real.goal(),
+            real.calmTicks(),
+            real.copies());
     Scenario scenario =
         new Scenario(
             "unordered",
@@ -101,7 +124,12 @@ class LayoutChangeTest {
         "\n", explored(Scenario.of(name, Optional.of(preemptions)).afterChange()).story());
   }
 
-  private static String storyWith(String mutant, String name, int preemptions)
+  /// Like [#story], but the transaction may also precede the change.
+  static String storyFromTheStart(String name, int preemptions) {
+    return String.join("\n", explored(Scenario.of(name, Optional.of(preemptions))).story());
+  }
+
+  private static String storyWith(String mutant, String method, String name, int preemptions)
       throws ReflectiveOperationException {
     Mutant chosen =
         MutantBank.all().stream()
@@ -111,7 +139,7 @@ class LayoutChangeTest {
     Method story =
         MutantLoader.of(chosen)
             .loadClass(LayoutChangeTest.class.getName())
-            .getDeclaredMethod("story", String.class, int.class);
+            .getDeclaredMethod(method, String.class, int.class);
     story.setAccessible(true);
     return (String) story.invoke(null, name, preemptions);
   }
