@@ -21,6 +21,7 @@ import meridian.model.Migrations;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.ShardId;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 import meridian.runtime.RegionMatrix;
 import meridian.server.host.ControlPlaneService;

@@ -28,6 +28,7 @@ import meridian.identity.NodeRejectedException;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
 import meridian.runtime.NodeDriver;

@@ -1,8 +1,6 @@
 package meridian.dev;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +17,7 @@ import meridian.federation.membership.Configuration;
 import meridian.latency.LatencyPlan;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.net.FreePorts;
 import meridian.paxos.FastPathSettings;
 import meridian.runtime.Cluster;
 import meridian.runtime.RegionMatrix;
@@ -356,7 +355,7 @@ final class DevOptions {
     if (port.isPresent()) {
       return at(cluster, checkedPort(count, complaints));
     }
-    return anyPort || !areFree(DEFAULT_PORT, count) ? cluster : at(cluster, DEFAULT_PORT);
+    return anyPort || !FreePorts.areFree(DEFAULT_PORT, count) ? cluster : at(cluster, DEFAULT_PORT);
   }
 
   private int checkedPort(int count, List<String> complaints) {
@@ -378,17 +377,6 @@ final class DevOptions {
           new Cluster.Member(node.id(), node.region(), node.host(), first + members.size()));
     }
     return cluster.at(new Cluster(members));
-  }
-
-  static boolean areFree(int first, int count) {
-    for (int i = 0; i < count; i++) {
-      try (var socket = new ServerSocket(first + i, 1, InetAddress.getByName(HOST))) {
-        socket.getLocalPort();
-      } catch (IOException taken) {
-        return false;
-      }
-    }
-    return true;
   }
 
   private Optional<RegionMatrix> delays(List<String> names, List<String> complaints) {

@@ -14,6 +14,7 @@ import meridian.federation.server.MemberFiles;
 import meridian.ledger.format.PublicKey;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.net.FreePorts;
 import meridian.runtime.Cluster;
 
 /// The settings of a new federation on this machine. Member `org<i>` runs server `i`, and may write
@@ -99,8 +100,8 @@ public record FederationPlan(
   }
 
   static boolean arePortsFree(int first, int count) {
-    return DevOptions.areFree(first, count)
-        && DevOptions.areFree(first + FederationSection.PEER_PORT_OFFSET, count);
+    return FreePorts.areFree(first, count)
+        && FreePorts.areFree(first + FederationSection.PEER_PORT_OFFSET, count);
   }
 
   static MemberFiles filesOf(Path folder, String member) {

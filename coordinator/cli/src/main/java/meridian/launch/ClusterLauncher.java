@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.dev.FederationPlan;
-import meridian.dev.FreePorts;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 
 /// The ports, files and server processes of a cluster in one directory.

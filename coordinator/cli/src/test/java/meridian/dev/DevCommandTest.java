@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.exit.ExitCode;
 import meridian.model.RegionId;
+import meridian.net.FreePorts;
 import meridian.storage.StoreUnusable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

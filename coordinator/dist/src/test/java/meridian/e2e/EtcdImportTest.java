@@ -23,6 +23,7 @@ import meridian.model.Lifetime;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.net.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -132,7 +133,7 @@ class EtcdImportTest {
     fill("k", 2, 0, 0);
     etcd.put("\0\377", "");
     etcd.put(List.of("leased"), "up", etcd.grant(600));
-    urls = "127.0.0.1:" + EtcdProcess.freePort() + "," + urls;
+    urls = "127.0.0.1:" + FreePorts.takeOne() + "," + urls;
     try (var follower = follow()) {
       awaitApplied(follower, "first");
     }

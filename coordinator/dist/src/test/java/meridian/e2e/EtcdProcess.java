@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
-import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.dev.FreePorts;
+import meridian.net.FreePorts;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 
@@ -30,18 +29,14 @@ final class EtcdProcess implements AutoCloseable {
 
   private final HttpClient http =
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  private final String url = "http://127.0.0.1:" + freePort();
-  private final String peerUrl = "http://127.0.0.1:" + freePort();
+  private final String url = "http://127.0.0.1:" + FreePorts.takeOne();
+  private final String peerUrl = "http://127.0.0.1:" + FreePorts.takeOne();
   private final Path folder;
   private Process process;
 
   EtcdProcess(Path folder) throws Exception {
     this.folder = Files.createDirectories(folder);
     start("data", url);
-  }
-
-  static int freePort() throws IOException {
-    return FreePorts.take(1).getFirst();
   }
 
   String url() {

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +29,7 @@ import meridian.directory.ClusterMap;
 import meridian.model.Key;
 import meridian.model.NodeId;
 import meridian.model.Value;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 import meridian.server.host.ControlPlaneService;
 import meridian.server.host.HostedNode;
@@ -105,9 +104,7 @@ class ServerNodesTest {
   private int prepare() throws Exception {
     Authority.create(folder, "shop", Validity.ofDays(1))
         .signNode("first", "oregon", Optional.of(1L), List.of(), Validity.ofDays(1));
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+    return FreePorts.takeOne();
   }
 
   /// Each node gets fewer wrong passwords than the queue's limit, so the queue overflows only if it

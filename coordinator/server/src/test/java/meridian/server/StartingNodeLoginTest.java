@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -26,6 +24,7 @@ import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.model.ErrorReason;
 import meridian.model.NodeId;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 import meridian.runtime.Authenticator.LoginRejectedException;
 import meridian.runtime.Wan;
@@ -59,9 +58,7 @@ class StartingNodeLoginTest {
 
   @BeforeEach
   void startServerWithUsers() throws Exception {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    port = FreePorts.takeOne();
     HostedNode server = start(NodeConfig.server(config("node: 1, data: data")), group);
     server.createCluster().await();
     server.addUser("ada", "first-secret", true, List.of());

@@ -3,8 +3,6 @@ package meridian.server.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.vertx.core.Vertx;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +12,7 @@ import java.util.Optional;
 import java.util.logging.Logger;
 import meridian.config.ConfigSources;
 import meridian.config.NodeConfig;
+import meridian.net.FreePorts;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.Wan;
 import meridian.runtime.grpc.NodeServer;
@@ -26,10 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class ClockFaultTest {
   @Test
   void aServerStartsWithItsOffset(@TempDir Path folder) throws Exception {
-    int port;
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+    int port = FreePorts.takeOne();
     Files.writeString(folder.resolve("offset"), "-7200000");
     Files.writeString(
         folder.resolve("cluster.yaml"),

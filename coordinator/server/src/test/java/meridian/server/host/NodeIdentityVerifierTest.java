@@ -8,8 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -29,6 +27,7 @@ import meridian.config.ConfigSources;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.model.NodeId;
+import meridian.net.FreePorts;
 import meridian.runtime.NodeDriver;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
@@ -54,12 +53,6 @@ class NodeIdentityVerifierTest {
   void stop() {
     running.forEach(HostedNode::crash);
     vertx.close().await();
-  }
-
-  private static int freePort() throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   private HostedNode start(String name, String more) throws Exception {
@@ -92,20 +85,20 @@ class NodeIdentityVerifierTest {
     for (String name : List.of("first", "seventh", "other")) {
       authority.signNode(name, "oregon", Optional.empty(), List.of(), DAY);
     }
-    int port = freePort();
+    int port = FreePorts.takeOne();
     start(
         "first",
         "node: 1, cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: "
             + port
             + "}]}");
     String joins = "node: 7, region: oregon, join: '127.0.0.1:%d', listen: '127.0.0.1:%d'";
-    String seventh = joins.formatted(port, freePort());
+    String seventh = joins.formatted(port, FreePorts.takeOne());
     assertEquals(new NodeId(7), start("seventh", seventh).server().self());
     running.removeLast().crash();
     authority.renew("seventh", DAY);
     awaitFirst(start("seventh", seventh), PeerStatus::connected);
 
-    String other = joins.formatted(port, freePort());
+    String other = joins.formatted(port, FreePorts.takeOne());
     String why = assertThrows(IOException.class, () -> start("other", other)).getMessage();
     assertTrue(why.contains("the number of n7 is taken"), why);
 
@@ -130,7 +123,7 @@ class NodeIdentityVerifierTest {
     for (String name : others) {
       authority.signNode(name, "oregon", Optional.of(2L), List.of(), DAY);
     }
-    int port = freePort();
+    int port = FreePorts.takeOne();
     start(
         "first",
         "node: 1, cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %d}]}"
@@ -150,7 +143,7 @@ class NodeIdentityVerifierTest {
   @Tag("slow")
   void anInheritedCertificateReplacesItsHeirButNoOtherServer() throws Exception {
     String joins = foundWithNumberedCertificates("second", "third", "fourth");
-    String same = joins.formatted(freePort());
+    String same = joins.formatted(FreePorts.takeOne());
     start("second", same + "node: 2");
     crashLast();
     awaitFirst(start("third", same + "replaces: n2"), PeerStatus::connected);
@@ -166,14 +159,15 @@ class NodeIdentityVerifierTest {
   @Tag("slow")
   void aNumberedCertificateIsRefusedForANumberThatNoServerKnows() throws Exception {
     String joins = foundWithNumberedCertificates("second", "ninth");
-    awaitFirst(start("second", joins.formatted(freePort()) + "node: 2"), PeerStatus::connected);
+    awaitFirst(
+        start("second", joins.formatted(FreePorts.takeOne()) + "node: 2"), PeerStatus::connected);
     JsonObject joined = ChecksummedJson.read(folder.resolve("second"), "JOINED").orElseThrow();
     Files.createDirectories(folder.resolve("ninth"));
     NodeKey key = NodeKey.generate();
     joined.put("node", "n9").put("key", key.secret()).put("disk", key.fingerprint());
     Files.writeString(folder.resolve("ninth/JOINED"), joined.encode());
     awaitFirst(
-        start("ninth", joins.formatted(freePort()) + "node: 9"),
+        start("ninth", joins.formatted(FreePorts.takeOne()) + "node: 9"),
         first -> first.trouble().contains("belongs to another node"));
   }
 

@@ -15,8 +15,8 @@ import meridian.bench.BenchmarkException;
 import meridian.bench.cluster.ServerProcesses;
 import meridian.bench.cluster.Servers;
 import meridian.bench.cluster.TempDirectories;
-import meridian.dev.FreePorts;
 import meridian.launch.ChildProcess;
+import meridian.net.FreePorts;
 
 /// Three etcd processes on loopback, with default settings and files in a temporary directory.
 public final class EtcdCluster implements Servers {

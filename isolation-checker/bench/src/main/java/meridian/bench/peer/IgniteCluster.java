@@ -9,8 +9,8 @@ import java.util.List;
 import meridian.bench.BenchmarkException;
 import meridian.bench.cluster.Servers;
 import meridian.bench.cluster.TempDirectories;
-import meridian.dev.FreePorts;
 import meridian.launch.ChildProcess;
+import meridian.net.FreePorts;
 
 /// Three Apache Ignite nodes on loopback, with one persistent table of three replicas. They sync
 /// their Raft logs, which Ignite does not do by default.

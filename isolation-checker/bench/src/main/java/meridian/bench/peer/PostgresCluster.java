@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import meridian.bench.BenchmarkException;
 import meridian.bench.cluster.ServerProcesses;
 import meridian.bench.cluster.TempDirectories;
-import meridian.dev.FreePorts;
 import meridian.launch.ChildProcess;
+import meridian.net.FreePorts;
 
 /// A PostgreSQL primary and two standbys on loopback. A commit waits for either standby's disk.
 public final class PostgresCluster implements AutoCloseable {

@@ -22,8 +22,8 @@ import meridian.bench.report.AlternatingComparison;
 import meridian.bench.report.AlternatingComparison.Side;
 import meridian.bench.suite.JdbcPgbench.Script;
 import meridian.client.Options;
-import meridian.dev.FreePorts;
 import meridian.launch.ChildProcess;
+import meridian.net.FreePorts;
 import meridian.server.GatewaySupervisor;
 
 /// Compares a gateway with the JDBC driver, PostgreSQL and the Java client.

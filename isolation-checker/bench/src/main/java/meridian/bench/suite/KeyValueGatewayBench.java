@@ -22,7 +22,7 @@ import meridian.bench.peer.PeerClientProcess;
 import meridian.bench.report.AlternatingComparison;
 import meridian.bench.report.AlternatingComparison.Side;
 import meridian.client.Options;
-import meridian.dev.FreePorts;
+import meridian.net.FreePorts;
 import meridian.server.GatewaySupervisor;
 
 /// Compares gets and puts through a gateway, pipelined and unary, with the Java client and etcd.

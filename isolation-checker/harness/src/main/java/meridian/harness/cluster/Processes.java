@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import meridian.dev.FreePorts;
 import meridian.launch.ChildProcess;
 import meridian.launch.ClusterCreation;
 import meridian.launch.ProcessGroup;
+import meridian.net.FreePorts;
 
 /// Runs `meridian` commands as child processes. Each writes its output to a file named after it.
 /// All of them end with this process, however it ends.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.nio.file.Path;
 import meridian.harness.cluster.LocalCluster;
 import meridian.harness.cluster.Processes;
+import meridian.net.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,7 +17,7 @@ class GatewayTortureTest {
       throws Exception {
     try (var cluster = LocalCluster.start(folder, 1);
         var processes = new Processes(folder)) {
-      String address = "127.0.0.1:" + ServerHome.freePort();
+      String address = "127.0.0.1:" + FreePorts.takeOne();
       processes.start(
           "gateway",
           "gateway",

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Optional;
+import meridian.net.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -28,7 +29,7 @@ class MariaDbTortureTest {
     assumeTrue(
         Files.exists(SERVER) && Files.exists(DRIVER),
         "needs Debian's packages mariadb-server-core and libmariadb-java");
-    int port = ServerHome.freePort();
+    int port = FreePorts.takeOne();
     // Snapshot isolation is off by default in MariaDB 10, and on in later releases.
     server =
         Optional.of(

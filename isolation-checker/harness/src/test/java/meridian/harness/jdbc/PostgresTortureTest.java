@@ -18,6 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import meridian.checker.cli.VerifyCertificateCommand;
 import meridian.harness.cluster.Processes;
+import meridian.net.FreePorts;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,7 +49,7 @@ class PostgresTortureTest {
     home = ServerHome.in(data);
     Files.writeString(data.resolve("password"), PASSWORD);
     home.run(bin + "/initdb -D primary -U test --pwfile=password --auth=md5 --no-sync --locale=C");
-    port = ServerHome.freePort();
+    port = FreePorts.takeOne();
     home.run(startCommand("primary", port));
   }
 
@@ -130,7 +131,7 @@ class PostgresTortureTest {
     home.run(
         "env PGPASSWORD=%s %s/pg_basebackup -h 127.0.0.1 -p %s -U test -D standby -R -c fast --no-sync"
             .formatted(PASSWORD, bin, port));
-    int standby = ServerHome.freePort();
+    int standby = FreePorts.takeOne();
     home.run(startCommand("standby", standby));
     Invocation.finding(
             "stale read",

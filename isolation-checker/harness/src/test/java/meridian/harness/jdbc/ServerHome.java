@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import meridian.dev.FreePorts;
 
 /// A temporary directory in which database servers run. They refuse to run as root.
 record ServerHome(Path path) {
@@ -19,10 +18,6 @@ record ServerHome(Path path) {
           path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody"));
     }
     return new ServerHome(path);
-  }
-
-  static int freePort() throws IOException {
-    return FreePorts.take(1).getFirst();
   }
 
   /// A shell command that runs a program here.

@@ -4,8 +4,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import meridian.net.FreePorts;
 
 /// An S3 server on loopback, with the bucket `backups`. Its credentials are system properties while
 /// it runs, which take precedence over those of the machine.
@@ -66,17 +65,14 @@ public final class SeaweedFs implements AutoCloseable {
                 "-s3",
                 "-s3.port.iceberg=0",
                 "-s3.config=" + users));
-    var reserved = new ArrayList<ServerSocket>();
+    var ports = new ArrayList<Integer>();
     for (String service : List.of("s3", "master", "volume", "filer")) {
       for (String option : List.of("port", "port.grpc")) {
-        reserved.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        command.add("-%s.%s=%s".formatted(service, option, reserved.getLast().getLocalPort()));
+        ports.add(FreePorts.takeOne());
+        command.add("-%s.%s=%s".formatted(service, option, ports.getLast()));
       }
     }
-    endpoint = URI.create("http://127.0.0.1:" + reserved.getFirst().getLocalPort());
-    for (ServerSocket socket : reserved) {
-      socket.close();
-    }
+    endpoint = URI.create("http://127.0.0.1:" + ports.getFirst());
     builder = new ProcessBuilder(command).directory(data.toFile()).redirectErrorStream(true);
     builder.environment().clear();
     process = builder.start();

@@ -1,8 +1,6 @@
 package meridian.sql.postgres;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import meridian.net.FreePorts;
 
 /// A throw-away PostgreSQL server on loopback, with its files in a temporary directory.
 public final class Postgres implements AutoCloseable {
@@ -46,9 +45,7 @@ public final class Postgres implements AutoCloseable {
 
   public Postgres(Path programs) throws IOException {
     this.programs = programs;
-    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
+    port = FreePorts.takeOne();
     Files.writeString(home.resolve("password"), password);
     if (IS_ROOT) {
       var owner =

@@ -7,8 +7,6 @@ import io.vertx.core.Vertx;
 import io.vertx.core.internal.ContextInternal;
 import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +29,7 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 import meridian.runtime.Meters;
 import meridian.runtime.Wan;
@@ -141,10 +140,7 @@ class PeerPortFloodTest {
   /// Starts the listener. The peer is given the listener's own address, so that no other address is
   /// dialled.
   private static HostPort listen(Vertx vertx, Semaphore received) throws IOException {
-    HostPort address;
-    try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = new HostPort("127.0.0.1", probe.getLocalPort());
-    }
+    var address = new HostPort("127.0.0.1", FreePorts.takeOne());
     var port =
         new PeerPort(
             vertx, LISTENER, REGION, new Wan(), new Meters(), (_, _) -> received.release());

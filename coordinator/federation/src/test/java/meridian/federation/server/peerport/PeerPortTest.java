@@ -9,8 +9,6 @@ import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +35,7 @@ import meridian.ledger.format.Hash;
 import meridian.ledger.format.Signer;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
+import meridian.net.FreePorts;
 import meridian.net.HostPort;
 import meridian.node.ClockStamp;
 import meridian.node.Envelope;
@@ -111,9 +110,7 @@ class PeerPortTest {
   }
 
   private PeerPort listen(Optional<Certificates> tls) throws IOException {
-    try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = new HostPort(address.host(), probe.getLocalPort());
-    }
+    address = new HostPort(address.host(), FreePorts.takeOne());
     return start(
         new PeerAuthenticator(Hash.ZERO, LISTENER, signer(1), tls, Optional.empty()),
         address.port(),
