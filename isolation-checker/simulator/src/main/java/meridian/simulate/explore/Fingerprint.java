@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.node.ClusterClock;
@@ -277,7 +277,7 @@ record Fingerprint(long high, long low) {
     }
 
     private void visitAll(Collection<?> all) {
-      require(!(all instanceof Set) || all instanceof SortedSet || all.isEmpty(), all);
+      require(!(all instanceof Set) || all instanceof SequencedSet || all.isEmpty(), all);
       add(all.size());
       all.forEach(this::visit);
     }

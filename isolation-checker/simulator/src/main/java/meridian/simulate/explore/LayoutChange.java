@@ -34,13 +34,13 @@ import meridian.txn.ClientMessage;
 /// @param copies whether a migration copies its keys, instead of passing them by reference
 record LayoutChange(Input order, ShardMap goal, int calmTicks, boolean copies) {
   static final long TICK_MICROS = 200_000;
-  static final int TICKS_TO_ASK = 5;
+  static final int TICKS_TO_ASK = 8;
 
   /// During this many initial ticks, a tick may occur while messages are in flight.
-  static final int TICKS_TO_PREEMPT = 8;
+  static final int TICKS_TO_PREEMPT = 11;
 
   /// The tick limit: enough for shards to resolve an orphaned transaction and complete the change.
-  static final int TICKS = 16;
+  static final int TICKS = 19;
 
   private static final Key A = Key.utf8("a");
   private static final Key Z = Key.utf8("z");

@@ -87,7 +87,7 @@ final class SuccessorBuilder {
       if (send.letter().message() instanceof ClientMessage.Ended ended) {
         recordOutcome(from - servers, ended.outcome(), cause);
       }
-    } else if (to == from || to >= servers || isImmediate(send.letter().message())) {
+    } else if (to >= servers || isImmediate(send.letter().message(), to == from)) {
       if (!locals[to].isDone()) {
         pending.add(new Pending(to, send.letter()));
       }
@@ -97,8 +97,10 @@ final class SuccessorBuilder {
   }
 
   /// Whether a message is delivered immediately, within the same move.
-  private boolean isImmediate(Message message) {
+  private boolean isImmediate(Message message, boolean isToSelf) {
     return switch (message) {
+      case ExploredStore.FlushEnds _ -> false;
+      case Message _ when isToSelf -> true;
       case PaxosMessage.PreVote m -> true;
       case PaxosMessage.PreVoteReply m -> true;
       case PaxosMessage.Promise m -> !scenario.slowAnswers();
