@@ -34,7 +34,9 @@ public final class SqlError extends RuntimeException {
     TABLE,
     COLUMN,
     DATATYPE,
-    CONSTRAINT
+    CONSTRAINT,
+    /// The part of the server that has reported it.
+    ROUTINE
   }
 
   /// A computation that reports invalid input as an [SQLException].

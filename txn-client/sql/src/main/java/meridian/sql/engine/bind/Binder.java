@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
@@ -103,7 +104,7 @@ public final class Binder {
   }
 
   /// Finds a type, and encodes its modifier.
-  Field type(TypeName written) {
+  public Field type(TypeName written) {
     List<String> parts = written.parts();
     Type<?> element =
         (mayBeBuiltIn(parts) ? PostgresCatalog.type(parts.getLast()) : Optional.<Type<?>>empty())
@@ -120,6 +121,11 @@ public final class Binder {
         written.modifiers().isEmpty() ? NO_MODIFIER : element.modifier(written.modifiers());
     return new Field(
         written.name(), written.dimensions() > 0 ? element.array() : element, modifier);
+  }
+
+  /// Whether a value of one type can be stored in a column of another.
+  public static boolean isAssignable(Type<?> source, Type<?> target) {
+    return Casts.exists(source, target, Overload.Kind.ASSIGNMENT_CAST);
   }
 
   /// Checks the schema in a name, and returns whether the name can be that of a built-in object.

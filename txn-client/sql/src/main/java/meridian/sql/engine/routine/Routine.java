@@ -1,0 +1,179 @@
+package meridian.sql.engine.routine;
+
+import static meridian.sql.engine.types.PseudoType.TRIGGER;
+import static meridian.sql.engine.types.PseudoType.VOID;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.sql.engine.Execution;
+import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Call;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.functions.Overload.Volatility;
+import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// A function in SQL or PL/pgSQL. Any number of sessions can share it. It keeps its plans for as
+/// long as it is called with the same catalog.
+public final class Routine {
+  /// Each level takes dozens of frames of the thread's stack.
+  private static final int DEPTH_MAX = 100;
+
+  private static final ScopedValue<Integer> DEPTH = ScopedValue.newInstance();
+
+  private final Signature signature;
+  private final boolean isSql;
+  private final String body;
+  private final Volatility volatility;
+  private final boolean isStrict;
+
+  /// Threads may race to replace it, which only costs time.
+  private volatile @Nullable Program program;
+
+  /// @param isSql whether its language is SQL, rather than PL/pgSQL
+  public Routine(
+      Signature signature, boolean isSql, String body, Volatility volatility, boolean isStrict) {
+    this.signature = signature;
+    this.isSql = isSql;
+    this.body = body;
+    this.volatility = volatility;
+    this.isStrict = isStrict;
+  }
+
+  /// Returns the routine of a stored definition.
+  ///
+  /// @param types finds a type by the text that the definition has for it
+  public static Routine of(String name, FunctionSource source, Function<String, Type<?>> types) {
+    List<Field> parameters =
+        source.parameters().stream()
+            .map(one -> new Field(one.name(), types.apply(one.type())))
+            .toList();
+    return new Routine(
+        Signature.of(name, parameters, source.isTrigger() ? TRIGGER : types.apply(source.result())),
+        source.isSql(),
+        source.body(),
+        Volatility.valueOf(source.volatility().name()),
+        source.isStrict());
+  }
+
+  /// Runs the body of DO.
+  public static void run(String body, Execution execution) {
+    var signature = Signature.of("inline_code_block", List.of(), VOID);
+    var _ =
+        new Routine(signature, false, body, Volatility.VOLATILE, false)
+            .call(List.of(), Optional.empty(), execution);
+  }
+
+  /// Makes the checks of CREATE FUNCTION: the syntax and the types of variables, and for a function
+  /// in SQL also the names and the result.
+  public void check(Catalog catalog, Context context) {
+    compile(catalog, context).check().accept(context);
+  }
+
+  /// Returns its row for the function table.
+  public Overload overload() {
+    var names = new ArrayList<>(signature.parameters().stream().map(Field::name).toList());
+    if (signature.outputs().size() == 1 && !signature.outputs().getFirst().name().isEmpty()) {
+      names.add(signature.outputs().getFirst().name());
+    }
+    return new Overload(
+        Overload.Kind.FUNCTION,
+        signature.name(),
+        signature.parameters().stream().<Type<?>>map(Field::type).toList(),
+        signature.result(),
+        volatility,
+        isStrict,
+        false,
+        List.copyOf(names),
+        List.of(),
+        signature.returnsSet() ? new SetCall(this) : new ValueCall(this));
+  }
+
+  /// The body of a row that calls a routine for one value.
+  record ValueCall(Routine routine) implements Body.General<Object> {
+    @Override
+    public @Nullable Object apply(Call call) {
+      return routine.call(call).result;
+    }
+  }
+
+  private record SetCall(Routine routine) implements Body.SetReturning<Object> {
+    @Override
+    public Iterator<? extends @Nullable Object> apply(Call call) {
+      return routine.call(call).returnedSet();
+    }
+  }
+
+  /// Returns the body of one trigger. It has its own plans, because they depend on the table.
+  public Trigger.Body trigger(TriggerSite site) {
+    var own = new Routine(signature, isSql, body, volatility, isStrict);
+    return (event, oldRow, newRow, context) ->
+        site.row(
+            own.call(
+                    site.values(event, oldRow, newRow),
+                    Optional.of(site.rowType()),
+                    Execution.of(context))
+                .result);
+  }
+
+  private Activation call(Call call) {
+    if (signature.isTrigger()) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "trigger functions can only be called as triggers");
+    }
+    return call(Arrays.asList(call.arguments()), Optional.empty(), Execution.of(call.context()));
+  }
+
+  /// @param rowType for a trigger, the type of its first two variables
+  private Activation call(
+      List<@Nullable Object> arguments, Optional<RecordType> rowType, Execution execution) {
+    int depth = DEPTH.orElse(0);
+    if (depth == DEPTH_MAX) {
+      throw SqlState.STATEMENT_TOO_COMPLEX.error(
+          "functions and triggers are nested more than %d levels deep: end the recursion",
+          DEPTH_MAX);
+    }
+    execution.checkCanceled();
+    Program compiled = program;
+    if (compiled == null || !compiled.isFor(execution.catalog())) {
+      program = compiled = compile(execution.catalog(), execution);
+    }
+    var activation = new Activation(compiled, arguments, execution);
+    rowType.ifPresent(type -> Arrays.fill(activation.types, 0, 2, type));
+    Step step = compiled.body();
+    try {
+      ScopedValue.where(DEPTH, depth + 1).run(() -> step.run(activation));
+    } catch (SqlError failed) {
+      activation.discardSet();
+      throw failed.leaving(
+          isSql
+              ? "SQL function \"" + signature.name() + "\""
+              : "PL/pgSQL function " + signature + " line " + activation.line);
+    }
+    return activation;
+  }
+
+  private Program compile(Catalog catalog, Context context) {
+    if (signature.result() instanceof RecordType record && record.fields().isEmpty()) {
+      throw SqlError.unsupported("a function that returns record", "use OUT parameters");
+    }
+    var unit = new Compilation(signature, volatility == Volatility.VOLATILE, catalog, context);
+    try {
+      return isSql ? SqlFunction.compile(body, unit) : BlockParser.compile(body, unit);
+    } catch (SqlError invalid) {
+      throw invalid.leaving("compilation of function " + signature);
+    }
+  }
+}
