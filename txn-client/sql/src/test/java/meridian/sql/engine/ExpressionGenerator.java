@@ -42,7 +42,7 @@ import meridian.sql.syntax.Token;
 final class ExpressionGenerator {
   /// The scalar functions whose value can be compared exactly.
   private static final List<Overload> NESTABLE =
-      FunctionTable.ROWS.stream().filter(ExpressionGenerator::canNest).toList();
+      FunctionTable.SELF_CONTAINED_ROWS.stream().filter(ExpressionGenerator::canNest).toList();
 
   private static final Map<Type<?>, List<Overload>> BY_RESULT =
       NESTABLE.stream().collect(Collectors.groupingBy(Overload::result));

@@ -63,7 +63,9 @@ class ExpressionJudgeTest {
   @Test
   void everyRowOfTheFunctionTableAgrees() {
     List<Overload> rows =
-        FunctionTable.ROWS.stream().filter(row -> ONLY.matcher(row.toString()).find()).toList();
+        FunctionTable.SELF_CONTAINED_ROWS.stream()
+            .filter(row -> ONLY.matcher(row.toString()).find())
+            .toList();
     judge(
         () ->
             rows.forEach(

@@ -17,6 +17,7 @@ import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.types.VectorType;
 
 /// Answers which types can be converted to which, and in which places.
 final class Casts {
@@ -40,7 +41,7 @@ final class Casts {
     if (row.isPresent()) {
       return row.get().kind().compareTo(allowed) <= 0;
     }
-    if (from instanceof ArrayType a && to instanceof ArrayType b) {
+    if (from instanceof ArrayType a && to instanceof ArrayType b && !(b instanceof VectorType)) {
       return !a.element().equals(RECORD) && exists(a.element(), b.element(), allowed);
     }
     return (allowed != IMPLICIT_CAST && to.category() == Category.STRING)

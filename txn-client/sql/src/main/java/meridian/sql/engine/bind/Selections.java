@@ -194,7 +194,7 @@ record Selections(ScalarBinder scalars) {
     }
     ArrayValue.checkDimensions(subscripts.bounds().size());
     return subscripts.isSlice()
-        ? new Call(Forms.SLICE, arguments, array, operand.modifier())
+        ? new Call(Forms.SLICE, arguments, array.element().array(), operand.modifier())
         : new Call(Forms.ELEMENT, arguments, array.element(), operand.modifier());
   }
 

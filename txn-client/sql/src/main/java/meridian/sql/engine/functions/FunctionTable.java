@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// All functions, operators, casts, aggregates and window functions that Meridian implements.
 public final class FunctionTable {
@@ -36,7 +37,15 @@ public final class FunctionTable {
           StatisticsFunctions::declare,
           WindowFunctions::declare);
 
-  public static final List<Overload> ROWS = declare();
+  /// The families that need a session or its catalog, whose results differ between databases.
+  private static final List<Consumer<Rows>> SYSTEM_FAMILIES =
+      List.of(CatalogTypeFunctions::declare, CatalogFunctions::declare, SessionFunctions::declare);
+
+  /// The rows whose results depend only on their arguments, the settings, the clock and chance.
+  public static final List<Overload> SELF_CONTAINED_ROWS = declare(FAMILIES);
+
+  public static final List<Overload> ROWS =
+      Stream.concat(SELF_CONTAINED_ROWS.stream(), declare(SYSTEM_FAMILIES).stream()).toList();
 
   private static final Map<String, List<Overload>> BY_NAME =
       ROWS.stream().collect(Collectors.groupingBy(Overload::name));
@@ -45,9 +54,9 @@ public final class FunctionTable {
 
   private FunctionTable() {}
 
-  private static List<Overload> declare() {
+  private static List<Overload> declare(List<Consumer<Rows>> families) {
     var rows = new Rows();
-    FAMILIES.forEach(family -> family.accept(rows));
+    families.forEach(family -> family.accept(rows));
     return rows.toList();
   }
 

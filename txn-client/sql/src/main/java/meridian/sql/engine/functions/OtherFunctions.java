@@ -88,7 +88,7 @@ final class OtherFunctions {
     return ArrayValue.of(labels.subList(first, Math.max(first, end)));
   }
 
-  private static int toOid(long n) {
+  static int toOid(long n) {
     if (n >> Integer.SIZE != 0) {
       throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error("OID out of range");
     }

@@ -14,16 +14,20 @@ import meridian.sql.engine.time.TimeTzType;
 import meridian.sql.engine.time.TimestampType;
 import meridian.sql.engine.types.BooleanType;
 import meridian.sql.engine.types.ByteaType;
+import meridian.sql.engine.types.CharType;
 import meridian.sql.engine.types.FloatType;
 import meridian.sql.engine.types.IntegerType;
 import meridian.sql.engine.types.NetworkType;
 import meridian.sql.engine.types.NumericType;
+import meridian.sql.engine.types.ObjectNameType;
 import meridian.sql.engine.types.OidType;
+import meridian.sql.engine.types.OpaqueType;
 import meridian.sql.engine.types.PseudoType;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.TextType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.engine.types.UuidType;
+import meridian.sql.engine.types.VectorType;
 
 /// The built-in types.
 public final class Types {
@@ -55,6 +59,19 @@ public final class Types {
           JsonType.JSON,
           JsonbType.JSONB);
 
+  /// The types that the system catalogs use besides those. A table cannot store them.
+  private static final List<Type<?>> OF_CATALOGS =
+      Stream.<Type<?>>concat(
+              ObjectNameType.ALL.stream(),
+              Stream.of(
+                  CharType.CHAR,
+                  VectorType.INT2VECTOR,
+                  VectorType.OIDVECTOR,
+                  OpaqueType.NODE_TREE,
+                  OpaqueType.ACL_ITEM,
+                  OpaqueType.XID))
+          .toList();
+
   private static final List<Type<?>> PSEUDO =
       List.of(
           RecordType.RECORD,
@@ -69,7 +86,8 @@ public final class Types {
           PseudoType.ANYCOMPATIBLEARRAY);
 
   private static final Map<String, Type<?>> BY_NAME =
-      Stream.concat(SCALARS.stream(), PSEUDO.stream())
+      Stream.of(SCALARS, OF_CATALOGS, PSEUDO)
+          .flatMap(List::stream)
           .<Type<?>>flatMap(
               type -> type.hasArray() ? Stream.of(type, type.array()) : Stream.of(type))
           .collect(Collectors.toUnmodifiableMap(Type::name, type -> type));

@@ -241,10 +241,11 @@ final class Sql {
     public Optional<Scalar> find(List<String> name) {
       Optional<Variable> found = names.variable(name);
       if (found.isEmpty() && name.size() > 1) {
-        names
-            .variable(name.subList(0, name.size() - 1))
-            .filter(one -> one.isRecord() && fieldsOf(types.get(one.slot())).isEmpty())
-            .ifPresent(Target::refuseUnassigned);
+        Optional<Variable> record =
+            names.variable(name.subList(0, name.size() - 1)).filter(Variable::isRecord);
+        if (record.isPresent() && fieldsOf(types.get(record.get().slot())).isEmpty()) {
+          throw Target.unassigned(record.get());
+        }
       }
       return found.map(this::parameter);
     }

@@ -33,8 +33,8 @@ record Target(Variable variable, List<String> fields, Optional<Sql> subscript) {
     throw SqlState.SYNTAX_ERROR.error("\"%s\" is not a known variable", String.join(".", path));
   }
 
-  static void refuseUnassigned(Variable record) {
-    throw new SqlError("55000", "record \"" + record.name() + "\" is not assigned yet");
+  static SqlError unassigned(Variable record) {
+    return new SqlError("55000", "record \"" + record.name() + "\" is not assigned yet");
   }
 
   boolean isWholeRow() {
@@ -48,7 +48,7 @@ record Target(Variable variable, List<String> fields, Optional<Sql> subscript) {
     }
     Type<?> type = call.types[variable.slot()];
     if (type instanceof RecordType record && record.fields().isEmpty()) {
-      refuseUnassigned(variable);
+      throw unassigned(variable);
     }
     var whole = new Field(variable.name(), type, variable.field().modifier());
     call.store(variable, changed(whole, call.values[variable.slot()], 0, value, call));

@@ -1,5 +1,7 @@
 package meridian.sql.engine.types;
 
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,18 +14,23 @@ import org.jspecify.annotations.Nullable;
 
 /// The type of the arrays of one element type, in any number of dimensions. Its modifier applies to
 /// each element. Get it from [Type#array].
-public final class ArrayType extends Type<ArrayValue> {
+public sealed class ArrayType extends Type<ArrayValue> permits VectorType {
   private final Type<Object> element;
 
   ArrayType(int oid, Type<?> element) {
-    super(
+    this(
         new Identity(
             oid,
             0,
             "_" + element.name(),
             element.sqlName() + "[]",
             element.category() == Category.PSEUDO ? Category.PSEUDO : Category.ARRAY,
-            false));
+            false),
+        element);
+  }
+
+  ArrayType(Identity identity, Type<?> element) {
+    super(identity);
     this.element = element.erased();
   }
 

@@ -1,0 +1,56 @@
+package meridian.sql.engine.functions;
+
+import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.TextType.NAME;
+import static meridian.sql.engine.types.TextType.TEXT;
+
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Ascii;
+import meridian.sql.engine.types.SessionFacts;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.SystemObjects;
+import org.jspecify.annotations.Nullable;
+
+/// The functions that describe or change the session.
+final class SessionFunctions {
+  private SessionFunctions() {}
+
+  static void declare(Rows rows) {
+    rows.function("current_user session_user")
+        .computes(NAME, call -> session(call).user())
+        .stable();
+    rows.function("current_database").computes(NAME, call -> session(call).database()).stable();
+    rows.function("current_schema")
+        .computes(
+            NAME,
+            call -> session(call).objects().currentSchemas(false).stream().findFirst().orElse(null))
+        .stable();
+    rows.function("current_schemas", BOOL)
+        .stable(
+            NAME.array(),
+            (context, all) -> ArrayValue.of(SystemObjects.of(context).currentSchemas(all)));
+    rows.function("version")
+        .computes(
+            TEXT, call -> "PostgreSQL " + call.context().setting("server_version").orElse("15"))
+        .stable();
+    rows.function("pg_trigger_depth").computes(INT4, call -> session(call).triggerDepth()).stable();
+    rows.function("set_config", TEXT, TEXT, BOOL)
+        .computes(TEXT, SessionFunctions::set)
+        .acceptsNulls()
+        .volatility(Overload.Volatility.VOLATILE);
+  }
+
+  private static SessionFacts session(Call call) {
+    return SessionFacts.of(call.context());
+  }
+
+  private static @Nullable String set(Call call) {
+    if (call.isNull(0)) {
+      throw SqlState.NULL_VALUE_NOT_ALLOWED.error("SET requires parameter name");
+    }
+    String name = Ascii.toLowerCase(call.get(0, TEXT));
+    session(call).set(name, (String) call.value(1), Boolean.TRUE.equals(call.value(2)));
+    return call.context().setting(name).orElse(null);
+  }
+}

@@ -1,0 +1,32 @@
+package meridian.sql.engine.types;
+
+import java.util.Map;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// What functions and the system catalogs can ask of the session.
+public interface SessionFacts {
+  String user();
+
+  String database();
+
+  /// The values of all run-time parameters, by their names.
+  Map<String, String> settings();
+
+  /// Implements `set_config`. A null value restores the default.
+  void set(String setting, @Nullable String value, boolean isLocal);
+
+  /// Implements `pg_trigger_depth`.
+  int triggerDepth();
+
+  /// The objects in the session's present catalog.
+  SystemObjects objects();
+
+  static SessionFacts of(Context context) {
+    if (context instanceof SessionFacts facts) {
+      return facts;
+    }
+    throw SqlError.unsupported(
+        "this use of the session or the system catalogs", "use it in a query");
+  }
+}

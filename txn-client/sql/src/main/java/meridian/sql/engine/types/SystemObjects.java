@@ -1,0 +1,81 @@
+package meridian.sql.engine.types;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// What functions and types can ask about the objects in the system catalogs. An answer is empty if
+/// there is no such object.
+public interface SystemObjects {
+  /// The kinds of objects that can be named.
+  enum Kind {
+    RELATION(SqlState.UNDEFINED_TABLE),
+    TYPE(SqlState.UNDEFINED_OBJECT),
+    FUNCTION(SqlState.UNDEFINED_FUNCTION),
+    /// A function, whose name is followed by the types of its parameters.
+    SIGNATURE(SqlState.UNDEFINED_FUNCTION),
+    SCHEMA(SqlState.INVALID_SCHEMA_NAME),
+    ROLE(SqlState.UNDEFINED_OBJECT),
+    COLLATION(SqlState.UNDEFINED_OBJECT),
+    OPERATOR(SqlState.UNDEFINED_FUNCTION),
+    OPERATOR_CLASS(SqlState.UNDEFINED_OBJECT);
+
+    private final SqlState missing;
+
+    Kind(SqlState missing) {
+      this.missing = missing;
+    }
+
+    public SqlError undefined(String name) {
+      return missing.error(
+          "%s \"%s\" does not exist",
+          this == SIGNATURE ? "function" : Ascii.toLowerCase(name()), name);
+    }
+  }
+
+  /// The texts that the functions named `pg_get_...` return.
+  enum Text {
+    CONSTRAINT,
+    INDEX,
+    VIEW,
+    TRIGGER,
+    FUNCTION,
+    ARGUMENTS,
+    RESULT
+  }
+
+  /// Finds an object by its name as it would be written in a statement.
+  Optional<Integer> find(Kind kind, String name, Context context);
+
+  /// Returns the name of an object, with its schema unless the search path finds it.
+  Optional<String> name(Kind kind, int oid, Context context);
+
+  /// Whether the search path finds an object.
+  Optional<Boolean> isVisible(Kind kind, int oid, Context context);
+
+  /// Implements `format_type`.
+  String formatType(int oid, @Nullable Integer modifier);
+
+  Optional<String> text(Text text, int oid, boolean isPretty);
+
+  /// Returns a key of an index, counted from 1.
+  Optional<String> indexKey(int index, int key);
+
+  /// @param table the system table that lists the object; empty for any
+  /// @param column 0 for the object itself
+  Optional<String> comment(Optional<String> table, int oid, int column);
+
+  /// Returns the qualified name of the sequence that a column owns.
+  Optional<String> ownedSequence(int relation, String column);
+
+  /// Returns the number of the stored definition that has an oid.
+  Optional<Long> definition(int oid);
+
+  /// Returns the schemas of the search path that exist.
+  List<String> currentSchemas(boolean includesImplicit);
+
+  static SystemObjects of(Context context) {
+    return SessionFacts.of(context).objects();
+  }
+}
