@@ -15,6 +15,7 @@ import meridian.sql.syntax.Control;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementText;
@@ -47,7 +48,7 @@ final class StatementNeeds {
       case Statement.Read read -> text.verb().equals("SHOW") ? Extent.WHOLE : named(tokens, path);
       case Statement.Change change -> named(tokens, path);
       case Statement.Explain explain -> named(tokens, path);
-      case Statement.Expiry expiry -> Extent.WHOLE;
+      case Statement.Expiry _, SchemaStatement _ -> Extent.WHOLE;
       case Statement.Utility utility -> {
         if (!text.verb().equals("SET") && !isLocalChange(text)) {
           yield Extent.WHOLE;

@@ -27,6 +27,7 @@ import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
@@ -170,6 +171,8 @@ public final class Binder {
       case Statement.Change change -> new ChangeBinder(this, change, Scope.outermost()).bind();
       case Control control -> new Bound(Sql.empty());
       case Statement.Expiry expiry -> new Bound(Sql.empty());
+      case SchemaStatement exact ->
+          throw new IllegalArgumentException("another profile's " + exact);
       case Statement.Utility utility -> new Bound(new UtilityBinder(this, utility).bind());
     };
   }

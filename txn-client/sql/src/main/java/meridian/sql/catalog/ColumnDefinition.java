@@ -2,6 +2,7 @@ package meridian.sql.catalog;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import meridian.model.Value;
 
 /// The definition of a column.
@@ -37,8 +38,46 @@ public record ColumnDefinition(
   }
 
   public ColumnDefinition withoutComment() {
+    return commented("");
+  }
+
+  public ColumnDefinition commented(String text) {
     return new ColumnDefinition(
-        name, place, type, isNullable, filling, onUpdate, "", added, declared);
+        name, place, type, isNullable, filling, onUpdate, text, added, declared);
+  }
+
+  public ColumnDefinition named(String other) {
+    return new ColumnDefinition(
+        other, place, type, isNullable, filling, onUpdate, comment, added, declared);
+  }
+
+  public ColumnDefinition nullable(boolean allowsNull) {
+    return new ColumnDefinition(
+        name, place, type, allowsNull, filling, onUpdate, comment, added, declared);
+  }
+
+  public ColumnDefinition addedAs(Optional<Value> value) {
+    return new ColumnDefinition(
+        name, place, type, isNullable, filling, onUpdate, comment, value, declared);
+  }
+
+  public ColumnDefinition typed(String encoding, ColumnDeclaration other) {
+    return new ColumnDefinition(
+        name, place, encoding, isNullable, filling, onUpdate, comment, added, other);
+  }
+
+  public ColumnDefinition withoutOnUpdate() {
+    return new ColumnDefinition(
+        name, place, type, isNullable, filling, Optional.empty(), comment, added, declared);
+  }
+
+  /// Returns a copy with the SQL of its default or its generated value changed.
+  public ColumnDefinition mapFilling(UnaryOperator<String> change) {
+    return switch (filling) {
+      case Filling.Default(String sql) -> with(new Filling.Default(change.apply(sql)));
+      case Filling.Generated(String sql) -> with(new Filling.Generated(change.apply(sql)));
+      case Filling.Identity _, Filling.Nothing _ -> this;
+    };
   }
 
   void forEachExpression(Consumer<String> action) {

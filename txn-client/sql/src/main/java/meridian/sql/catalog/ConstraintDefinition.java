@@ -88,7 +88,7 @@ public sealed interface ConstraintDefinition {
     }
 
     /// Returns a copy with another index, parent table and referenced constraint.
-    ForeignKey linking(int otherIndex, long otherParent, String otherKey) {
+    public ForeignKey linking(int otherIndex, long otherParent, String otherKey) {
       return new ForeignKey(
           name,
           places,

@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.model.Key;
@@ -178,6 +179,10 @@ public sealed interface Definition {
       return source.name();
     }
 
+    public Trigger with(TriggerSource other) {
+      return new Trigger(number, table, function, other, isEnabled);
+    }
+
     public Trigger with(String otherTable, boolean fires) {
       return new Trigger(number, otherTable, function, source, fires);
     }
@@ -208,6 +213,17 @@ public sealed interface Definition {
       Optional<IndexExpressions.Term> initial,
       List<Check> checks)
       implements UserType {
+    public Domain with(Optional<IndexExpressions.Term> otherInitial, List<Check> otherChecks) {
+      return new Domain(number, name, type, source, isNullable, otherInitial, otherChecks);
+    }
+
+    /// Returns a copy with its default and its checks changed.
+    public Domain mapTerms(UnaryOperator<IndexExpressions.Term> change) {
+      return with(
+          initial.map(change),
+          checks.stream().map(one -> new Check(one.name, change.apply(one.condition))).toList());
+    }
+
     /// A check, whose SQL reads the value as `?1`.
     public record Check(String name, IndexExpressions.Term condition) {}
 
@@ -231,12 +247,14 @@ public sealed interface Definition {
 
     /// Whether stored SQL names this type.
     default boolean isUsedIn(String storedSql) {
-      return CALL.matcher(storedSql)
-          .results()
-          .anyMatch(
-              call ->
-                  Token.literal(name())
-                      .equals(call.group(1) == null ? call.group(2) : unescaped(call.group(2))));
+      return StoredSql.mayName(storedSql, number())
+          || CALL.matcher(storedSql)
+              .results()
+              .anyMatch(
+                  call ->
+                      Token.literal(name())
+                          .equals(
+                              call.group(1) == null ? call.group(2) : unescaped(call.group(2))));
     }
 
     private static String unescaped(String literal) {

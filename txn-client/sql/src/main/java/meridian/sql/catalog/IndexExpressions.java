@@ -15,7 +15,17 @@ public record IndexExpressions(
   ///
   /// @param sql its text for H2, which alone determines the entries
   /// @param source the user's text
-  public record Term(String sql, String source) {}
+  public record Term(String sql, String source) {
+    /// Creates a term of format 5, whose one text serves both purposes.
+    public Term(String sql) {
+      this(sql, sql);
+    }
+
+    public Term map(UnaryOperator<String> change) {
+      String changed = change.apply(sql);
+      return new Term(changed, StoredSql.isCurrent(changed) ? changed : source);
+    }
+  }
 
   public IndexExpressions {
     keys = List.copyOf(keys);

@@ -72,7 +72,9 @@ public record RoutineCatalog(Catalog catalog) {
     for (Definition one : hasFunctions ? definitions : List.<Definition>of()) {
       if (one instanceof TableDefinition table
           && (triggered.contains(table.name())
-              || table.expressions().anyMatch(sql -> sql.contains(CALL)))) {
+              || table
+                  .expressions()
+                  .anyMatch(sql -> sql.contains(CALL) || StoredSql.mayNameAny(sql)))) {
         numbers.add(table.number());
       }
     }

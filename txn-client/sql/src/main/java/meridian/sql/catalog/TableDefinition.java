@@ -107,7 +107,7 @@ public record TableDefinition(
         .toList();
   }
 
-  boolean isUsedByConstraint(IndexDefinition index) {
+  public boolean isUsedByConstraint(IndexDefinition index) {
     return constraints.stream()
         .anyMatch(
             constraint ->
@@ -118,7 +118,7 @@ public record TableDefinition(
                 });
   }
 
-  TableDefinition withColumns(List<ColumnDefinition> others) {
+  public TableDefinition withColumns(List<ColumnDefinition> others) {
     return others.equals(columns) ? this : withParts(others, indexes, constraints);
   }
 
@@ -161,11 +161,52 @@ public record TableDefinition(
         placement);
   }
 
-  TableDefinition renumbered(long other) {
+  public TableDefinition named(String other) {
+    return new TableDefinition(
+        number,
+        other,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        comment,
+        contents,
+        placement);
+  }
+
+  public TableDefinition commented(String text) {
+    return new TableDefinition(
+        number,
+        name,
+        stamp,
+        columns,
+        placesUsed,
+        indexes,
+        indexesUsed,
+        constraints,
+        text,
+        contents,
+        placement);
+  }
+
+  /// Returns a copy with all its stored SQL changed.
+  public TableDefinition mapExpressions(UnaryOperator<String> change) {
+    return mapColumns(column -> column.mapFilling(change))
+        .mapConstraints(
+            one ->
+                one instanceof ConstraintDefinition.Check(String check, String sql)
+                    ? new ConstraintDefinition.Check(check, change.apply(sql))
+                    : one)
+        .mapTerms(term -> term.map(change));
+  }
+
+  public TableDefinition renumbered(long other) {
     return withProperties(other, stamp, contents, placement);
   }
 
-  TableDefinition plus(ConstraintDefinition constraint) {
+  public TableDefinition plus(ConstraintDefinition constraint) {
     return constrained(Stream.concat(constraints.stream(), Stream.of(constraint)).toList());
   }
 
@@ -305,6 +346,7 @@ public record TableDefinition(
   boolean uses(Definition.Sequence sequence) {
     return expressions()
             .anyMatch(sql -> sql.contains(sequence.name()) || sql.contains("VALUE FOR \"main\".U&"))
+        || expressions().anyMatch(sql -> StoredSql.mayName(sql, sequence.number()))
         || identitySequences().contains(sequence.number());
   }
 

@@ -23,6 +23,18 @@ public record ViewDefinition(
     declared = List.copyOf(declared);
   }
 
+  public ViewDefinition named(String other, List<String> otherColumns) {
+    return new ViewDefinition(number, other, otherColumns, query, tables, comment, declared);
+  }
+
+  public ViewDefinition reading(String otherQuery, List<Long> otherTables) {
+    return new ViewDefinition(number, name, columns, otherQuery, otherTables, comment, declared);
+  }
+
+  public ViewDefinition commented(String text) {
+    return new ViewDefinition(number, name, columns, query, tables, text, declared);
+  }
+
   public ViewDefinition with(List<ColumnDeclaration> others) {
     return new ViewDefinition(number, name, columns, query, tables, comment, others);
   }

@@ -112,6 +112,7 @@ record ExactOperandParser(Tokens in, ExpressionParser expressions, QueryParser q
     if (in.is("(")) {
       return new ExactCallParser(in, expressions, queries).ordinary(at, name);
     }
+    in.columnOffsets.add(at);
     return in.take(".", "*")
         ? new Expr.Star(at, name, List.of())
         : selections(new Expr.Name(at, name));

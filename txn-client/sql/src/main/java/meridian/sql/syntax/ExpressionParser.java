@@ -58,6 +58,11 @@ final class ExpressionParser {
     return above(Level.MATCH);
   }
 
+  /// Reads a column's default, which ends before AND and OR.
+  Expr restricted() {
+    return above(Level.NOT);
+  }
+
   Expr operand() {
     return in.isExact() ? exactOperands.operand() : operands.operand();
   }

@@ -37,6 +37,17 @@ public record FunctionSource(
         List.of(), "boolean", true, "SELECT " + text, Volatility.STABLE, false);
   }
 
+  /// Returns a copy with the types of its parameters and its result changed.
+  public FunctionSource mapTypes(UnaryOperator<String> change) {
+    return new FunctionSource(
+        parameters.stream().map(one -> new Parameter(one.name, change.apply(one.type))).toList(),
+        change.apply(result),
+        isSql,
+        body,
+        volatility,
+        isStrict);
+  }
+
   public boolean hasResult() {
     return !result.equals(FunctionTypes.VOID);
   }

@@ -90,18 +90,24 @@ record IndexParser(Tokens in, ExpressionParser expressions) {
   }
 
   private Statement.Term key() {
-    Statement.Term key = expressions.term();
-    if (in.isName() && !in.peek().isAny(Set.of("ASC", "DESC", "NULLS"))) {
-      int at = in.offset();
-      String name = in.qualifiedName().getLast();
-      if (!CLASSES.matcher(name).matches()) {
-        throw SqlError.unsupported("the operator class " + name, "omit it").at(at);
-      }
-      key = new Statement.Term(key.value(), key.source(), name.toLowerCase(Locale.ROOT));
-    }
+    Statement.Term term = expressions.term();
+    var key = new Statement.Term(term.value(), term.source(), operatorClass());
     // Every index ascends, and is read in either direction.
     in.takeAny("ASC", "DESC");
     in.takeAny("NULLS FIRST", "NULLS LAST");
     return key;
+  }
+
+  /// Reads the operator class of a key. It is empty if none comes next.
+  String operatorClass() {
+    if (!in.isName() || in.peek().isAny(Set.of("ASC", "DESC", "NULLS"))) {
+      return "";
+    }
+    int at = in.offset();
+    String name = in.qualifiedName().getLast();
+    if (!CLASSES.matcher(name).matches()) {
+      throw SqlError.unsupported("the operator class " + name, "omit it").at(at);
+    }
+    return name.toLowerCase(Locale.ROOT);
   }
 }

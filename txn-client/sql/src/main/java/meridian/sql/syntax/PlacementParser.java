@@ -125,10 +125,18 @@ record PlacementParser(Tokens in) {
 
   private boolean isOn() {
     int at = in.offset();
-    String value = in.take("=") ? in.next().value().toLowerCase(Locale.ROOT) : "true";
-    if (!value.matches("true|on|false|off")) {
-      throw new SqlError("22023", "replicated must be true or false").at(at);
+    try {
+      return !in.take("=") || isOn(in.next().value());
+    } catch (SqlError invalid) {
+      throw invalid.at(at);
     }
-    return value.matches("true|on");
+  }
+
+  /// Reads the value of the option `replicated`.
+  static boolean isOn(String value) {
+    if (!value.matches("(?i)true|on|false|off")) {
+      throw new SqlError("22023", "replicated must be true or false");
+    }
+    return value.matches("(?i)true|on");
   }
 }

@@ -10,6 +10,7 @@ public sealed interface Statement
         Statement.Change,
         Statement.Utility,
         Statement.Expiry,
+        SchemaStatement,
         Control {
   /// A query.
   record Read(Query query) implements Statement {}

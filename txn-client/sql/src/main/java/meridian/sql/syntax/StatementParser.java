@@ -5,6 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import meridian.sql.syntax.Token.Category;
 
 /// Parses a statement.
@@ -47,6 +48,27 @@ public final class StatementParser {
     Expr expression = new StatementParser(in).expressions.expression();
     in.expectEnd();
     return expression;
+  }
+
+  /// A tree with its tokens, and the offsets at which names of columns and of types begin.
+  public record Located<T>(T tree, List<Token> tokens, Set<Integer> columns, Set<Integer> types) {}
+
+  /// Parses an expression that is, or is to be, stored.
+  public static Located<Expr> locatedExpression(String text) {
+    return located(text, parser -> parser.expressions.expression());
+  }
+
+  /// Parses a query that is, or is to be, stored.
+  public static Located<Query> locatedQuery(String text) {
+    return located(text, parser -> parser.queries.query());
+  }
+
+  private static <T> Located<T> located(String text, Function<StatementParser, T> reader) {
+    List<Token> tokens = Lexer.tokens(text, Profile.EXACT);
+    var in = new Tokens(tokens, Profile.EXACT);
+    T tree = reader.apply(new StatementParser(in));
+    in.expectEnd();
+    return new Located<>(tree, tokens, in.columnOffsets, in.typeOffsets);
   }
 
   /// Returns the offsets of the column references in an expression.
@@ -131,6 +153,9 @@ public final class StatementParser {
     }
     if (in.peek(1).isAny(Set.of("UNNEST", "TABLE")) && in.take("CALL")) {
       return new Statement.Read(QueryParser.allOf(queries.table()));
+    }
+    if (in.isExact() && SchemaParser.isNext(in)) {
+      return new SchemaParser(in, queries).statement();
     }
     return in.peek().isAny(QUERIES) || in.peek().isAny(CHANGES)
         ? data()

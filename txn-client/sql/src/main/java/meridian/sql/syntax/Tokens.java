@@ -47,6 +47,9 @@ public final class Tokens {
   /// The offsets of the column references that have been read.
   final Set<Integer> columnOffsets = new HashSet<>();
 
+  /// The offsets of the types that have been read under [Profile#EXACT], other than keywords.
+  final Set<Integer> typeOffsets = new HashSet<>();
+
   /// The statement's form, for syntax errors; empty if it is too long to show.
   private String usage = "";
 
@@ -335,7 +338,9 @@ public final class Tokens {
       Token token = all.get(i);
       boolean isApart =
           i > first
-              && (all.get(i - 1).end() < token.start() || token.category() == Category.STRING);
+              && (all.get(i - 1).end() < token.start()
+                  || (token.category() == Category.STRING
+                      && (!isExact() || all.get(i - 1).isName())));
       text.append(isApart ? " " : "").append(token.sql());
     }
     return text.toString();

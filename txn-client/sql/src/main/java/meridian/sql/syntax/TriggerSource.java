@@ -2,6 +2,7 @@ package meridian.sql.syntax;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// A row trigger as CREATE TRIGGER defines it, without its table and its function.
@@ -18,6 +19,14 @@ public record TriggerSource(
     INSERT,
     DELETE,
     UPDATE
+  }
+
+  public TriggerSource named(String other) {
+    return new TriggerSource(other, isBefore, events, condition, arguments);
+  }
+
+  public TriggerSource mapCondition(UnaryOperator<String> change) {
+    return new TriggerSource(name, isBefore, events, condition.map(change), arguments);
   }
 
   public String timing() {

@@ -49,6 +49,7 @@ record TypeParser(Tokens in) {
       if (!Keywords.isFunctionName(in.peek())) {
         throw in.expected("a type");
       }
+      in.typeOffsets.add(in.offset());
       List<String> parts = in.dottedLabels();
       return new TypeName(parts.getLast(), "", 0, parts, modifiers());
     }

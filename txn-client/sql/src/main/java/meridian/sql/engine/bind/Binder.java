@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.tree.Relation;
@@ -15,6 +16,7 @@ import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.MissingType;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
@@ -35,6 +37,7 @@ public final class Binder {
   final Parameters parameters;
   final Coercions coercions;
   final Variables variables;
+  final Observer observer;
   final ColumnNames names = new ColumnNames(new HashMap<>());
 
   private int columns;
@@ -51,11 +54,26 @@ public final class Binder {
 
   public Binder(
       Catalog catalog, Context context, List<Type<?>> parameterTypes, Variables variables) {
+    this(catalog, context, parameterTypes, variables, Observer.NONE);
+  }
+
+  /// Creates a binder for a text that is to be stored.
+  public Binder(Catalog catalog, Context context, Observer observer) {
+    this(catalog, context, List.of(), Variables.NONE, observer);
+  }
+
+  private Binder(
+      Catalog catalog,
+      Context context,
+      List<Type<?>> parameterTypes,
+      Variables variables,
+      Observer observer) {
     this.variables = variables;
+    this.observer = observer;
     this.catalog = catalog;
     this.context = context;
     this.parameters = new Parameters(parameterTypes);
-    this.coercions = new Coercions(context, parameters);
+    this.coercions = new Coercions(context, parameters, observer);
   }
 
   public BoundQuery query(Query query) {
@@ -74,6 +92,44 @@ public final class Binder {
     Scope scope = Scope.outermost().seeing(List.of(Source.unnamed(outputs))).in(Clause.DEFINITION);
     return coercions.assign(
         scalars(scope).bind(expression), target.type(), target.modifier(), target.name());
+  }
+
+  /// Binds an expression of a definition that reads some rows, each under the name of its type. The
+  /// columns are numbered through all rows.
+  public Scalar expression(Expr expression, List<RecordType> rows) {
+    List<Source> sources = rows.stream().map(this::source).toList();
+    return scalars(Scope.outermost().seeing(sources).in(Clause.DEFINITION)).bind(expression);
+  }
+
+  private Source source(RecordType row) {
+    List<Output> outputs =
+        row.fields().orElseThrow().stream()
+            .map(one -> new Output(one.name(), newColumn(one.type(), one.modifier())))
+            .toList();
+    return new Source(
+        List.of(row.name()), outputs, Optional.of(Constructors.row(outputs, row)), true, List.of());
+  }
+
+  /// Returns the name of a result column that has this expression and no alias.
+  public String nameOf(Expr expression) {
+    return names.of(expression);
+  }
+
+  /// Converts a value as an assignment to `target` would.
+  public Scalar assigned(Scalar value, Field target) {
+    return coercions.assign(value, target.type(), target.modifier(), target.name());
+  }
+
+  /// Binds the query of a view, which sees none of the statement's names.
+  Relation expand(View view) {
+    var inner = new Binder(view.scope(), context, List.of());
+    inner.columns = columns;
+    inner.depth = depth;
+    inner.nodes = nodes;
+    Relation rows = inner.query(view.query()).rows();
+    columns = inner.columns;
+    nodes = inner.nodes;
+    return rows;
   }
 
   ScalarBinder scalars(Scope scope) {

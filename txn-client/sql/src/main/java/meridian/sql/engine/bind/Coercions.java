@@ -33,7 +33,7 @@ import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 
 /// Converts expressions to other types and modifiers.
-record Coercions(Context context, Parameters parameters) {
+record Coercions(Context context, Parameters parameters, Observer observer) {
   Scalar cast(Scalar value, Type<?> target, int modifier) {
     if (!Casts.exists(value.type(), target, EXPLICIT_CAST)) {
       throw cannotCast(value, target);
@@ -136,10 +136,13 @@ record Coercions(Context context, Parameters parameters) {
     // An interval's fields decide how its text is read. Any other modifier applies afterwards,
     // because an explicit cast may truncate what the input function would refuse.
     int fields = target.category() == Category.TIMESPAN ? modifier : NO_MODIFIER;
-    return new Constant(
-        target,
-        fields,
-        literal.value() instanceof String text ? target.parse(text, fields, context) : null);
+    var value =
+        new Constant(
+            target,
+            fields,
+            literal.value() instanceof String text ? target.parse(text, fields, context) : null);
+    observer.literal(literal, value);
+    return value;
   }
 
   private Scalar change(Scalar value, Type<?> target, Kind kind) {

@@ -1,5 +1,7 @@
 package meridian.sql.engine.bind;
 
+import static meridian.sql.engine.types.TextType.TEXT;
+
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -7,7 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import meridian.sql.engine.catalog.Catalog.FormerColumn;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.Relation;
@@ -18,6 +22,7 @@ import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalar.Constant;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.SqlError;
@@ -95,6 +100,12 @@ record FromBinder(Binder binder, Scope scope) {
     if (query.isPresent()) {
       return named(query.get().use(), name.getFirst(), written.alias());
     }
+    binder.observer.relation(written);
+    Optional<View> view = binder.catalog.view(name);
+    if (view.isPresent()) {
+      return stored(
+          binder.expand(view.get()), written, view.get().schema(), view.get().rowType(), List.of());
+    }
     Table table =
         binder
             .catalog
@@ -112,14 +123,42 @@ record FromBinder(Binder binder, Scope scope) {
             columns,
             IntStream.range(0, columns.size()).boxed().toList(),
             Access.all(primary));
-    Result result = Result.of(scan, table.columns().stream().map(Field::name).toList());
-    List<Output> outputs = renamed(result.outputs(), untyped(written.alias()), name.getLast());
-    return withWholeRow(
+    return stored(
         scan,
-        written.alias().name().map(List::of).orElse(List.of(table.schema(), name.getLast())),
-        outputs,
-        Constructors.row(outputs, table.rowType()),
+        written,
+        table.schema(),
+        table.rowType(),
         primary.columns().stream().<Scalar>map(columns::get).toList());
+  }
+
+  /// Names the rows of a table or a view.
+  private Item stored(
+      Relation rows, From.Table written, String schema, RecordType rowType, List<Scalar> key) {
+    String name = written.name().getLast();
+    List<Output> present =
+        Result.of(rows, rowType.fields().orElseThrow().stream().map(Field::name).toList())
+            .outputs();
+    List<Output> seen =
+        binder
+            .catalog
+            .formerColumns(written.name())
+            .map(all -> all.stream().map(one -> former(one, present)).toList())
+            .orElse(present);
+    return withWholeRow(
+        rows,
+        written.alias().name().map(List::of).orElse(List.of(schema, name)),
+        renamed(seen, untyped(written.alias()), name),
+        Constructors.row(present, rowType),
+        key);
+  }
+
+  /// A column can only have been dropped if the query does not read it.
+  private static Output former(FormerColumn column, List<Output> present) {
+    return new Output(
+        column.name(),
+        column.position().isPresent()
+            ? present.get(column.position().getAsInt()).value()
+            : new Constant(TEXT, null));
   }
 
   Item named(Result result, String ownName, From.Alias alias) {

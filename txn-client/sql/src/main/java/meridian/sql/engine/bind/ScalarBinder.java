@@ -38,6 +38,7 @@ record ScalarBinder(Binder binder, Scope scope) {
     try {
       binder.enter(1);
       Scalar bound = dispatch(expression);
+      binder.observer.expression(expression, bound);
       binder.leave(1);
       return bound;
     } catch (SqlError invalid) {

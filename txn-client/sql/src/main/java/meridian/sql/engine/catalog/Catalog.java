@@ -2,6 +2,7 @@ package meridian.sql.engine.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.types.Type;
 
@@ -10,6 +11,19 @@ public interface Catalog {
   Optional<Type<?>> type(List<String> name);
 
   Optional<Table> table(List<String> name);
+
+  default Optional<View> view(List<String> name) {
+    return Optional.empty();
+  }
+
+  /// Returns the columns that a table or a view had when the stored query that names it was
+  /// written. It is empty if the name stands for the present columns.
+  default Optional<List<FormerColumn>> formerColumns(List<String> name) {
+    return Optional.empty();
+  }
+
+  /// A column's former name, and its present position unless it has been dropped.
+  record FormerColumn(String name, OptionalInt position) {}
 
   /// Returns the user's functions that have this name.
   List<Overload> functions(List<String> name);

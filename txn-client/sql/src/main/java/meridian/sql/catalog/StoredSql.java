@@ -1,0 +1,47 @@
+package meridian.sql.catalog;
+
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+import meridian.sql.syntax.Identifiers;
+
+/// The form of the expressions and queries of format 5. Such a text begins with [#MARK], is in
+/// PostgreSQL's dialect, and qualifies the name of each user's object with that object's number, as
+/// in `"#7".mood`. Only the number counts, so no rename or search path changes the meaning.
+public final class StoredSql {
+  /// A comment, which no text of an earlier format has.
+  public static final String MARK = "/*5*/";
+
+  private static final Pattern QUALIFIER = Pattern.compile("#[1-9]\\d{0,17}");
+
+  private StoredSql() {}
+
+  /// Whether a stored text has this form, rather than that of formats 1 to 4.
+  public static boolean isCurrent(String sql) {
+    return sql.startsWith(MARK);
+  }
+
+  /// Returns the text by which stored SQL names an object.
+  public static String name(long number, String name) {
+    return qualifier(number) + "." + Identifiers.quoteIdent(name);
+  }
+
+  public static String qualifier(long number) {
+    return "\"#" + number + '"';
+  }
+
+  /// Returns the number that the first part of a name stands for, if it is one.
+  public static OptionalLong number(String qualifier) {
+    return QUALIFIER.matcher(qualifier).matches()
+        ? OptionalLong.of(Long.parseLong(qualifier.substring(1)))
+        : OptionalLong.empty();
+  }
+
+  /// A quick test that errs only towards true.
+  static boolean mayName(String sql, long number) {
+    return isCurrent(sql) && sql.contains(qualifier(number));
+  }
+
+  static boolean mayNameAny(String sql) {
+    return isCurrent(sql) && sql.contains("\"#");
+  }
+}

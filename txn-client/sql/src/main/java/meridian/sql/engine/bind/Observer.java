@@ -1,0 +1,19 @@
+package meridian.sql.engine.bind;
+
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
+
+/// Learns what the parts of a text mean while it is bound, so that the text can be stored in a form
+/// that keeps this meaning. A part can be reported more than once.
+public interface Observer {
+  Observer NONE = new Observer() {};
+
+  default void expression(Expr written, Scalar value) {}
+
+  /// Reports a name in FROM that is not that of a WITH query.
+  default void relation(From.Table written) {}
+
+  /// Reports the value that a literal of type `unknown` is read as.
+  default void literal(Scalar.Constant unknown, Scalar.Constant value) {}
+}

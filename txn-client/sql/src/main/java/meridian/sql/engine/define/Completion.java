@@ -1,0 +1,197 @@
+package meridian.sql.engine.define;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
+import meridian.sql.catalog.ConstraintDefinition.Unique;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.codec.TupleReader;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.Field;
+import meridian.sql.syntax.SqlError;
+
+/// Completes the edits of a statement: it restores what the stored format requires, and derives the
+/// work on the rows from the differences to the old tables.
+record Completion(Draft draft) {
+  SchemaChange change(String command) {
+    if (!draft.stored().equals(draft.before.stored())) {
+      Set<String> referenced =
+          draft.stored().all(TableDefinition.class).stream()
+              .flatMap(table -> table.constraints(ForeignKey.class).stream())
+              .map(ForeignKey::key)
+              .collect(Collectors.toSet());
+      draft.set(
+          draft
+              .stored()
+              .mapTables(
+                  table ->
+                      Indexes.withForeignKeyIndexes(
+                          table.keepConstraints(
+                              one ->
+                                  !(one instanceof Unique key && key.isImplied())
+                                      || referenced.contains(one.name())))));
+      checkViews();
+      addWork();
+    }
+    return new SchemaChange(
+        command,
+        draft.stored(),
+        List.copyOf(draft.work),
+        List.copyOf(draft.notices),
+        draft.isNotValid);
+  }
+
+  /// Returns the columns of a view, unless it cannot be bound.
+  static Optional<List<Field>> fields(BoundCatalog catalog, ViewDefinition view) {
+    try {
+      return catalog.view(view).rowType().fields();
+    } catch (SqlError _) {
+      return Optional.empty();
+    }
+  }
+
+  /// A view that selects a field of a whole row finds it by its present name.
+  private void checkViews() {
+    Set<Long> changed =
+        draft.stored().all(Definition.Named.class).stream()
+            .filter(one -> !one.equals(draft.before.stored().definitions().get(one.number())))
+            .map(Definition::number)
+            .collect(Collectors.toSet());
+    for (long number : Views.readers(draft.stored(), changed)) {
+      if (draft.stored().get(number) instanceof ViewDefinition view
+          && draft.before.stored().definitions().get(number) instanceof ViewDefinition old
+          && fields(draft.catalog(), view).isEmpty()
+          && fields(draft.before, old).isPresent()) {
+        throw SqlError.unsupported(
+            "this change, which the view " + view.name() + " cannot follow,",
+            "drop the view first");
+      }
+    }
+  }
+
+  private void addWork() {
+    var parents = new ArrayList<Part.Constraint>();
+    for (TableDefinition table : draft.stored().all(TableDefinition.class)) {
+      Optional<TableDefinition> old = draft.before.stored().table(table.number());
+      if (!old.equals(Optional.of(table))) {
+        new Placements(draft).checkTable(table);
+      }
+      if (old.isPresent()
+          && old.get().index(IndexDefinition.ROWS).isPresent()
+          && table.index(IndexDefinition.ROWS).isEmpty()) {
+        var _ = draft.copy(table.number());
+      }
+      if (old.isPresent() && !draft.onlyRenames) {
+        compare(old.get(), table, parents);
+      }
+    }
+    var numbers = new HashMap<Long, Long>();
+    draft.copies.forEach(
+        (from, values) -> {
+          draft.edit(from, Completion::afresh);
+          long to = Renumbering.apply(draft, from);
+          numbers.put(from, to);
+          draft.work.add(new RowWork.Copy(from, to, withAddedValues(from, to, values)));
+        });
+    for (Part.Constraint key : parents) {
+      TableDefinition table = draft.table(numbers.getOrDefault(key.owner(), key.owner()));
+      draft.work.add(
+          new RowWork.CheckParents(
+              table.number(), (ForeignKey) table.constraint(key.name()).orElseThrow()));
+    }
+  }
+
+  /// @param parents receives the foreign keys that must be checked
+  private void compare(TableDefinition old, TableDefinition table, List<Part.Constraint> parents) {
+    long number = table.number();
+    for (ForeignKey key : table.constraints(ForeignKey.class)) {
+      boolean isKnown =
+          old.constraints(ForeignKey.class).stream()
+              .anyMatch(
+                  one ->
+                      one.places().equals(key.places())
+                          && one.parent() == key.parent()
+                          && one.parentPlaces().equals(key.parentPlaces()));
+      if (!isKnown
+          || isComputed(number, key.places())
+          || isComputed(key.parent(), key.parentPlaces())) {
+        parents.add(new Part.Constraint(number, key.name()));
+      }
+    }
+    if (draft.copies.containsKey(number)) {
+      return;
+    }
+    table.indexes().stream()
+        .filter(
+            index ->
+                old.index(index.number()).isEmpty()
+                    && index.computed().map(IndexExpressions::hasEntries).orElse(true))
+        .forEach(index -> draft.work.add(new RowWork.Build(number, index.number())));
+    // A sequence's new number changes the texts that name it, which at worst checks them again.
+    boolean hasNewCheck =
+        !old.constraints().containsAll(table.constraints(ConstraintDefinition.Check.class));
+    boolean hasNewNotNull =
+        table.columns().stream()
+            .anyMatch(
+                column ->
+                    !column.isNullable()
+                        && (column.place() < old.placesUsed()
+                            ? old.columnAt(column.place()).isNullable()
+                            : column.added().isEmpty()));
+    if (hasNewCheck || hasNewNotNull) {
+      draft.work.add(new RowWork.CheckRows(number));
+    }
+  }
+
+  private boolean isComputed(long table, List<Integer> places) {
+    return !Collections.disjoint(draft.copies.getOrDefault(table, Map.of()).keySet(), places);
+  }
+
+  /// Returns the definition for a new copy of the rows, which are stored by their primary key.
+  private static TableDefinition afresh(TableDefinition table) {
+    TableDefinition filled = table.mapIndexes(IndexDefinition::filled);
+    return filled
+        .primaryKey()
+        .flatMap(key -> filled.index(key.index()))
+        .map(index -> filled.replacing(index, index.filledAs(IndexDefinition.ROWS)))
+        .orElse(filled);
+  }
+
+  /// In a copy, every row has its own value for each column that was added with a constant.
+  private Map<Integer, Scalar> withAddedValues(long from, long to, Map<Integer, Scalar> computed) {
+    var values = new TreeMap<>(computed);
+    int placesBefore = draft.before.stored().table(from).orElseThrow().placesUsed();
+    for (ColumnDefinition column : draft.table(to).columns()) {
+      Field field = draft.catalog().field(column);
+      column
+          .added()
+          .filter(_ -> column.place() >= placesBefore)
+          .ifPresent(
+              bytes ->
+                  values.put(
+                      column.place(),
+                      new Scalar.Constant(
+                          field.type(),
+                          field.modifier(),
+                          field
+                              .type()
+                              .load(new TupleReader(bytes.unsafeBytes()), field.modifier()))));
+    }
+    draft.edit(to, table -> table.mapColumns(column -> column.addedAs(Optional.empty())));
+    return values;
+  }
+}

@@ -1,0 +1,267 @@
+package meridian.sql.engine.define;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
+import meridian.sql.catalog.ConstraintDefinition.Unique;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.syntax.FunctionSource;
+
+/// Finds what depends on a part of the catalog. As in PostgreSQL, that is of two kinds: what
+/// [belongs][#belongings] to it and is dropped silently, and its [users][#users], which need
+/// CASCADE.
+record Dependencies(BoundCatalog catalog) {
+  static TableDefinition tableOf(Names names, Definition.Trigger trigger) {
+    return (TableDefinition)
+        names.relation(names.split(trigger.table())).orElseThrow().definition();
+  }
+
+  private Catalog stored() {
+    return catalog.stored();
+  }
+
+  private TableDefinition table(Part part) {
+    return stored().table(part.owner()).orElseThrow();
+  }
+
+  List<Part> belongings(Part part) {
+    var found = new ArrayList<Part>();
+    if (!(stored().definitions().get(part.owner()) instanceof TableDefinition table)) {
+      return found;
+    }
+    long number = table.number();
+    switch (part) {
+      case Part.Whole _ -> {
+        SequenceEdits.ownedBy(stored(), table.columns()).forEach(one -> found.add(whole(one)));
+        triggers(table).forEach(one -> found.add(whole(one)));
+        Tables.query(stored(), table).ifPresent(one -> found.add(whole(one)));
+      }
+      case Part.Column(_, int place) -> {
+        ColumnDefinition column = table.columnAt(place);
+        found.add(new Part.Default(number, place));
+        SequenceEdits.ownedBy(stored(), List.of(column)).forEach(one -> found.add(whole(one)));
+        table.indexes().stream()
+            .filter(index -> index.places().contains(place))
+            .forEach(index -> found.add(new Part.Index(number, index.number())));
+        table.constraints().stream()
+            .filter(one -> reads(one, column))
+            .forEach(one -> found.add(new Part.Constraint(number, one.name())));
+      }
+      case Part.Constraint(_, String name) -> {
+        if (table.constraint(name).orElseThrow() instanceof Unique key && !key.isImplied()) {
+          found.add(new Part.Index(number, key.index()));
+        }
+      }
+      case Part.Index(_, int index) ->
+          table.constraints(Unique.class).stream()
+              .filter(key -> key.index() == index)
+              .forEach(key -> found.add(new Part.Constraint(number, key.name())));
+      case Part.Default _ -> {}
+    }
+    return found;
+  }
+
+  private static boolean reads(ConstraintDefinition constraint, ColumnDefinition column) {
+    return switch (constraint) {
+      case Unique key -> key.places().contains(column.place());
+      case ForeignKey key -> key.places().contains(column.place());
+      case ConstraintDefinition.Check check -> StoredTexts.reads(check.expression(), column.name());
+    };
+  }
+
+  List<Part> users(Part part) {
+    return switch (part) {
+      case Part.Whole _ when part.equals(Part.PUBLIC) ->
+          wholes(members(QualifiedName.DEFAULT_SCHEMA));
+      case Part.Whole(long number) when stored().get(number) instanceof Definition.Schema schema ->
+          wholes(members(schema.name()));
+      case Part.Whole(long number) ->
+          stored().definitions().values().stream()
+              .flatMap(user -> partsThatName(user, stored().get(number)))
+              .toList();
+      case Part.Column column -> readers(column);
+      case Part.Constraint(long number, String name)
+          when stored().get(number) instanceof TableDefinition table
+              && table.constraint(name).orElseThrow() instanceof Unique key ->
+          Relation.concat(
+              children(number, name), key.isPrimary() ? viewsThatNeed(table, key) : List.of());
+      case Part.Constraint _, Part.Index _, Part.Default _ -> List.of();
+    };
+  }
+
+  /// Returns the objects in a schema.
+  List<Long> members(String schema) {
+    return stored().definitions().values().stream()
+        .filter(
+            one ->
+                switch (one) {
+                  case Definition.Extension extension -> extension.schema().equals(schema);
+                  case ViewDefinition view
+                      when MaterializedViews.owner(stored(), view).isPresent() ->
+                      false;
+                  case Definition.Named _, Definition.UserType _, Definition.Routine _ ->
+                      catalog.names().of(one).schema().equals(schema);
+                  default -> false;
+                })
+        .map(Definition::number)
+        .toList();
+  }
+
+  private Stream<Part> partsThatName(Definition user, Definition used) {
+    Predicate<String> names =
+        sql ->
+            sql.contains(StoredSql.qualifier(used.number()))
+                && StoredTexts.objects(sql).contains(used.number());
+    return switch (user) {
+      case TableDefinition table -> partsThatName(table, used, names);
+      case ViewDefinition view
+          when view.tables().contains(used.number()) || names.test(view.query()) ->
+          Stream.of(whole(view));
+      case Definition.Domain domain
+          when domain.initial().map(IndexExpressions.Term::sql).filter(names).isPresent() ->
+          Stream.of(whole(domain));
+      case Definition.Domain domain ->
+          domain.checks().stream()
+              .filter(check -> names.test(check.condition().sql()))
+              .map(check -> new Part.Constraint(domain.number(), check.name()));
+      case Definition.Trigger trigger
+          when trigger.function() == used.number()
+              || trigger.source().condition().filter(names).isPresent() ->
+          Stream.of(whole(trigger));
+      case Definition.Routine function
+          when used instanceof Definition.UserType
+              && hasInSignature(function.source(), catalog.names().of(used).sql()) ->
+          Stream.of(whole(function));
+      default -> Stream.of();
+    };
+  }
+
+  private Stream<Part> partsThatName(
+      TableDefinition table, Definition used, Predicate<String> names) {
+    long number = table.number();
+    Stream.Builder<Part> found = Stream.builder();
+    for (ColumnDefinition column : table.columns()) {
+      if (hasType(column, used)
+          || (column.filling() instanceof Filling.Generated(String sql) && names.test(sql))) {
+        found.add(new Part.Column(number, column.place()));
+      } else if (column.filling() instanceof Filling.Default(String sql) && names.test(sql)) {
+        found.add(new Part.Default(number, column.place()));
+      }
+    }
+    for (ConstraintDefinition one : table.constraints()) {
+      if ((one instanceof ConstraintDefinition.Check check && names.test(check.expression()))
+          || (one instanceof ForeignKey key && key.parent() == used.number())) {
+        found.add(new Part.Constraint(number, one.name()));
+      }
+    }
+    for (IndexDefinition index : table.indexes()) {
+      if (index.computed().stream()
+          .flatMap(IndexExpressions::terms)
+          .anyMatch(term -> names.test(term.sql()))) {
+        found.add(new Part.Index(number, index.number()));
+      }
+    }
+    return found.build();
+  }
+
+  boolean hasType(ColumnDefinition column, Definition type) {
+    return column
+        .declared()
+        .userType()
+        .map(catalog::userType)
+        .filter(found -> found.number() == type.number())
+        .isPresent();
+  }
+
+  private static boolean hasInSignature(FunctionSource function, String type) {
+    return Stream.concat(function.types().stream(), Stream.of(function.result()))
+        .anyMatch(one -> one.equals(type) || one.equals(type + "[]"));
+  }
+
+  /// Returns the generated columns, triggers and views that read a column.
+  List<Part> readers(Part.Column part) {
+    TableDefinition table = table(part);
+    String name = table.columnAt(part.place()).name();
+    var found = new ArrayList<Part>();
+    for (ColumnDefinition other : table.columns()) {
+      if (other.filling() instanceof Filling.Generated(String sql)
+          && StoredTexts.reads(sql, name)) {
+        found.add(new Part.Column(table.number(), other.place()));
+      }
+    }
+    triggers(table)
+        .filter(
+            one -> one.source().condition().filter(sql -> StoredTexts.reads(sql, name)).isPresent())
+        .forEach(one -> found.add(whole(one)));
+    views(table)
+        .filter(view -> ColumnUse.reads(catalog, view, catalog.description(table), part.place()))
+        .forEach(view -> found.add(whole(view)));
+    return found;
+  }
+
+  private List<Part> children(long parent, String key) {
+    return stored().all(TableDefinition.class).stream()
+        .flatMap(
+            child ->
+                child.constraints(ForeignKey.class).stream()
+                    .filter(one -> one.parent() == parent && one.key().equals(key))
+                    .<Part>map(one -> new Part.Constraint(child.number(), one.name())))
+        .toList();
+  }
+
+  /// Returns the views that group by a primary key, and select the table's other columns.
+  private List<Part> viewsThatNeed(TableDefinition table, Unique key) {
+    BoundCatalog without =
+        catalog.with(
+            stored()
+                .with(
+                    table
+                        .constrained(List.of())
+                        .with(
+                            table.indexes().stream()
+                                .filter(index -> index.number() != key.index())
+                                .toList())));
+    return views(table)
+        .filter(
+            view ->
+                Completion.fields(catalog, view).isPresent()
+                    && Completion.fields(without, view).isEmpty())
+        .map(this::whole)
+        .toList();
+  }
+
+  private Stream<ViewDefinition> views(TableDefinition table) {
+    return stored().all(ViewDefinition.class).stream()
+        .filter(view -> view.tables().contains(table.number()));
+  }
+
+  private Stream<Definition.Trigger> triggers(TableDefinition table) {
+    return stored().all(Definition.Trigger.class).stream()
+        .filter(one -> one.table().equals(table.name()));
+  }
+
+  private Part whole(Definition definition) {
+    return new Part.Whole(definition.number());
+  }
+
+  private static List<Part> wholes(List<Long> numbers) {
+    return numbers.stream().<Part>map(Part.Whole::new).toList();
+  }
+}

@@ -1,0 +1,136 @@
+package meridian.sql.engine.define;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.Normalizer;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Context;
+import meridian.sql.syntax.SqlError;
+
+/// The catalog that one statement is editing, and what else it has decided so far.
+final class Draft {
+  final BoundCatalog before;
+  final Context context;
+  final SchemaChange.Sizes sizes;
+  final List<RowWork> work = new ArrayList<>();
+  final List<SqlError> notices = new ArrayList<>();
+
+  /// The tables whose rows must be copied, each with the values of its [RowWork.Copy].
+  final Map<Long, Map<Integer, Scalar>> copies = new TreeMap<>();
+
+  /// Whether the statement changes only how expressions are written, and not what they mean.
+  boolean onlyRenames;
+
+  boolean isNotValid;
+
+  /// The column that a new table names as that which places its rows.
+  Optional<String> placingColumn = Optional.empty();
+
+  private BoundCatalog catalog;
+
+  Draft(BoundCatalog before, Context context, SchemaChange.Sizes sizes) {
+    this.before = before;
+    this.catalog = before;
+    this.context = context;
+    this.sizes = sizes;
+  }
+
+  BoundCatalog catalog() {
+    return catalog;
+  }
+
+  Catalog stored() {
+    return catalog.stored();
+  }
+
+  Names names() {
+    return catalog.names();
+  }
+
+  Lookup lookup() {
+    return new Lookup(this);
+  }
+
+  Naming naming() {
+    return new Naming(this);
+  }
+
+  Normalizer normalizer() {
+    return new Normalizer(catalog, context);
+  }
+
+  Binder binder() {
+    return new Binder(catalog.withSystem(), context, List.of());
+  }
+
+  /// Returns the number for the next definition, which [#put] uses up.
+  long nextNumber() {
+    return stored().numberLast() + 1;
+  }
+
+  TableDefinition table(long number) {
+    return stored().table(number).orElseThrow();
+  }
+
+  TableDescription description(long table) {
+    return catalog.description(table(table));
+  }
+
+  void set(Catalog stored) {
+    catalog = catalog.with(stored);
+  }
+
+  void put(Definition definition) {
+    set(stored().with(definition));
+  }
+
+  void edit(long table, UnaryOperator<TableDefinition> change) {
+    put(change.apply(table(table)));
+  }
+
+  void editColumn(long table, int place, UnaryOperator<ColumnDefinition> change) {
+    edit(table, old -> old.with(change.apply(old.columnAt(place))));
+  }
+
+  /// Changes every definition. A change may give one another number.
+  void editAll(UnaryOperator<Definition> change) {
+    var changed = new TreeMap<Long, Definition>();
+    stored().definitions().values().stream()
+        .map(change)
+        .forEach(one -> changed.put(one.number(), one));
+    long last = changed.keySet().stream().reduce(stored().numberLast(), Math::max);
+    set(new Catalog(stored().version(), last, changed, stored().extent()));
+  }
+
+  /// Requires that a table's rows are copied, and returns the values of that copy.
+  Map<Integer, Scalar> copy(long table) {
+    return copies.computeIfAbsent(table, _ -> new TreeMap<>());
+  }
+
+  /// Throws an error, or only reports it if the statement has IF EXISTS or IF NOT EXISTS.
+  void failUnless(boolean isConditional, SqlError error) {
+    if (!isConditional) {
+      throw error;
+    }
+    notices.add(
+        new SqlError(
+            String.valueOf(error.getMessage()).endsWith("already exists") ? error.state() : "00000",
+            error.getMessage() + ", skipping"));
+  }
+
+  void notice(String message) {
+    notices.add(new SqlError("00000", message));
+  }
+}

@@ -1,0 +1,258 @@
+package meridian.sql.engine.define;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.functions.FunctionTable;
+import meridian.sql.engine.functions.PostgresCatalog;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SchemaStatement.Kind;
+import meridian.sql.syntax.SchemaStatement.Target;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TypeName;
+
+/// Finds the existing objects that a statement names, and fails as PostgreSQL does otherwise.
+record Lookup(Draft draft) {
+  /// The errors that IF EXISTS turns into notices.
+  private static final Set<String> MISSING = Set.of("3F000", "42P01", "42703", "42704", "42883");
+
+  static Kind kindOf(Names.Entry entry) {
+    return entry.index().isPresent() ? Kind.INDEX : kindOf(entry.definition());
+  }
+
+  static Kind kindOf(Definition definition) {
+    return switch (definition) {
+      case TableDefinition table ->
+          table.isMaterializedView() ? Kind.MATERIALIZED_VIEW : Kind.TABLE;
+      case ViewDefinition _ -> Kind.VIEW;
+      case Definition.Sequence _ -> Kind.SEQUENCE;
+      case Definition.EnumType _ -> Kind.TYPE;
+      case Definition.Domain _ -> Kind.DOMAIN;
+      case Definition.Routine _ -> Kind.FUNCTION;
+      case Definition.Trigger _ -> Kind.TRIGGER;
+      case Definition.Schema _ -> Kind.SCHEMA;
+      case Definition.Extension _ -> Kind.EXTENSION;
+      case Definition.Unknown unknown ->
+          throw SqlError.unsupported(
+              "the format " + unknown.format() + " of " + unknown.name(), "upgrade this program");
+      case Definition.Tablespace _, Definition.Dropped _ ->
+          throw new IllegalArgumentException("no kind: " + definition);
+    };
+  }
+
+  /// Returns what a search finds. If it is missing and the statement has IF EXISTS, that is noted.
+  <T> Optional<T> optional(boolean ifExists, Supplier<T> search) {
+    try {
+      return Optional.of(search.get());
+    } catch (SqlError missing) {
+      draft.failUnless(ifExists && MISSING.contains(missing.state()), missing);
+      return Optional.empty();
+    }
+  }
+
+  /// Finds the object of an ALTER statement. ALTER TABLE applies to every kind of relation.
+  void ifFound(Target target, boolean ifExists, Consumer<Part> action) {
+    optional(
+            ifExists,
+            () -> target.kind() == Kind.TABLE ? part(relation(target.name())) : find(target))
+        .ifPresent(action);
+  }
+
+  Part find(Target target) {
+    List<String> name = target.name();
+    return switch (target.kind()) {
+      case TABLE, VIEW, MATERIALIZED_VIEW, INDEX, SEQUENCE -> part(relation(name, target.kind()));
+      case SCHEMA -> {
+        requireSchema(name.getFirst());
+        yield named(Definition.Schema.class, name.getFirst())
+            .map(Lookup::whole)
+            .orElse(Part.PUBLIC);
+      }
+      case EXTENSION ->
+          whole(
+              named(Definition.Extension.class, name.getFirst())
+                  .orElseThrow(() -> undefined("extension", name)));
+      case TYPE, DOMAIN -> whole(type(name, target.kind()));
+      case FUNCTION -> whole(function(name, target.parameters()));
+      case TRIGGER -> whole(trigger(relation(target.table()).definition(), name.getFirst()));
+      case COLUMN -> {
+        TableDefinition table = table(target.table(), "a comment on this column");
+        yield new Part.Column(table.number(), column(table, name.getFirst()).place());
+      }
+      case CONSTRAINT -> {
+        TableDefinition table = table(target.table(), "a comment on this constraint");
+        yield new Part.Constraint(table.number(), constraint(table, name.getFirst()).name());
+      }
+    };
+  }
+
+  private static Part whole(Definition definition) {
+    return new Part.Whole(definition.number());
+  }
+
+  static Part part(Names.Entry entry) {
+    long number = entry.definition().number();
+    return entry
+        .index()
+        .<Part>map(index -> new Part.Index(number, index.number()))
+        .orElse(new Part.Whole(number));
+  }
+
+  <T extends Definition.Auxiliary> Optional<T> named(Class<T> kind, String name) {
+    return draft.stored().all(kind).stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  void requireSchema(String name) {
+    if (name.equals("pg_catalog") || name.equals("information_schema") || name.equals("pg_temp")) {
+      throw SqlError.unsupported("a schema change in " + name, "use another schema");
+    }
+    if (!draft.names().hasSchema(name)) {
+      throw SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name);
+    }
+  }
+
+  private void requireQualifier(List<String> name) {
+    if (name.size() == 2) {
+      requireSchema(name.getFirst());
+    }
+  }
+
+  Names.Entry relation(List<String> name) {
+    requireQualifier(name);
+    return draft
+        .names()
+        .relation(name)
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_TABLE.error(
+                    "relation \"%s\" does not exist", String.join(".", name)));
+  }
+
+  Names.Entry relation(List<String> name, Kind kind) {
+    Names.Entry entry = relation(name);
+    if (kindOf(entry) != kind) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "\"%s\" is not %s %s", name.getLast(), kind == Kind.INDEX ? "an" : "a", kind.label());
+    }
+    return entry;
+  }
+
+  /// Finds a table, and not a materialized view.
+  TableDefinition table(List<String> name) {
+    return (TableDefinition) relation(name, Kind.TABLE).definition();
+  }
+
+  /// Finds a table or a materialized view, for a feature that PostgreSQL has for views too.
+  TableDefinition table(List<String> name, String feature) {
+    Names.Entry entry = relation(name);
+    if (kindOf(entry) == Kind.VIEW) {
+      throw SqlError.unsupported(feature, "\"" + name.getLast() + "\" is a view");
+    }
+    return kindOf(entry) == Kind.MATERIALIZED_VIEW
+        ? (TableDefinition) entry.definition()
+        : table(name);
+  }
+
+  Definition type(List<String> name, Kind kind) {
+    if ((name.size() == 1 || name.getFirst().equals("pg_catalog"))
+        && PostgresCatalog.type(name.getLast()).isPresent()) {
+      throw SqlError.unsupported(
+          "changing the built-in type " + name.getLast(), "qualify a type of your own");
+    }
+    requireQualifier(name);
+    Definition type = draft.names().type(name).orElseThrow(() -> undefined("type", name));
+    if (kind == Kind.DOMAIN && !(type instanceof Definition.Domain)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a domain", name.getLast());
+    }
+    if (!(type instanceof Definition.UserType)) {
+      throw SqlError.unsupported(
+          "changing the row type " + name.getLast(), "change its table or view");
+    }
+    return type;
+  }
+
+  Definition.Routine function(List<String> name, Optional<List<TypeName>> parameters) {
+    requireQualifier(name);
+    Optional<List<String>> types =
+        parameters.map(all -> all.stream().map(new Routines(draft)::typeText).toList());
+    List<Definition.Routine> found =
+        draft.names().functions(name).stream()
+            .filter(one -> types.map(one.source().types()::equals).orElse(true))
+            .toList();
+    if (found.size() > 1) {
+      throw SqlState.AMBIGUOUS_FUNCTION.error("function name \"%s\" is not unique", name.getLast());
+    }
+    if (found.isEmpty()
+        && name.size() == 1
+        && !FunctionTable.namedInPostgres(name.getLast()).isEmpty()) {
+      throw SqlError.unsupported(
+          "changing the built-in function " + name.getLast(), "qualify a function of your own");
+    }
+    return found.stream()
+        .findFirst()
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_FUNCTION.error(
+                    "function %s(%s) does not exist",
+                    String.join(".", name), String.join(", ", types.orElse(List.of()))));
+  }
+
+  List<Definition.Trigger> triggers(Definition.Named table) {
+    return draft.stored().all(Definition.Trigger.class).stream()
+        .filter(one -> one.table().equals(table.name()))
+        .toList();
+  }
+
+  Definition.Trigger trigger(Definition.Named table, String name) {
+    return triggers(table).stream()
+        .filter(one -> one.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_OBJECT.error(
+                    "trigger \"%s\" for table \"%s\" does not exist", name, table.name()));
+  }
+
+  static Optional<ColumnDefinition> findColumn(TableDefinition table, String name) {
+    return table.columns().stream().filter(one -> one.name().equals(name)).findFirst();
+  }
+
+  static ColumnDefinition column(TableDefinition table, String name) {
+    return findColumn(table, name)
+        .orElseThrow(
+            () ->
+                Naming.isSystemColumn(name)
+                    ? SqlError.unsupported("the system column " + name, "name a column of your own")
+                    : SqlState.UNDEFINED_COLUMN.error(
+                        "column \"%s\" of relation \"%s\" does not exist", name, table.name()));
+  }
+
+  static List<Integer> places(TableDefinition table, List<String> columns) {
+    return columns.stream().map(name -> column(table, name).place()).toList();
+  }
+
+  static Optional<ConstraintDefinition> findConstraint(TableDefinition table, String name) {
+    return table.constraints().stream().filter(one -> Names.of(one).equals(name)).findFirst();
+  }
+
+  static ConstraintDefinition constraint(TableDefinition table, String name) {
+    return findConstraint(table, name)
+        .orElseThrow(
+            () ->
+                SqlState.UNDEFINED_OBJECT.error(
+                    "constraint \"%s\" of relation \"%s\" does not exist", name, table.name()));
+  }
+
+  private static SqlError undefined(String kind, List<String> name) {
+    return SqlState.UNDEFINED_OBJECT.error(
+        "%s \"%s\" does not exist", kind, String.join(".", name));
+  }
+}

@@ -1,0 +1,77 @@
+package meridian.sql.engine.define;
+
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SchemaStatement;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
+
+/// Creates schemas and extensions.
+record Namespaces(Draft draft) {
+  /// Those whose functions that Meridian has are built in.
+  private static final Set<String> EXTENSIONS =
+      Set.of("btree_gin", "btree_gist", "uuid-ossp", "pgcrypto");
+
+  void create(SchemaStatement.CreateSchema statement) {
+    if (isFree(statement.name(), statement.ifNotExists())) {
+      draft.put(new Definition.Schema(draft.nextNumber(), statement.name()));
+    }
+  }
+
+  /// Returns whether a schema can get a name. Otherwise it fails, or with IF NOT EXISTS, notes
+  /// that.
+  boolean isFree(String name, boolean ifNotExists) {
+    if (name.startsWith("pg_")) {
+      throw SqlState.RESERVED_NAME.error(
+          "unacceptable schema name \"%s\": the prefix pg_ is reserved", name);
+    }
+    if (draft.names().hasSchema(name) || name.equals("information_schema")) {
+      draft.failUnless(
+          ifNotExists, SqlState.DUPLICATE_SCHEMA.error("schema \"%s\" already exists", name));
+      return false;
+    }
+    // A stored name is `schema.name`, and is split without regard to case.
+    boolean isAmbiguous =
+        name.contains(".")
+            || draft.stored().schema(name).isPresent()
+            || StoredSql.number(name).isPresent()
+            || draft.stored().definitions().values().stream()
+                .anyMatch(
+                    one ->
+                        !(one instanceof Definition.Dropped)
+                            && draft
+                                .names()
+                                .of(one)
+                                .stored()
+                                .regionMatches(true, 0, name + ".", 0, name.length() + 1));
+    if (isAmbiguous) {
+      throw SqlError.unsupported(
+          "the name " + Token.quoted(name) + " for a schema",
+          "choose one that has no dot, is not main, and differs from the others in more than case");
+    }
+    return true;
+  }
+
+  void create(SchemaStatement.CreateExtension statement) {
+    String name = statement.name();
+    if (name.equals("plpgsql")
+        || draft.lookup().named(Definition.Extension.class, name).isPresent()) {
+      draft.failUnless(
+          statement.ifNotExists(),
+          SqlState.DUPLICATE_OBJECT.error("extension \"%s\" already exists", name));
+      return;
+    }
+    if (!EXTENSIONS.contains(name)) {
+      throw SqlError.unsupported("the extension " + name, "see docs/sql/objects.md");
+    }
+    String schema =
+        draft
+            .naming()
+            .created(Stream.concat(statement.schema().stream(), Stream.of(name)).toList())
+            .schema();
+    draft.put(new Definition.Extension(draft.nextNumber(), name, schema));
+  }
+}

@@ -1,0 +1,41 @@
+package meridian.sql.engine.define;
+
+import java.util.Map;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.engine.tree.Scalar;
+
+/// Something that a schema change must do besides storing its catalog. Tables are given by their
+/// numbers in the new catalog.
+public sealed interface RowWork {
+  /// Copies all rows of a table of the old catalog to its successor, and checks them.
+  ///
+  /// @param values by place, the columns whose values are computed from the old row. The other
+  ///   columns keep their values, or are NULL if they are new.
+  record Copy(long from, long table, Map<Integer, Scalar> values) implements RowWork {}
+
+  /// Inserts the rows of a query.
+  record Fill(long table, StoredQuery query) implements RowWork {}
+
+  /// Deletes all rows.
+  record Clear(long table) implements RowWork {}
+
+  /// Writes the entries of a new index.
+  record Build(long table, int index) implements RowWork {}
+
+  /// Checks all rows against the NOT NULL and CHECK constraints.
+  record CheckRows(long table) implements RowWork {}
+
+  /// Checks all rows against a foreign key.
+  record CheckParents(long table, ConstraintDefinition.ForeignKey key) implements RowWork {}
+
+  /// Sets how many values of a sequence are used up.
+  record Restart(Definition.Sequence sequence, long taken) implements RowWork {}
+
+  /// Makes a sequence go on after the values of the one that it replaces.
+  record Continue(Definition.Sequence old, Definition.Sequence sequence) implements RowWork {}
+
+  /// Checks the body of a function.
+  record Compile(Definition.Routine function) implements RowWork {}
+}

@@ -1,0 +1,156 @@
+package meridian.sql.engine.define;
+
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import meridian.model.Key;
+import meridian.sql.engine.Definer;
+import meridian.sql.engine.PreparedQuery;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.schema.RowExpression;
+import meridian.sql.engine.schema.TableRules;
+import meridian.sql.engine.table.Backfill;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.StoredRow;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// Stores the catalog of a schema change, and does all its work in the same transaction.
+record RowWorker(Definer.Step step) {
+  private static final Set<String> VIOLATIONS =
+      Set.of(SqlState.CHECK_VIOLATION.code(), SqlState.FOREIGN_KEY_VIOLATION.code());
+
+  /// Returns the number of rows that a query has inserted, if the change has one.
+  OptionalLong apply(SchemaChange change) {
+    change.notices().forEach(notice -> step.notice("NOTICE", notice));
+    SessionCatalog before = SchemaRunner.catalog(step);
+    List<RowWork> work =
+        change.work().stream().flatMap(one -> prepared(one, before).stream()).toList();
+    if (!change.after().equals(before.stored())) {
+      step.define(before.stored().nextVersion(change.after()));
+    }
+    OptionalLong filled = OptionalLong.empty();
+    try {
+      for (RowWork one : work) {
+        switch (one) {
+          case RowWork.Fill fill -> filled = OptionalLong.of(fill(fill));
+          case RowWork.Copy copy -> copy(copy, before.table(copy.from()));
+          case RowWork.Clear(long table) ->
+              eachPage(table, (rows, page) -> page.forEach(rows::delete));
+          case RowWork.Build(long table, int index) ->
+              eachPage(table, (rows, page) -> rows.enter(page, index));
+          case RowWork.CheckRows(long table) ->
+              eachPage(table, (rows, page) -> page.forEach(rows::check));
+          case RowWork.CheckParents(long table, var key) ->
+              eachPage(table, (rows, page) -> rows.checkForeignKey(key, page));
+          case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
+          case RowWork.Compile(var function) ->
+              StoredObjects.routine(function, SchemaRunner.catalog(step).bound())
+                  .check(step.catalog(), step);
+          case RowWork.Continue _ -> throw new IllegalStateException("not prepared: " + one);
+        }
+      }
+    } catch (SqlError failed) {
+      throw explained(failed, change);
+    }
+    return filled;
+  }
+
+  /// Meridian has no constraints that old rows may violate.
+  static SqlError explained(SqlError failed, SchemaChange change) {
+    return change.isNotValid() && VIOLATIONS.contains(failed.state())
+        ? SqlError.unsupported(
+            "NOT VALID with rows that violate the constraint (" + failed.getMessage() + ")",
+            "correct them first")
+        : failed;
+  }
+
+  /// Reads what the new catalog will remove: the stamp of a replaced table, or a sequence's
+  /// counter.
+  private Optional<RowWork> prepared(RowWork work, SessionCatalog before) {
+    if (work instanceof RowWork.Copy copy) {
+      step.storage().use(before.table(copy.from()));
+      step.storage().checkStamps();
+    }
+    if (!(work instanceof RowWork.Continue(var old, var sequence))) {
+      return Optional.of(work);
+    }
+    long taken = step.taken(old);
+    long next = sequence.counterAfter(old, taken);
+    if (BigInteger.valueOf(next - 1).compareTo(sequence.count()) > 0) {
+      throw SqlError.unsupported(
+          "a bound that the sequence " + old.name() + " may have passed", "add RESTART");
+    }
+    return Optional.<RowWork>of(new RowWork.Restart(sequence, next))
+        .filter(_ -> sequence.number() != old.number() || next != taken);
+  }
+
+  private Backfill rowsOf(long table) {
+    return new Backfill(step.catalog().table(table), step);
+  }
+
+  private void eachPage(long table, BiConsumer<Backfill, List<StoredRow>> action) {
+    Backfill rows = rowsOf(table);
+    eachPage(rows, page -> action.accept(rows, page));
+  }
+
+  private void eachPage(Backfill rows, Consumer<List<StoredRow>> action) {
+    for (List<StoredRow> page = rows.page(Key.EMPTY, Batches.SIZE);
+        !page.isEmpty();
+        page = rows.page(rows.key(page.getLast()).next(), Batches.SIZE)) {
+      step.checkCanceled();
+      action.accept(page);
+    }
+  }
+
+  private void copy(RowWork.Copy copy, KeyValueTable from) {
+    TableDescription old = from.description();
+    List<Field> fields = TableRules.row(old).fields().orElseThrow();
+    List<RowExpression> values =
+        step.catalog().table(copy.table()).description().columns().stream()
+            .map(
+                column -> {
+                  int place = column.stored().place();
+                  Scalar kept =
+                      place < old.definition().placesUsed()
+                          ? old.reference(old.position(place))
+                          : new Scalar.Constant(column.field().type(), null);
+                  return new RowExpression(copy.values().getOrDefault(place, kept), fields);
+                })
+            .toList();
+    Backfill target = rowsOf(copy.table());
+    eachPage(
+        new Backfill(from, step),
+        page -> target.insert(page.stream().map(row -> converted(row, values)).toList()));
+  }
+
+  private @Nullable Object[] converted(StoredRow row, List<RowExpression> values) {
+    @Nullable Object[] converted = new Object[values.size()];
+    for (int i = 0; i < converted.length; i++) {
+      converted[i] = values.get(i).evaluate(row.values(), step);
+    }
+    return converted;
+  }
+
+  private long fill(RowWork.Fill fill) {
+    var scope = SchemaRunner.catalog(step).bound().scope(fill.query().relations());
+    Batches rows =
+        PreparedQuery.of(fill.query().sql(), List.of(), scope, step)
+            .run(List.of(), step, step.memory());
+    Backfill target = rowsOf(fill.table());
+    long count = 0;
+    for (var batch = rows.next(Batches.SIZE); !batch.isEmpty(); batch = rows.next(Batches.SIZE)) {
+      target.insert(batch);
+      count += batch.size();
+    }
+    return count;
+  }
+}

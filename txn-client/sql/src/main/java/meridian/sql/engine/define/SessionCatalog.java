@@ -1,0 +1,68 @@
+package meridian.sql.engine.define;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.Schemas;
+import meridian.sql.engine.types.Type;
+
+/// The catalog of a session, whose tables are those of the key-value store.
+public final class SessionCatalog implements Schemas {
+  private final BoundCatalog bound;
+  private final meridian.sql.engine.catalog.Catalog visible;
+
+  private SessionCatalog(BoundCatalog bound) {
+    this.bound = bound;
+    this.visible = bound.withSystem();
+  }
+
+  /// @param searchPath the schemas in which to look for an unqualified name; they need not exist
+  public static SessionCatalog of(Catalog stored, List<String> searchPath) {
+    return new SessionCatalog(new BoundCatalog(stored, searchPath, new StoredObjects()));
+  }
+
+  public BoundCatalog bound() {
+    return bound;
+  }
+
+  @Override
+  public Catalog stored() {
+    return bound.stored();
+  }
+
+  @Override
+  public KeyValueTable table(long number) {
+    return (KeyValueTable) bound.table((TableDefinition) stored().get(number));
+  }
+
+  @Override
+  public Optional<Type<?>> type(List<String> name) {
+    return visible.type(name);
+  }
+
+  @Override
+  public Optional<Table> table(List<String> name) {
+    return visible.table(name);
+  }
+
+  @Override
+  public Optional<View> view(List<String> name) {
+    return visible.view(name);
+  }
+
+  @Override
+  public List<Overload> functions(List<String> name) {
+    return visible.functions(name);
+  }
+
+  @Override
+  public boolean hasSchema(String name) {
+    return visible.hasSchema(name);
+  }
+}

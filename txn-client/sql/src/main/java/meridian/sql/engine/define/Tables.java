@@ -1,0 +1,210 @@
+package meridian.sql.engine.define;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.MaterializedViews;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.TableDefinition.Contents;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.Normalizer;
+import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SchemaAction;
+import meridian.sql.syntax.SchemaStatement;
+import meridian.sql.syntax.SchemaStatement.Kind;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TableElement;
+
+/// Creates, fills and empties tables and materialized views.
+record Tables(Draft draft) {
+  /// A larger table is emptied by giving it a new number, under which the store has no keys.
+  private static final int DELETED_ROWS_MAX = 5_000;
+
+  void create(SchemaStatement.CreateTable statement) {
+    QualifiedName name = draft.naming().created(statement.name());
+    if (statement.ifNotExists() && !draft.naming().isFree(name, true)) {
+      return;
+    }
+    var columns = new Columns(draft);
+    var written = new ArrayList<TableElement.Column>();
+    var constraints = new ArrayList<TableElement.Constraint>();
+    for (TableElement element : statement.elements()) {
+      switch (element) {
+        case TableElement.Column column -> {
+          written.add(column);
+          constraints.addAll(column.constraints());
+        }
+        case TableElement.Constraint constraint -> constraints.add(constraint);
+      }
+    }
+    List<Field> fields = written.stream().map(columns::field).toList();
+    Constraints.checkKeys(constraints, fields.stream().map(Field::name).toList());
+    long table = empty(name, fields, Contents.WRITTEN, statement.placement());
+    // An expression must know which of the other columns are generated.
+    written.forEach(column -> columns.declare(table, column));
+    written.forEach(column -> columns.bindValue(table, column));
+    new Constraints(draft).addAll(table, constraints);
+    draft.isNotValid = false;
+  }
+
+  private long empty(
+      QualifiedName name,
+      List<Field> fields,
+      Contents contents,
+      List<SchemaAction.OnPlacement> placement) {
+    Naming.requireDistinctColumns(fields.stream().map(Field::name).toList());
+    var columns = new ArrayList<ColumnDefinition>();
+    fields.forEach(field -> columns.add(new Columns(draft).definition(field, columns.size())));
+    draft.naming().requireFreeRelation(name);
+    draft.naming().requireFreeType(name);
+    long number = draft.nextNumber();
+    draft.put(
+        new TableDefinition(
+            number,
+            name.stored(),
+            0,
+            columns,
+            columns.size(),
+            List.of(),
+            IndexDefinition.ROWS,
+            List.of(),
+            "",
+            contents,
+            new Placements(draft).ofNewTable(placement, contents != Contents.WRITTEN)));
+    return number;
+  }
+
+  void create(SchemaStatement.CreateFromQuery statement) {
+    Normalizer.Selection query = draft.normalizer().query(statement.query());
+    QualifiedName name = draft.naming().created(statement.name());
+    if (!draft.naming().isFree(name, statement.ifNotExists())) {
+      return;
+    }
+    List<Field> fields = Views.renamed(query.fields(), statement.columns());
+    boolean isView = statement.kind() == Kind.MATERIALIZED_VIEW;
+    long table =
+        empty(
+            name,
+            fields,
+            isView ? contents(statement.hasData()) : Contents.WRITTEN,
+            statement.placement());
+    if (isView) {
+      draft.put(
+          new ViewDefinition(
+              draft.nextNumber(),
+              MaterializedViews.queryName(name.stored()),
+              fields.stream().map(Field::name).toList(),
+              query.stored(),
+              query.relations(),
+              "",
+              List.of()));
+    }
+    if (statement.hasData()) {
+      draft.work.add(new RowWork.Fill(table, StoredQuery.parse(query.stored())));
+    }
+  }
+
+  private static Contents contents(boolean hasData) {
+    return hasData ? Contents.MATERIALIZED : Contents.UNPOPULATED;
+  }
+
+  /// Returns the view that holds the query of a materialized view.
+  static Optional<ViewDefinition> query(Catalog stored, TableDefinition table) {
+    String name = MaterializedViews.queryName(table.name());
+    return stored.all(ViewDefinition.class).stream()
+        .filter(view -> table.isMaterializedView() && view.name().equals(name))
+        .findFirst();
+  }
+
+  void refresh(SchemaStatement.Refresh statement) {
+    Names.Entry entry = draft.lookup().relation(statement.name());
+    if (Lookup.kindOf(entry) == Kind.TABLE) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "\"%s\" is not a materialized view", entry.name().name());
+    }
+    var table =
+        (TableDefinition)
+            draft.lookup().relation(statement.name(), Kind.MATERIALIZED_VIEW).definition();
+    if (statement.isConcurrent()) {
+      checkConcurrent(table, statement.hasData());
+    }
+    ViewDefinition view =
+        query(draft.stored(), table)
+            .orElseThrow(
+                () ->
+                    SqlError.unsupported(
+                        "refreshing " + table.name() + ", which has lost its query,",
+                        "create it again"));
+    var _ = draft.catalog().view(view);
+    draft.put(table.holding(contents(statement.hasData())));
+    long emptied = clear(table);
+    if (statement.hasData()) {
+      draft.work.add(new RowWork.Fill(emptied, StoredQuery.parse(view.query())));
+    }
+  }
+
+  private static void checkConcurrent(TableDefinition table, boolean hasData) {
+    if (table.contents() == Contents.UNPOPULATED) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "CONCURRENTLY cannot be used when the materialized view is not populated");
+    }
+    if (!hasData) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "CONCURRENTLY and WITH NO DATA options cannot be used together");
+    }
+    if (table.indexes().stream()
+        .noneMatch(
+            index -> index.kind() != IndexDefinition.Kind.PLAIN && index.computed().isEmpty())) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "cannot refresh materialized view \"%s\" concurrently without a unique index",
+          table.name());
+    }
+  }
+
+  void truncate(SchemaStatement.Truncate statement) {
+    var tables =
+        new ArrayList<>(
+            statement.tables().stream()
+                .map(name -> draft.lookup().table(name).number())
+                .distinct()
+                .toList());
+    for (int i = 0; i < tables.size(); i++) {
+      for (TableDefinition child : draft.stored().all(TableDefinition.class)) {
+        if (child.parents().contains(tables.get(i)) && !tables.contains(child.number())) {
+          if (!statement.cascades()) {
+            throw SqlState.FEATURE_NOT_SUPPORTED.error(
+                "cannot truncate a table referenced in a foreign key constraint: truncate %s at the same time, or use CASCADE",
+                child.name());
+          }
+          draft.notice("truncate cascades to table \"" + child.name() + '"');
+          tables.add(child.number());
+        }
+      }
+    }
+    draft.onlyRenames = true;
+    for (long number : tables) {
+      TableDefinition table = draft.table(number);
+      if (statement.restartsIdentity()) {
+        SequenceEdits.ownedBy(draft.stored(), table.columns())
+            .forEach(sequence -> draft.work.add(new RowWork.Restart(sequence, 0)));
+      }
+      var _ = clear(table);
+    }
+  }
+
+  /// Empties a table, and returns the number that it then has.
+  private long clear(TableDefinition table) {
+    if (draft.sizes.exceeds(table, DELETED_ROWS_MAX)) {
+      return Renumbering.apply(draft, table.number());
+    }
+    draft.work.add(new RowWork.Clear(table.number()));
+    return table.number();
+  }
+}

@@ -1,0 +1,238 @@
+package meridian.sql.engine.define;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexExpressions.Term;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.functions.Types;
+import meridian.sql.engine.schema.ColumnTypes;
+import meridian.sql.engine.schema.Domains;
+import meridian.sql.engine.schema.Normalizer;
+import meridian.sql.engine.schema.StoredQuery;
+import meridian.sql.engine.schema.TableRules;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.SchemaStatement;
+import meridian.sql.syntax.SchemaStatement.Kind;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TableElement;
+
+/// Creates and alters enums and domains.
+record UserTypes(Draft draft) {
+  private QualifiedName created(List<String> written) {
+    QualifiedName name = draft.naming().created(written);
+    draft.naming().requireFreeType(name);
+    return name;
+  }
+
+  void create(SchemaStatement.CreateEnum statement) {
+    QualifiedName name = created(statement.name());
+    statement.labels().forEach(UserTypes::checkLabel);
+    if (Set.copyOf(statement.labels()).size() < statement.labels().size()) {
+      throw SqlState.UNIQUE_VIOLATION.error(
+          "the labels of enum \"%s\" are not distinct", name.name());
+    }
+    draft.put(new Definition.EnumType(draft.nextNumber(), name.stored(), statement.labels()));
+  }
+
+  private static void checkLabel(String label) {
+    if (!Identifiers.truncated(label).equals(label)) {
+      throw SqlState.INVALID_NAME.error(
+          "invalid enum label \"%s\": labels must be 63 bytes or less", label);
+    }
+  }
+
+  private Definition.EnumType enumType(List<String> name) {
+    if (draft.lookup().type(name, Kind.TYPE) instanceof Definition.EnumType type) {
+      return type;
+    }
+    throw SqlState.WRONG_OBJECT_TYPE.error("%s is not an enum", name.getLast());
+  }
+
+  private static int position(Definition.EnumType type, String label) {
+    if (!type.labels().contains(label)) {
+      throw SqlState.INVALID_PARAMETER_VALUE.error("\"%s\" is not an existing enum label", label);
+    }
+    return type.labels().indexOf(label);
+  }
+
+  private static SqlError duplicate(String label) {
+    return SqlState.DUPLICATE_OBJECT.error("enum label \"%s\" already exists", label);
+  }
+
+  void add(SchemaStatement.AddLabel statement) {
+    Definition.EnumType type = enumType(statement.type());
+    checkLabel(statement.label());
+    if (type.labels().contains(statement.label())) {
+      draft.failUnless(statement.ifNotExists(), duplicate(statement.label()));
+      return;
+    }
+    var labels = new ArrayList<>(type.labels());
+    labels.add(
+        statement
+            .neighbor()
+            .map(label -> position(type, label) + (statement.isBefore() ? 0 : 1))
+            .orElse(labels.size()),
+        statement.label());
+    draft.put(new Definition.EnumType(type.number(), type.name(), labels));
+  }
+
+  /// Rows and stored texts hold the label, so all of them change.
+  void rename(SchemaStatement.RenameLabel statement) {
+    Definition.EnumType type = enumType(statement.type());
+    checkLabel(statement.to());
+    var labels = new ArrayList<>(type.labels());
+    labels.set(position(type, statement.from()), statement.to());
+    if (type.labels().contains(statement.to())) {
+      throw duplicate(statement.to());
+    }
+    Type<?> bound = draft.catalog().type(type);
+    for (TableDefinition table : draft.stored().all(TableDefinition.class)) {
+      if (type.isUsedBy(table)) {
+        TableDescription description = draft.description(table.number());
+        Map<Integer, Scalar> values = draft.copy(table.number());
+        for (ColumnDefinition column : table.columns()) {
+          Scalar.Column old = description.reference(description.position(column.place()));
+          if (ColumnTypes.element(old.type()).equals(bound)) {
+            values.put(column.place(), relabeled(old, statement));
+          }
+        }
+      }
+    }
+    draft.editAll(one -> relabeled(one, bound, statement));
+    draft.put(new Definition.EnumType(type.number(), type.name(), labels));
+  }
+
+  private static Scalar relabeled(Scalar.Column column, SchemaStatement.RenameLabel rename) {
+    ArrayValue.Mapping label = value -> rename.from().equals(value) ? rename.to() : value;
+    Body.Unary<Object, Object> body =
+        value -> value instanceof ArrayValue array ? array.map(label) : label.apply(value);
+    var function =
+        new Overload(
+            Overload.Kind.FUNCTION,
+            "relabel",
+            List.of(column.type()),
+            column.type(),
+            Overload.Volatility.IMMUTABLE,
+            true,
+            false,
+            List.of(),
+            List.of(),
+            body);
+    return new Scalar.Call(function, column.type(), column);
+  }
+
+  private Definition relabeled(
+      Definition definition, Type<?> type, SchemaStatement.RenameLabel rename) {
+    Normalizer normalizer = draft.normalizer();
+    Function<List<RecordType>, UnaryOperator<String>> over =
+        rows ->
+            sql ->
+                StoredSql.isCurrent(sql)
+                    ? normalizer.withLabelRenamed(sql, rows, type, rename.from(), rename.to())
+                    : sql;
+    return switch (definition) {
+      case TableDefinition table ->
+          table.mapExpressions(
+              over.apply(List.of(TableRules.row(draft.description(table.number())))));
+      case ViewDefinition view when StoredSql.isCurrent(view.query()) ->
+          view.reading(
+              normalizer.withLabelRenamed(
+                  StoredQuery.parse(view.query()), type, rename.from(), rename.to()),
+              view.tables());
+      case Definition.Domain domain ->
+          domain.mapTerms(
+              term -> term.map(over.apply(List.of(Domains.value(Domains.base(domain))))));
+      case Definition.Trigger trigger ->
+          trigger.with(
+              trigger
+                  .source()
+                  .mapCondition(
+                      over.apply(
+                          TableRules.oldAndNew(
+                              draft.description(
+                                  Dependencies.tableOf(draft.names(), trigger).number())))));
+      default -> definition;
+    };
+  }
+
+  void create(SchemaStatement.CreateDomain statement) {
+    QualifiedName name = created(statement.name());
+    TableElement.Column value = statement.value();
+    Field base = new Columns(draft).field("value", value.type(), value.hasCollation());
+    if (base.type().category() == Category.PSEUDO) {
+      throw SqlState.DATATYPE_MISMATCH.error(
+          "\"%s\" is not a valid base type for a domain", base.type());
+    }
+    if (!Types.SCALARS.contains(ColumnTypes.element(base.type()))) {
+      throw SqlError.unsupported("a domain over the type " + base.type(), "use a built-in type");
+    }
+    Optional<Term> initial =
+        value
+            .value()
+            .map(
+                clause -> {
+                  if (clause instanceof TableElement.Default(String sql)) {
+                    return new Term(new Columns(draft).initial(sql, base));
+                  }
+                  throw SqlError.unsupported("a generated domain", "generate the column");
+                });
+    var domain =
+        new Definition.Domain(
+            draft.nextNumber(),
+            name.stored(),
+            ColumnTypes.encoding(base.type(), base.modifier()),
+            ColumnTypes.declared(base.type(), base.modifier()),
+            !value.isNotNull().orElse(false),
+            initial,
+            List.of());
+    // No check sees the domain itself, which would make it recursive.
+    Normalizer normalizer = draft.normalizer();
+    draft.put(domain);
+    for (TableElement.Constraint constraint : value.constraints()) {
+      if (!(constraint instanceof TableElement.Check check)) {
+        throw SqlState.SYNTAX_ERROR.error("keys are not possible for domains");
+      }
+      String checkName =
+          check.name().orElseGet(() -> draft.naming().constraint(name, List.of(), "check"));
+      if (domain.checks().stream().anyMatch(one -> one.name().equals(checkName))) {
+        throw SqlState.DUPLICATE_OBJECT.error(
+            "constraint \"%s\" for domain \"%s\" already exists", checkName, name.name());
+      }
+      var condition =
+          new Term(
+              normalizer
+                  .expression(
+                      check.expression(),
+                      List.of(Domains.value(base)),
+                      Optional.of(TableRules.CONDITION))
+                  .stored());
+      domain =
+          domain.with(
+              initial,
+              Relation.concat(
+                  domain.checks(), List.of(new Definition.Domain.Check(checkName, condition))));
+      draft.put(domain);
+    }
+  }
+}

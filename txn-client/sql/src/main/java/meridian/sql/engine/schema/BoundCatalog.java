@@ -1,0 +1,265 @@
+package meridian.sql.engine.schema;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.EnumType;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TypeName;
+
+/// One version of the stored definitions as the engine sees it, under one search path. Each object
+/// is bound when it is first used, so one that cannot be bound does not affect the others.
+public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
+  private final Names names;
+  private final Provider provider;
+  private final Map<Long, Type<?>> types = new HashMap<>();
+  private final Map<Long, TableDescription> descriptions = new HashMap<>();
+  private final Map<Long, Table> tables = new HashMap<>();
+  private final Map<Long, View> views = new HashMap<>();
+  private final Map<Long, Overload> functions = new HashMap<>();
+  private final SequenceFunctions sequences = new SequenceFunctions(this::sequence);
+
+  /// @param stored definitions whose texts have the form of [StoredSql]. Any others are refused.
+  public BoundCatalog(Catalog stored, List<String> searchPath, Provider provider) {
+    this.names = new Names(stored, searchPath);
+    this.provider = provider;
+  }
+
+  /// Returns the same kind of catalog for other definitions.
+  public BoundCatalog with(Catalog other) {
+    return new BoundCatalog(other, names.searchPath(), provider);
+  }
+
+  public Catalog stored() {
+    return names.stored();
+  }
+
+  public Names names() {
+    return names;
+  }
+
+  public Printer printer() {
+    return new Printer(this);
+  }
+
+  /// Returns what a user's statement is bound against.
+  public meridian.sql.engine.catalog.Catalog withSystem() {
+    return provider.withSystem(this);
+  }
+
+  /// Returns what a stored text is bound against.
+  public meridian.sql.engine.catalog.Catalog scope(Map<Long, List<StoredQuery.Column>> columns) {
+    return provider.withSystem(new StoredScope(this, columns));
+  }
+
+  /// Returns a binder for one stored expression.
+  public Binder storedBinder() {
+    return new Binder(scope(Map.of()), NeutralContext.INSTANCE, List.of());
+  }
+
+  @Override
+  public boolean hasSchema(String name) {
+    return names.hasSchema(name);
+  }
+
+  @Override
+  public Optional<Type<?>> type(List<String> name) {
+    return names.type(name).<Type<?>>map(this::type).or(() -> arrayType(name));
+  }
+
+  private Optional<Type<?>> arrayType(List<String> name) {
+    if (!name.getLast().startsWith("_")) {
+      return Optional.empty();
+    }
+    List<String> element =
+        Relation.concat(name.subList(0, name.size() - 1), List.of(name.getLast().substring(1)));
+    return names.type(element).map(found -> type(found).array());
+  }
+
+  /// Returns an enum, a domain, or the row type of a table or a view.
+  public Type<?> type(Definition definition) {
+    int oid = Oids.ofType(definition);
+    String name = names.of(definition).name();
+    return switch (definition) {
+      case TableDefinition table -> description(table).rowType();
+      case ViewDefinition view -> view(view).rowType();
+      case Definition.EnumType type ->
+          cached(types, type, () -> new EnumType(oid, oid + 1, name, type.labels()));
+      case Definition.Domain domain -> cached(types, domain, () -> Domains.bind(this, domain));
+      default -> throw new IllegalArgumentException("not a type: " + definition);
+    };
+  }
+
+  /// Returns a type of a function's stored signature.
+  public Type<?> typeOfText(String text) {
+    TypeName written = ColumnTypes.parse(text);
+    return new Binder(withSystem(), NeutralContext.INSTANCE, List.of()).type(written).type();
+  }
+
+  public Field field(ColumnDefinition column) {
+    Optional<String> userType = column.declared().userType();
+    if (userType.isEmpty()) {
+      Field builtIn = ColumnTypes.of(column.type(), column.declared().type());
+      return new Field(column.name(), builtIn.type(), builtIn.modifier());
+    }
+    Type<?> type = type(userType(userType.get()));
+    boolean isArray = ColumnTypes.isArray(column.type()) && !(type.base() instanceof ArrayType);
+    return new Field(column.name(), isArray ? type.array() : type);
+  }
+
+  /// Finds the type of a column by its stored name, whose case earlier formats need not match.
+  public Definition userType(String storedName) {
+    return names
+        .type(names.split(storedName))
+        .orElseGet(() -> stored().userType(storedName).orElseThrow());
+  }
+
+  @Override
+  public Optional<Table> table(List<String> name) {
+    return names
+        .relation(name)
+        .flatMap(
+            entry -> {
+              if (entry.index().isPresent()) {
+                throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is an index", name.getLast());
+              }
+              return asTable(entry.definition());
+            });
+  }
+
+  Optional<Table> asTable(Definition definition) {
+    return switch (definition) {
+      case TableDefinition table -> Optional.of(table(table));
+      case Definition.Sequence sequence ->
+          throw SqlError.unsupported(
+              "using the sequence " + sequence.name() + " as a table", "call currval");
+      case Definition.Unknown unknown ->
+          throw SqlError.unsupported(
+              "the format " + unknown.format() + " of " + unknown.name(), "upgrade this program");
+      default -> Optional.empty();
+    };
+  }
+
+  public Table table(TableDefinition table) {
+    return cached(tables, table, () -> provider.table(description(table)));
+  }
+
+  public TableDescription description(TableDefinition table) {
+    return cached(descriptions, table, () -> new TableRules(this, table, provider).description());
+  }
+
+  @Override
+  public Optional<View> view(List<String> name) {
+    return names
+        .relation(name)
+        .map(Names.Entry::definition)
+        .filter(ViewDefinition.class::isInstance)
+        .map(view -> view((ViewDefinition) view));
+  }
+
+  public View view(ViewDefinition view) {
+    return cached(
+        views,
+        view,
+        () -> {
+          if (!StoredSql.isCurrent(view.query())) {
+            throw untranslated("the view " + view.name(), "replace the view");
+          }
+          StoredQuery stored = StoredQuery.parse(view.query());
+          Query query = stored.tree();
+          var scope = scope(stored.relations());
+          List<Field> bound =
+              new Binder(scope, NeutralContext.INSTANCE, List.of()).query(query).fields();
+          if (bound.size() != view.columns().size()) {
+            throw SqlError.unsupported(
+                "the changed columns of the view " + view.name(), "replace the view");
+          }
+          List<Field> fields =
+              IntStream.range(0, bound.size())
+                  .mapToObj(
+                      i ->
+                          new Field(
+                              view.columns().get(i), bound.get(i).type(), bound.get(i).modifier()))
+                  .toList();
+          return new View(names.of(view).schema(), rowType(view, fields), query, scope);
+        });
+  }
+
+  RecordType rowType(Definition relation, List<Field> fields) {
+    int oid = Oids.ofType(relation);
+    return RecordType.named(oid, oid + 1, names.of(relation).name(), fields);
+  }
+
+  static SqlError untranslated(String object, String remedy) {
+    return SqlError.unsupported("the SQL that an earlier release stored for " + object, remedy);
+  }
+
+  @Override
+  public List<Overload> functions(List<String> name) {
+    return Relation.concat(
+        sequences.named(name), names.functions(name).stream().map(this::function).toList());
+  }
+
+  public Overload function(Definition.Routine function) {
+    return cached(functions, function, () -> provider.function(function, this));
+  }
+
+  /// Returns the definition behind a function that this catalog has returned.
+  synchronized Optional<Definition> definitionOf(Overload function) {
+    return functions.entrySet().stream()
+        .filter(entry -> entry.getValue().equals(function))
+        .findAny()
+        .map(entry -> stored().get(entry.getKey()));
+  }
+
+  /// Finds a sequence by a name that is given as a text.
+  Definition.Sequence sequence(String text) {
+    List<String> name = Identifiers.parts(text, Profile.EXACT);
+    if (name.size() == 2 && !hasSchema(name.getFirst())) {
+      throw SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name.getFirst());
+    }
+    Names.Entry entry =
+        names
+            .relation(name)
+            .orElseThrow(
+                () -> SqlState.UNDEFINED_TABLE.error("relation \"%s\" does not exist", text));
+    if (entry.definition() instanceof Definition.Sequence sequence) {
+      return sequence;
+    }
+    throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a sequence", name.getLast());
+  }
+
+  /// Binding one object can bind others, which `computeIfAbsent` does not allow.
+  private synchronized <T> T cached(
+      Map<Long, T> cache, Definition key, Supplier<? extends T> bind) {
+    T known = cache.get(key.number());
+    if (known == null) {
+      known = bind.get();
+      cache.put(key.number(), known);
+    }
+    return known;
+  }
+}

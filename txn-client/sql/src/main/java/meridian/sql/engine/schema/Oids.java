@@ -1,0 +1,37 @@
+package meridian.sql.engine.schema;
+
+import java.util.Optional;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Definition;
+
+/// The numbers by which PostgreSQL's catalogs identify a user's objects. Each definition has a
+/// block of them, for itself and for its parts.
+public final class Oids {
+  public static final int FIRST = 16_384;
+  public static final int PER_DEFINITION = 1_024;
+
+  /// The offset in its block of a relation's row type, which its array type follows.
+  private static final int ROW_TYPE = 510;
+
+  private Oids() {}
+
+  public static int of(Definition definition) {
+    long number = definition.number();
+    return (int) (FIRST + (number - DatabaseId.of(number).base()) * PER_DEFINITION);
+  }
+
+  /// Returns the oid of an enum, a domain or a relation's row type. That of its array is one more.
+  public static int ofType(Definition definition) {
+    return of(definition) + (definition instanceof Definition.UserType ? 0 : ROW_TYPE);
+  }
+
+  /// Returns the definition whose block has an oid.
+  public static Optional<Definition> owner(Catalog stored, int oid) {
+    long offset = Integer.toUnsignedLong(oid) - FIRST;
+    return offset < 0
+        ? Optional.empty()
+        : Optional.ofNullable(
+            stored.definitions().get(stored.database().base() + offset / PER_DEFINITION));
+  }
+}

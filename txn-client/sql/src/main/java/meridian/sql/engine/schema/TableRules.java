@@ -1,0 +1,212 @@
+package meridian.sql.engine.schema;
+
+import static meridian.sql.engine.types.BooleanType.BOOL;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.DomainType;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.RecordType;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.TriggerSource;
+import org.jspecify.annotations.Nullable;
+
+/// Describes a stored table to the engine. Its expressions are bound when they are first needed.
+public final class TableRules {
+  /// What a check or another condition is assigned to.
+  public static final Field CONDITION = new Field("a condition", BOOL);
+
+  private final BoundCatalog catalog;
+  private final TableDefinition table;
+  private final Provider provider;
+  private final TableDescription description;
+  private TableDescription.@Nullable Rules rules;
+
+  TableRules(BoundCatalog catalog, TableDefinition table, Provider provider) {
+    this.catalog = catalog;
+    this.table = table;
+    this.provider = provider;
+    List<TableDescription.Column> columns =
+        table.columns().stream()
+            .sorted(Comparator.comparing(column -> SchemaChangeGuards.isGuard(column.name())))
+            .map(column -> new TableDescription.Column(column, catalog.field(column)))
+            .toList();
+    List<Field> visible =
+        columns.stream()
+            .limit(table.visibleColumns().size())
+            .map(TableDescription.Column::field)
+            .toList();
+    description =
+        new TableDescription(
+            table,
+            catalog.names().of(table).schema(),
+            catalog.rowType(table, visible),
+            columns,
+            this::rules);
+  }
+
+  TableDescription description() {
+    return description;
+  }
+
+  /// Returns the row that a table's expressions read, which includes its hidden columns.
+  public static RecordType row(TableDescription table) {
+    return renamed(
+        table, table.name(), table.columns().stream().map(TableDescription.Column::field).toList());
+  }
+
+  /// Returns the rows that the condition of a trigger reads.
+  public static List<RecordType> oldAndNew(TableDescription table) {
+    List<Field> fields = table.rowType().fields().orElseThrow();
+    return List.of(renamed(table, "old", fields), renamed(table, "new", fields));
+  }
+
+  private static RecordType renamed(TableDescription table, String name, List<Field> fields) {
+    int oid = table.rowType().oid();
+    return RecordType.named(oid, oid + 1, name, fields);
+  }
+
+  /// Binds a stored expression of a table.
+  public static Scalar bind(
+      BoundCatalog catalog, TableDescription table, String sql, Optional<Field> target) {
+    return bind(catalog, table, sql, List.of(row(table)), target);
+  }
+
+  private static Scalar bind(
+      BoundCatalog catalog,
+      TableDescription table,
+      String sql,
+      List<RecordType> rows,
+      Optional<Field> target) {
+    if (!StoredSql.isCurrent(sql)) {
+      throw BoundCatalog.untranslated(
+          "the table " + table.definition().name() + ", " + sql + ",",
+          "drop what has this expression, and add it again");
+    }
+    Binder binder = catalog.storedBinder();
+    Scalar value = binder.expression(StatementParser.expression(sql), rows);
+    return target.map(field -> binder.assigned(value, field)).orElse(value);
+  }
+
+  /// Returns the value that a column gets if a statement gives none, unless that is a plain NULL.
+  public static Optional<Scalar> initial(
+      BoundCatalog catalog, TableDescription table, TableDescription.Column column) {
+    Optional<Field> target = Optional.of(column.field());
+    return switch (column.stored().filling()) {
+      case Filling.Default(String sql) -> Optional.of(bind(catalog, table, sql, target));
+      case Filling.Generated(String sql) -> Optional.of(bind(catalog, table, sql, target));
+      case Filling.Identity(long sequence, _) ->
+          Optional.of(
+              catalog.storedBinder().assigned(SequenceFunctions.next(sequence), column.field()));
+      case Filling.Nothing() when column.field().type() instanceof DomainType -> {
+        var domain =
+            (Definition.Domain)
+                catalog.userType(column.stored().declared().userType().orElseThrow());
+        // Even NULL has to pass the domain's constraints.
+        yield Optional.of(
+            bind(
+                catalog,
+                table,
+                domain.initial().map(IndexExpressions.Term::sql).orElse(StoredSql.MARK + "NULL"),
+                target));
+      }
+      case Filling.Nothing() -> Optional.empty();
+    };
+  }
+
+  /// Threads may race to bind the rules, which is harmless.
+  private TableDescription.Rules rules() {
+    TableDescription.Rules known = rules;
+    if (known == null) {
+      known = bindRules();
+      rules = known;
+    }
+    return known;
+  }
+
+  private TableDescription.Rules bindRules() {
+    var defaults = new TreeMap<Integer, Scalar>();
+    var generated = new TreeMap<Integer, Scalar>();
+    for (TableDescription.Column column : description.columns()) {
+      if (column.stored().onUpdate().isPresent()) {
+        throw SqlError.unsupported(
+            "ON UPDATE of the column " + column.field().name() + " of " + table.name(),
+            "remove it with ALTER COLUMN ... DROP DEFAULT, and create a trigger");
+      }
+      var values = column.stored().filling() instanceof Filling.Generated ? generated : defaults;
+      initial(catalog, description, column)
+          .ifPresent(value -> values.put(description.position(column.stored().place()), value));
+    }
+    var indexes = new TreeMap<Integer, TableDescription.ComputedIndex>();
+    for (IndexDefinition index : table.indexes()) {
+      index
+          .computed()
+          .filter(IndexExpressions::hasEntries)
+          .ifPresent(terms -> indexes.put(index.number(), index(terms)));
+    }
+    return new TableDescription.Rules(defaults, generated, checks(), indexes, triggers());
+  }
+
+  private List<TableDescription.Check> checks() {
+    String expiry = ExpiryPolicy.of(table).map(ExpiryPolicy::constraint).orElse("");
+    return table.constraints(ConstraintDefinition.Check.class).stream()
+        .filter(check -> !check.name().equals(expiry))
+        .map(check -> new TableDescription.Check(Names.of(check), condition(check.expression())))
+        .sorted(Comparator.comparing(TableDescription.Check::name))
+        .toList();
+  }
+
+  private TableDescription.ComputedIndex index(IndexExpressions terms) {
+    return new TableDescription.ComputedIndex(
+        terms.keys().stream()
+            .map(key -> bind(catalog, description, key.sql(), Optional.empty()))
+            .toList(),
+        terms.predicate().map(term -> condition(term.sql())));
+  }
+
+  private Scalar condition(String sql) {
+    return bind(catalog, description, sql, Optional.of(CONDITION));
+  }
+
+  private List<Trigger> triggers() {
+    return catalog.stored().all(Definition.Trigger.class).stream()
+        .filter(one -> one.isEnabled() && one.table().equals(table.name()))
+        .sorted(Comparator.comparing(Definition.Trigger::name))
+        .map(this::trigger)
+        .toList();
+  }
+
+  private Trigger trigger(Definition.Trigger trigger) {
+    TriggerSource source = trigger.source();
+
+    return new Trigger(
+        source.name(),
+        source.isBefore(),
+        true,
+        source.events(),
+        List.of(),
+        source
+            .condition()
+            .map(
+                sql ->
+                    bind(
+                        catalog, description, sql, oldAndNew(description), Optional.of(CONDITION))),
+        provider.trigger(trigger, description, catalog));
+  }
+}

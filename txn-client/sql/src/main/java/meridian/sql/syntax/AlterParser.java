@@ -1,0 +1,212 @@
+package meridian.sql.syntax;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import meridian.sql.syntax.SchemaStatement.Kind;
+import meridian.sql.syntax.SchemaStatement.Target;
+
+/// Parses ALTER under [Profile#EXACT], from after that word.
+record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
+  private static final Set<Kind> WITH_COLUMNS =
+      EnumSet.of(Kind.TABLE, Kind.VIEW, Kind.MATERIALIZED_VIEW);
+  private static final Set<Kind> RELATIONS = EnumSet.range(Kind.TABLE, Kind.SEQUENCE);
+
+  /// The first words of the actions on a table that only PostgreSQL has.
+  private static final Set<String> MISSING =
+      Token.words("ENABLE DISABLE FORCE NO INHERIT OF NOT SET OPTIONS");
+
+  Statement statement() {
+    Kind kind = common.kind("ALTER");
+    in.refuse("ALL IN TABLESPACE", "move each table");
+    boolean ifExists = RELATIONS.contains(kind) && in.take("IF", "EXISTS");
+    Target target = kind == Kind.TABLE ? new Target(kind, common.table()) : common.target(kind);
+    if (in.take("RENAME", "TO")) {
+      return new SchemaStatement.Rename(target, ifExists, in.name());
+    }
+    if (WITH_COLUMNS.contains(kind) && in.take("RENAME")) {
+      Kind part =
+          in.takeAny("COLUMN", "CONSTRAINT").equals("CONSTRAINT") ? Kind.CONSTRAINT : Kind.COLUMN;
+      String from = in.name();
+      in.expect("TO");
+      return new SchemaStatement.RenamePart(target, ifExists, part, from, in.name());
+    }
+    if (kind != Kind.INDEX
+        && kind != Kind.SCHEMA
+        && kind != Kind.TRIGGER
+        && in.take("SET", "SCHEMA")) {
+      return new SchemaStatement.Move(target, ifExists, in.name());
+    }
+    if ((in.is("OWNER") && in.peek(3).category() == Token.Category.END)
+        || (kind != Kind.TABLE
+            && RELATIONS.contains(kind)
+            && kind != Kind.VIEW
+            && in.peek(1).is("("))) {
+      tuning();
+      return new SchemaStatement.Tune(target, ifExists);
+    }
+    if (in.isAtEnd()) {
+      throw in.unexpected();
+    }
+    return switch (kind) {
+      case TABLE -> new SchemaStatement.AlterTable(target.name(), ifExists, in.list(this::action));
+      case SEQUENCE -> {
+        in.refuse("SET", UnsupportedFeatures.MANUAL);
+        yield new SchemaStatement.AlterSequence(
+            target.name(), ifExists, new SequenceParser(in).all());
+      }
+      case TYPE -> label(target.name());
+      default -> throw refusal(kind);
+    };
+  }
+
+  private SqlError refusal(Kind kind) {
+    return SqlError.unsupported(
+            "ALTER " + kind.words() + " ... " + in.peek().key(), UnsupportedFeatures.MANUAL)
+        .at(in.offset());
+  }
+
+  private Statement label(List<String> type) {
+    if (in.take("RENAME", "VALUE")) {
+      String from = in.string();
+      in.expect("TO");
+      return new SchemaStatement.RenameLabel(type, from, in.string());
+    }
+    if (!in.take("ADD", "VALUE")) {
+      throw refusal(Kind.TYPE);
+    }
+    boolean ifNotExists = in.take("IF", "NOT", "EXISTS");
+    String label = in.string();
+    String side = in.takeAny("BEFORE", "AFTER");
+    return new SchemaStatement.AddLabel(
+        type,
+        label,
+        ifNotExists,
+        side.equals("BEFORE"),
+        side.isEmpty() ? Optional.empty() : Optional.of(in.string()));
+  }
+
+  private TableAction action() {
+    UnsupportedFeatures.checkTableClause(in);
+    if (in.is("SET", "TABLESPACE")) {
+      throw PlacementParser.alone().at(in.offset());
+    }
+    String verb =
+        in.takeAny(
+            "ADD",
+            "DROP CONSTRAINT",
+            "DROP",
+            "ALTER CONSTRAINT",
+            "ALTER",
+            "VALIDATE CONSTRAINT",
+            "ENABLE TRIGGER",
+            "DISABLE TRIGGER");
+    return switch (verb) {
+      case "ADD" -> {
+        if (elements.isAtConstraint()) {
+          yield new TableAction.AddConstraint(elements.constraint());
+        }
+        in.take("COLUMN");
+        boolean ifNotExists = in.take("IF", "NOT", "EXISTS");
+        yield new TableAction.AddColumn(elements.column(in.name()), ifNotExists);
+      }
+      case "DROP CONSTRAINT" -> {
+        boolean ifExists = in.take("IF", "EXISTS");
+        yield new TableAction.DropConstraint(in.name(), ifExists, common.cascades());
+      }
+      case "DROP" -> {
+        in.take("COLUMN");
+        boolean ifExists = in.take("IF", "EXISTS");
+        yield new TableAction.DropColumn(in.name(), ifExists, common.cascades());
+      }
+      case "ALTER CONSTRAINT" -> new TableAction.SetTiming(in.name(), ConstraintTiming.parse(in));
+      case "ALTER" -> {
+        in.take("COLUMN");
+        yield new TableAction.AlterColumn(in.name(), columnChange());
+      }
+      case "VALIDATE CONSTRAINT" -> new TableAction.Validate(in.name());
+      case "ENABLE TRIGGER", "DISABLE TRIGGER" ->
+          new TableAction.EnableTrigger(
+              in.takeAny("ALL", "USER").isEmpty() ? Optional.of(in.name()) : Optional.empty(),
+              verb.startsWith("ENABLE"));
+      default -> {
+        tuning();
+        yield new TableAction.Tune();
+      }
+    };
+  }
+
+  /// Reads an action that only concerns PostgreSQL's owners, storage or statistics.
+  private void tuning() {
+    if (in.peek(1).is("(") && !in.takeAny("SET", "RESET").isEmpty()) {
+      elements.parameters(
+          one -> {
+            if (one.getKey().equals("replicated") || one.getKey().equals("tablespace_column")) {
+              throw PlacementParser.alone();
+            }
+          });
+    } else if (!in.takeAny("OWNER TO", "CLUSTER ON").isEmpty()) {
+      in.label();
+    } else if (in.takeAny("SET LOGGED", "SET UNLOGGED", "SET WITHOUT CLUSTER", "SET WITHOUT OIDS")
+        .isEmpty()) {
+      throw in.peek().isAny(MISSING) ? refusal(Kind.TABLE) : in.unexpected();
+    }
+  }
+
+  private TableAction.ColumnChange columnChange() {
+    String words =
+        in.takeAny(
+            "TYPE",
+            "SET DATA TYPE",
+            "SET DEFAULT",
+            "DROP DEFAULT",
+            "SET NOT NULL",
+            "DROP NOT NULL",
+            "ADD",
+            "DROP IDENTITY",
+            "DROP EXPRESSION",
+            "SET STATISTICS",
+            "SET STORAGE",
+            "SET COMPRESSION");
+    return switch (words) {
+      case "TYPE", "SET DATA TYPE" ->
+          new TableAction.SetType(
+              TypeName.parse(in), elements.collation(), in.after("USING", elements::expression));
+      case "SET DEFAULT" -> new TableAction.SetDefault(Optional.of(elements.expression()));
+      case "DROP DEFAULT" -> new TableAction.SetDefault(Optional.empty());
+      case "SET NOT NULL", "DROP NOT NULL" -> new TableAction.SetNotNull(words.startsWith("SET"));
+      case "ADD" -> new TableAction.AddIdentity(elements.identity());
+      case "DROP IDENTITY" -> new TableAction.DropIdentity(in.take("IF", "EXISTS"));
+      case "DROP EXPRESSION" -> new TableAction.DropExpression(in.take("IF", "EXISTS"));
+      case "" -> {
+        if (!in.peek(1).is("(")) {
+          yield identityOptions();
+        }
+        tuning();
+        yield new TableAction.TuneColumn();
+      }
+      default -> {
+        in.take("-");
+        in.next();
+        yield new TableAction.TuneColumn();
+      }
+    };
+  }
+
+  private TableAction.ColumnChange identityOptions() {
+    var options = new SequenceParser(in);
+    Optional<Boolean> isAlways = Optional.empty();
+    do {
+      if (!in.is("RESTART")) {
+        in.expect("SET");
+      }
+      if (in.is("GENERATED")) {
+        isAlways = Optional.of(elements.isAlways());
+      } else {
+        options.option();
+      }
+    } while (in.is("SET") || in.is("RESTART"));
+    return new TableAction.SetIdentity(isAlways, options.options());
+  }
+}

@@ -1,0 +1,219 @@
+package meridian.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import meridian.sql.syntax.SchemaStatement.Kind;
+
+/// Parses CREATE under [Profile#EXACT], from after that word.
+record CreateParser(Tokens in, QueryParser queries, SchemaParser common) {
+  private static final Set<String> TEMPORARY = Token.words("TEMP TEMPORARY LOCAL GLOBAL");
+  private static final Set<Kind> REPLACEABLE = EnumSet.of(Kind.VIEW, Kind.FUNCTION, Kind.TRIGGER);
+
+  Statement statement() {
+    boolean replaces = in.take("OR", "REPLACE");
+    if (in.peek().isAny(TEMPORARY)) {
+      throw SqlError.unsupported(
+              "CREATE TEMPORARY", "there are no temporary tables or other temporary objects")
+          .at(in.offset());
+    }
+    if (in.peek(1).is("TABLE") || in.peek(1).is("SEQUENCE")) {
+      in.take("UNLOGGED");
+    }
+    boolean isUnique = in.peek(1).is("INDEX") && in.take("UNIQUE");
+    Kind kind = common.kind("CREATE");
+    if (replaces && !REPLACEABLE.contains(kind)) {
+      throw in.unexpected();
+    }
+    return switch (kind) {
+      case TABLE, MATERIALIZED_VIEW -> table(kind);
+      case VIEW -> view(replaces);
+      case INDEX -> index(isUnique);
+      case SEQUENCE -> {
+        boolean ifNotExists = ifNotExists();
+        yield new SchemaStatement.CreateSequence(
+            in.qualifiedName(), ifNotExists, new SequenceParser(in).all());
+      }
+      case SCHEMA -> schema();
+      case EXTENSION -> extension();
+      case TYPE -> type();
+      case DOMAIN -> {
+        List<String> name = in.qualifiedName();
+        in.take("AS");
+        yield new SchemaStatement.CreateDomain(name, common.elements().column("value"));
+      }
+      case FUNCTION -> new FunctionParser(in).function(replaces);
+      case TRIGGER -> new FunctionParser(in).trigger(replaces, common.elements());
+      case COLUMN, CONSTRAINT -> throw in.unexpected();
+    };
+  }
+
+  private boolean ifNotExists() {
+    return in.take("IF", "NOT", "EXISTS");
+  }
+
+  private Statement table(Kind kind) {
+    boolean ifNotExists = ifNotExists();
+    List<String> name = in.qualifiedName();
+    in.refuse("OF", "list the columns");
+    boolean hasElements =
+        kind == Kind.TABLE
+            && in.is("(")
+            && !in.peek(2).is(",")
+            && !(in.peek(2).is(")") && !in.peek(1).is(")"));
+    var elements =
+        new ArrayList<TableElement>(
+            hasElements ? in.enclosedList(common.elements()::element) : List.of());
+    List<String> columns = hasElements ? List.of() : in.names();
+    List<SchemaAction.OnPlacement> placement = placement(elements);
+    if (hasElements) {
+      return new SchemaStatement.CreateTable(name, ifNotExists, elements, placement);
+    }
+    in.expect("AS");
+    in.refuse("EXECUTE", "write the query");
+    return new SchemaStatement.CreateFromQuery(
+        kind, name, ifNotExists, columns, placement, query(), common.hasData());
+  }
+
+  /// Reads the clauses after a table's columns.
+  ///
+  /// @param elements receives the primary key that a dump gives as parameters, because its rows
+  ///   need that key to find their tablespaces
+  private List<SchemaAction.OnPlacement> placement(List<TableElement> elements) {
+    if (!in.is("TABLESPACE")) {
+      UnsupportedFeatures.checkTableClause(in);
+    }
+    in.take("USING", "HEAP");
+    in.refuse("USING", "leave the access method out");
+    var placement = new ArrayList<SchemaAction.OnPlacement>();
+    var key = new ArrayList<String>();
+    if (!in.take("WITHOUT", "OIDS") && in.take("WITH")) {
+      common
+          .elements()
+          .parameters(
+              one -> {
+                switch (one.getKey()) {
+                  case "tablespace_column" ->
+                      placement.add(new SchemaAction.PlaceRows(one.getValue()));
+                  case "primary_key", "key_column" -> key.add(one.getValue());
+                  case "replicated" -> {
+                    if (PlacementParser.isOn(one.getValue())) {
+                      placement.add(new SchemaAction.Replicate());
+                    }
+                  }
+                  default -> {}
+                }
+              });
+    }
+    if (key.size() > 1) {
+      elements.add(
+          new TableElement.Key(
+              Optional.of(key.getFirst()),
+              true,
+              key.subList(1, key.size()),
+              TableElement.IndexOptions.NONE));
+    }
+    in.refuse("ON COMMIT", "there are no temporary tables");
+    in.after("TABLESPACE", in::name).map(SchemaAction.InTablespace::new).ifPresent(placement::add);
+    return placement;
+  }
+
+  private String query() {
+    int start = in.index();
+    var _ = queries.query();
+    return in.textSince(start);
+  }
+
+  private Statement view(boolean replaces) {
+    List<String> name = in.qualifiedName();
+    List<String> columns = in.names();
+    in.refuse("WITH", "a view has no options");
+    in.expect("AS");
+    String query = query();
+    in.refuse("WITH", "views cannot be changed, so they have no CHECK OPTION");
+    return new SchemaStatement.CreateView(name, replaces, columns, query);
+  }
+
+  private Statement index(boolean isUnique) {
+    boolean isConcurrent = in.take("CONCURRENTLY");
+    boolean ifNotExists = ifNotExists();
+    Optional<String> name = in.is("ON") && !ifNotExists ? Optional.empty() : Optional.of(in.name());
+    in.expect("ON");
+    List<String> table = common.table();
+    String method = in.after("USING", in::name).orElse("btree");
+    List<Statement.Term> keys = in.enclosed(() -> in.list(this::key));
+    ElementParser clauses = common.elements();
+    List<String> included = clauses.included();
+    boolean areNullsEqual = clauses.areNullsEqual();
+    clauses.ignoredParameters();
+    var options =
+        new TableElement.IndexOptions(areNullsEqual, included, in.after("TABLESPACE", in::name));
+    return new SchemaStatement.CreateIndex(
+        name,
+        ifNotExists,
+        table,
+        isUnique,
+        isConcurrent,
+        method,
+        keys,
+        options,
+        in.after("WHERE", clauses::expression));
+  }
+
+  /// Only a column and a call need no parentheses.
+  private Statement.Term key() {
+    int start = in.index();
+    boolean isEnclosed = in.is("(");
+    Expr value =
+        isEnclosed
+            ? in.enclosed(queries.expressions()::expression)
+            : queries.expressions().operand();
+    boolean isCast =
+        in.peek(-1).is(")") && value instanceof Expr.Cast && in.peek(start - in.index()).is("CAST");
+    if (!isEnclosed
+        && !isCast
+        && !(value instanceof Expr.Call
+            || value instanceof Expr.Special
+            || (value instanceof Expr.Name column && column.parts().size() == 1))) {
+      throw in.expected("parentheses around the expression");
+    }
+    String source = in.textSince(start);
+    // Every collation that is accepted has the same order, and an index is read in both directions.
+    common.elements().collation();
+    String operatorClass = new IndexParser(in, queries.expressions()).operatorClass();
+    in.takeAny("ASC", "DESC");
+    in.takeAny("NULLS FIRST", "NULLS LAST");
+    return new Statement.Term(value, source, operatorClass);
+  }
+
+  private Statement schema() {
+    boolean ifNotExists = ifNotExists();
+    in.refuse("AUTHORIZATION", "name the schema");
+    String name = in.name();
+    in.after("AUTHORIZATION", in::label);
+    in.refuse("CREATE", "create the schema first, and then its objects");
+    in.refuse("GRANT", "create the schema first, and then its objects");
+    return new SchemaStatement.CreateSchema(name, ifNotExists);
+  }
+
+  private Statement extension() {
+    boolean ifNotExists = ifNotExists();
+    String name = in.name();
+    in.take("WITH");
+    Optional<String> schema = in.after("SCHEMA", in::name);
+    in.refuse("VERSION", "leave it out");
+    in.take("CASCADE");
+    return new SchemaStatement.CreateExtension(name, ifNotExists, schema);
+  }
+
+  private Statement type() {
+    List<String> name = in.qualifiedName();
+    if (!in.take("AS", "ENUM")) {
+      throw SqlError.unsupported("a type other than an enum", "use a table, a domain or jsonb")
+          .at(in.offset());
+    }
+    return new SchemaStatement.CreateEnum(name, in.enclosedList(in::string));
+  }
+}

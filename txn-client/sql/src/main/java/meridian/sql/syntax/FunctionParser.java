@@ -1,0 +1,165 @@
+package meridian.sql.syntax;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// Parses the definitions of functions and triggers under [Profile#EXACT].
+record FunctionParser(Tokens in) {
+  private static final String MANUAL = "see docs/sql/triggers.md";
+  private static final Set<String> AFTER_PARAMETER = Set.of(",", ")", "DEFAULT", "=", "%");
+
+  /// Reads from after CREATE FUNCTION.
+  Statement function(boolean replaces) {
+    List<String> name = in.qualifiedName();
+    List<FunctionSource.Parameter> parameters = in.enclosedList(this::parameter);
+    in.refuse("RETURNS SETOF", "return one value, such as an array or jsonb");
+    in.refuse("RETURNS TABLE", "return one value, such as an array or jsonb");
+    if (in.is("RETURNS", "NULL") || !in.take("RETURNS")) {
+      throw new SqlError("42P13", "function result type must be specified");
+    }
+    String result = type();
+    var options = new HashMap<String, String>();
+    while (!in.isAtEnd()) {
+      int at = in.offset();
+      Map.Entry<String, String> option = option();
+      if (options.put(option.getKey(), option.getValue()) != null) {
+        throw new SqlError("42601", "conflicting or redundant options").at(at);
+      }
+    }
+    String language = options.get("language");
+    String body = options.get("body");
+    if (language == null || body == null) {
+      throw new SqlError(
+          "42P13", "no " + (language == null ? "language" : "function body") + " specified");
+    }
+    if (!language.equals("sql") && !language.equals("plpgsql")) {
+      throw SqlError.unsupported("the language " + language, "use plpgsql or sql");
+    }
+    var volatility =
+        FunctionSource.Volatility.valueOf(options.getOrDefault("volatility", "VOLATILE"));
+    boolean isStrict = !options.getOrDefault("strictness", "CALLED").startsWith("CALLED");
+    return new SchemaStatement.CreateFunction(
+        name,
+        replaces,
+        new FunctionSource(parameters, result, language.equals("sql"), body, volatility, isStrict));
+  }
+
+  /// Returns what an option decides, and how.
+  private Map.Entry<String, String> option() {
+    in.refuse("BEGIN ATOMIC", "write the body as a string");
+    in.refuse("RETURN", "write the body as a string");
+    in.take("EXTERNAL");
+    in.refuse("SECURITY DEFINER", "a function runs with its caller's rights");
+    in.refuse("SET", "change the setting in the session");
+    List.of("WINDOW", "TRANSFORM", "SUPPORT", "ROWS").forEach(word -> in.refuse(word, MANUAL));
+    String words =
+        in.expectAny(
+            "LANGUAGE",
+            "AS",
+            "IMMUTABLE",
+            "STABLE",
+            "VOLATILE",
+            "STRICT",
+            "RETURNS NULL ON NULL INPUT",
+            "CALLED ON NULL INPUT",
+            "PARALLEL",
+            "COST",
+            "SECURITY INVOKER",
+            "LEAKPROOF",
+            "NOT LEAKPROOF");
+    return switch (words) {
+      case "LANGUAGE" -> Map.entry("language", in.next().value());
+      case "AS" -> Map.entry("body", in.list(in::string).getFirst());
+      case "IMMUTABLE", "STABLE", "VOLATILE" -> Map.entry("volatility", words);
+      case "STRICT", "RETURNS NULL ON NULL INPUT", "CALLED ON NULL INPUT" ->
+          Map.entry("strictness", words);
+      // The others only guide PostgreSQL's planner, or are the default.
+      case "PARALLEL", "COST" -> Map.entry(words, in.next().value());
+      default -> Map.entry(words, "");
+    };
+  }
+
+  private FunctionSource.Parameter parameter() {
+    String name = parameterName();
+    String type = type();
+    if (in.is("DEFAULT") || in.is("=")) {
+      throw SqlError.unsupported("a parameter's DEFAULT", "add a function without that parameter");
+    }
+    return new FunctionSource.Parameter(name, type);
+  }
+
+  /// Only the end of a parameter shows whether its first word is its name.
+  private String parameterName() {
+    mode();
+    int start = in.index();
+    TypeName.parse(in);
+    boolean isNamed = !in.peek().isAny(AFTER_PARAMETER);
+    in.seek(start);
+    String name = isNamed ? in.label() : "";
+    mode();
+    return name;
+  }
+
+  private void mode() {
+    in.take("IN");
+    List.of("OUT", "INOUT", "VARIADIC").forEach(mode -> in.refuse(mode, MANUAL));
+  }
+
+  private String type() {
+    int start = in.index();
+    TypeName.parse(in);
+    if (in.is("%")) {
+      throw SqlError.unsupported("%TYPE in a function's signature", "name the type")
+          .at(in.offset());
+    }
+    return in.textSince(start);
+  }
+
+  /// Reads the types of the parameters that identify a function, if they come next.
+  Optional<List<TypeName>> signature() {
+    if (!in.is("(")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        in.enclosedList(
+            () -> {
+              var _ = parameterName();
+              return TypeName.parse(in);
+            }));
+  }
+
+  /// Reads from after CREATE TRIGGER.
+  Statement trigger(boolean replaces, ElementParser elements) {
+    String name = in.name();
+    in.refuse("INSTEAD OF", "views cannot be changed");
+    boolean isBefore = in.expectAny("BEFORE", "AFTER").equals("BEFORE");
+    var events = EnumSet.noneOf(TriggerSource.Event.class);
+    do {
+      in.refuse("UPDATE OF", "compare OLD and NEW in WHEN");
+      in.refuse("TRUNCATE", "a trigger fires for each changed row");
+      if (!events.add(TriggerSource.Event.valueOf(in.expectAny("INSERT", "UPDATE", "DELETE")))) {
+        throw new SqlError("42601", "duplicate trigger events specified").at(in.offset());
+      }
+    } while (in.take("OR"));
+    in.expect("ON");
+    List<String> table = in.qualifiedName();
+    in.refuse("REFERENCING", "use FOR EACH ROW");
+    if (in.takeAny("FOR EACH ROW", "FOR ROW").isEmpty()) {
+      throw SqlError.unsupported("a trigger FOR EACH STATEMENT", "write FOR EACH ROW");
+    }
+    Optional<String> condition = in.after("WHEN", () -> in.enclosed(elements::expression));
+    in.expectAny("EXECUTE FUNCTION", "EXECUTE PROCEDURE");
+    List<String> function = in.qualifiedName();
+    List<String> arguments =
+        in.enclosedList(() -> in.is(Token.Category.SIGN) ? in.string() : in.next().value());
+    return new SchemaStatement.CreateTrigger(
+        table,
+        replaces,
+        new TriggerSource(name, isBefore, List.copyOf(events), condition, arguments),
+        function);
+  }
+}
