@@ -14,6 +14,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.h2.DdlBatching;
 import meridian.sql.h2.Engine;
 import meridian.txn.Entry;

@@ -13,6 +13,7 @@ import meridian.client.Transaction;
 import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SchemaChangeRequirement;

@@ -18,6 +18,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;

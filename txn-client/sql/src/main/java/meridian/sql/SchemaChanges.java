@@ -15,6 +15,7 @@ import meridian.model.Limits;
 import meridian.sql.bind.BoundDefinition;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.Truncation;

@@ -13,6 +13,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogIndex;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Extent;
+import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.h2.ClassifiedStatement;

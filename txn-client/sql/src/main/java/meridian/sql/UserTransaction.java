@@ -21,6 +21,7 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.ClassifiedStatement;

@@ -1,52 +1,68 @@
 package meridian.sql.engine;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.bind.Variables;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Catalog;
+import meridian.sql.engine.change.CommandOperator;
 import meridian.sql.engine.eval.Memory;
-import meridian.sql.engine.exec.Compiler;
-import meridian.sql.engine.exec.Operator;
 import meridian.sql.engine.plan.Planner;
+import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.Command;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
 import meridian.sql.syntax.Profile;
-import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
 import org.jspecify.annotations.Nullable;
 
-/// A query that has been parsed, bound, planned and compiled. It is immutable, and can run any
-/// number of times, on any thread. All its errors are [SqlError]s.
+/// A query or a change that has been parsed, bound, planned and compiled. It is immutable, and can
+/// run any number of times, on any thread. Its own errors are [SqlError]s.
 public final class PreparedQuery {
-  private final Binder.BoundQuery bound;
-  private final Compiler compiler = new Compiler();
-  private final Operator root;
+  private final Command plan;
+  private final List<Type<?>> parameterTypes;
+  private final Dependencies dependencies;
+  private final boolean readsCatalog;
+  private final boolean isOneRequest;
+  private final CommandOperator operator;
 
-  private PreparedQuery(Binder.BoundQuery bound, Context context) {
-    this.bound = bound;
-    this.root = compiler.compile(Planner.plan(bound.rows(), context));
+  private PreparedQuery(Binder.BoundCommand bound, Context context) {
+    this.parameterTypes = bound.parameterTypes();
+    this.dependencies = new Dependencies(bound.command());
+    this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
+    if (context instanceof StorageContext stored) {
+      dependencies.tables.forEach(
+          table -> table.setRowCount(stored.rowCount(table.description().definition())));
+    }
+    this.plan = Planner.plan(bound.command(), context);
+    List<Relation.Scan> scans = new Dependencies(plan).scans;
+    this.isOneRequest =
+        !readsCatalog
+            && scans.size() <= 1
+            && scans.stream()
+                .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
+    this.operator = new CommandOperator(plan, dependencies.callsVolatileRoutine);
   }
 
   /// @param parameterTypes the types that the client declares; `unknown` leaves one open
   public static PreparedQuery of(
       String sql, List<Type<?>> parameterTypes, Catalog catalog, Context context) {
-    return guarded(
-        () -> {
-          StatementParser.Parsed parsed = StatementParser.parse(sql, Profile.EXACT);
-          if (!(parsed.statement() instanceof Statement.Read(Query query))
-              || parsed.asOf().isPresent()) {
-            throw SqlError.unsupported(
-                "this statement", "only queries of the present can be prepared");
-          }
-          return new PreparedQuery(
-              new Binder(catalog, context, parameterTypes).query(query), context);
-        });
+    StatementParser.Parsed parsed = guarded(() -> StatementParser.parse(sql, Profile.EXACT));
+    if (parsed.asOf().isPresent()) {
+      throw SqlError.unsupported("AS OF SYSTEM TIME here", "use it in a statement of its own");
+    }
+    return of(parsed.statement(), parameterTypes, Variables.NONE, catalog, context);
   }
 
   /// Prepares a statement that has been parsed under [Profile#EXACT].
@@ -56,33 +72,95 @@ public final class PreparedQuery {
       Variables variables,
       Catalog catalog,
       Context context) {
-    if (!(statement instanceof Statement.Read(Query query))) {
-      throw SqlError.unsupported("this statement", "only queries can be prepared");
-    }
     return guarded(
         () ->
             new PreparedQuery(
-                new Binder(catalog, context, parameterTypes, variables).query(query), context));
+                new Binder(catalog, context, parameterTypes, variables).command(statement),
+                context));
   }
 
+  /// Prepares COPY FROM, which [#load] runs.
+  ///
+  /// @param columns empty for all that are not generated
+  public static PreparedQuery copy(
+      From.Table table, List<Expr.Name> columns, Catalog catalog, Context context) {
+    return new PreparedQuery(new Binder(catalog, context, List.of()).copy(table, columns), context);
+  }
+
+  /// Returns the columns of its result, which a change has only with RETURNING.
   public List<Field> fields() {
-    return bound.fields();
+    return result().orElse(List.of());
+  }
+
+  /// Like [#fields], but empty if it returns no rows at all.
+  public Optional<List<Field>> result() {
+    return switch (plan.main()) {
+      case Command.Query query -> Optional.of(query.fields());
+      case Command.Write write -> write.change().returning().map(Change.Returning::fields);
+    };
+  }
+
+  /// Returns the columns of the rows that [#load] takes.
+  public List<Scalar.Column> inputColumns() {
+    return ((Command.Write) plan.main()).input().orElseThrow().columns();
   }
 
   public List<Type<?>> parameterTypes() {
-    return bound.parameterTypes();
+    return parameterTypes;
   }
 
-  /// Starts a run. Its rows are computed as they are read.
+  /// Whether it changes rows itself, rather than through a function.
+  public boolean changesRows() {
+    return !plan.allChanges().isEmpty();
+  }
+
+  /// Whether it may change or lock anything.
+  public boolean hasEffects() {
+    return dependencies.hasEffects;
+  }
+
+  /// Whether one request probably reads all that it needs.
+  public boolean isOneRequest() {
+    return isOneRequest;
+  }
+
+  /// Starts a run. The rows of a query are computed as they are read.
   ///
   /// @param parameters a value of each of the [#parameterTypes]
   public Batches run(List<@Nullable Object> parameters, Context context, Memory memory) {
-    if (parameters.size() != parameterTypes().size()) {
+    return execute(parameters, context, memory).rows();
+  }
+
+  /// Like [#run], but also tells what the statement has done.
+  public StatementResult execute(
+      List<@Nullable Object> parameters, Context context, Memory memory) {
+    if (parameters.size() != parameterTypes.size()) {
       throw SqlState.PROTOCOL_VIOLATION.error(
-          "the statement has %d parameters, not %d", parameterTypes().size(), parameters.size());
+          "the statement has %d parameters, not %d", parameterTypes.size(), parameters.size());
     }
-    Batches rows = guarded(() -> root.open(compiler.newFrame(context, parameters, memory)));
-    return max -> guarded(() -> rows.next(max));
+    return start(parameters, _ -> List.of(), context, memory);
+  }
+
+  /// Runs COPY FROM.
+  public StatementResult load(Batches rows, Context context, Memory memory) {
+    return start(List.of(), rows, context, memory);
+  }
+
+  private StatementResult start(
+      List<@Nullable Object> parameters, Batches input, Context context, Memory memory) {
+    if (context instanceof StorageContext stored) {
+      // A plan may rely on the definition of a table of which it reads no row.
+      dependencies.tables.forEach(stored.storage()::use);
+      if (readsCatalog) {
+        stored.storage().useCatalog(stored.catalog().stored().database());
+      }
+    }
+    CommandOperator.Output output = guarded(() -> operator.run(parameters, input, context, memory));
+    return new StatementResult(
+        plan.main() instanceof Command.Write write ? write.change().command() : "SELECT",
+        result(),
+        max -> guarded(() -> output.rows().next(max)),
+        output.count());
   }
 
   /// Depending on the thread, the stack can end before the binder's limit of depth is reached.

@@ -33,13 +33,19 @@ public final class StatementParser {
     return parse(Lexer.tokens(sql, profile), profile);
   }
 
-  static Parsed parse(List<Token> written, Profile profile) {
+  /// Parses the tokens of one statement, of which the last marks the end.
+  public static Parsed parse(List<Token> written, Profile profile) {
     List<Token> tokens = withoutEscapes(written);
     Optional<String> asOf = removeAsOf(tokens);
     var in = new Tokens(tokens, profile);
     Statement statement = new StatementParser(in).statement();
     in.expectEnd();
     return new Parsed(statement, asOf, tokens.size());
+  }
+
+  /// Reads an expression within a statement that another parser reads.
+  public static Expr expression(Tokens in) {
+    return new StatementParser(in).expressions.expression();
   }
 
   /// Parses an expression under [Profile#EXACT].
@@ -171,6 +177,9 @@ public final class StatementParser {
     }
     in.reserveReturning();
     String verb = in.expectAny("INSERT INTO", "MERGE INTO", "UPDATE", "DELETE");
+    if (in.isExact()) {
+      return new ChangeParser(in, queries, this).change(with, verb);
+    }
     Optional<Query.Limit> top = verb.endsWith("INTO") ? Optional.empty() : queries.top();
     if (verb.equals("DELETE")) {
       in.take("FROM");
@@ -211,7 +220,7 @@ public final class StatementParser {
     return limit;
   }
 
-  private Optional<Expr> where() {
+  Optional<Expr> where() {
     in.refuse("WHERE CURRENT OF", "select the row by its key");
     return in.after("WHERE", expressions::expression);
   }
@@ -220,7 +229,7 @@ public final class StatementParser {
     return new Expr.Name(in.offset(), in.qualifiedName());
   }
 
-  private List<Expr.Name> columns() {
+  List<Expr.Name> columns() {
     return in.is("(") && !in.isSubquery() ? in.enclosedList(this::column) : List.of();
   }
 
@@ -246,7 +255,7 @@ public final class StatementParser {
         conflict());
   }
 
-  private Optional<Statement.Conflict> conflict() {
+  Optional<Statement.Conflict> conflict() {
     int at = in.offset();
     if (!in.take("ON", "CONFLICT")) {
       return Optional.empty();
@@ -271,10 +280,14 @@ public final class StatementParser {
     return Optional.of(new Statement.Conflict(target, constraint, assignments(), where()));
   }
 
-  private List<Statement.Assignment> assignments() {
+  List<Statement.Assignment> assignments() {
     in.expect("SET");
     return in.list(
         () -> {
+          if (in.isExact() && in.is("(") && in.peek(2).is(")")) {
+            throw SqlError.unsupported("SET with one column in parentheses", "leave them out")
+                .at(in.offset());
+          }
           List<Expr.Name> columns =
               in.is("(") ? in.enclosed(() -> in.list(this::column)) : List.of(column());
           if (in.is("[")) {

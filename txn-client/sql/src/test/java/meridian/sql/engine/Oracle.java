@@ -88,6 +88,22 @@ final class Oracle implements AutoCloseable {
     }
   }
 
+  /// Runs one statement of any kind. The outcome of one without rows is its count.
+  Outcome run(String sql) {
+    try (var statement = connection.createStatement()) {
+      statement.setEscapeProcessing(false);
+      if (!statement.execute(sql)) {
+        return Outcome.ofCount(statement.getUpdateCount());
+      }
+      Answer answer = read(statement.getResultSet());
+      return Outcome.of(
+          answer.columns.stream(),
+          answer.rows.stream().map(row -> Outcome.row(row.stream())).toList());
+    } catch (SQLException refused) {
+      return Outcome.error(refused.getSQLState(), refused.getMessage());
+    }
+  }
+
   List<List<String>> rows(String sql) {
     try {
       return send(sql).rows;

@@ -84,6 +84,10 @@ record Outcome(String header, List<String> rows, String message) {
     return sql.replaceAll("'[^']*'", "").matches("(?s).*\\$\\d.*");
   }
 
+  static Outcome ofCount(long rows) {
+    return new Outcome("count " + rows, List.of(), "");
+  }
+
   static Outcome ofParameters(String types) {
     return new Outcome("parameters", List.of(types), "");
   }
@@ -93,7 +97,7 @@ record Outcome(String header, List<String> rows, String message) {
   }
 
   /// The protocol describes a domain as its base type.
-  private static String column(Field field) {
+  static String column(Field field) {
     int modifier =
         field.type() instanceof DomainType<?> domain ? domain.baseModifier() : field.modifier();
     return column(field.name(), field.type().base().name(), modifier);

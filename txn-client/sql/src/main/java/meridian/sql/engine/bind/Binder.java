@@ -2,13 +2,18 @@ package meridian.sql.engine.bind;
 
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.functions.PostgresCatalog;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
@@ -20,8 +25,10 @@ import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TypeName;
 
 /// Binds one statement, and holds what all parts of that work share.
@@ -43,6 +50,13 @@ public final class Binder {
   private int columns;
   private int depth;
   private int nodes;
+
+  /// The changes in WITH, by the columns that stand for them.
+  final SequencedMap<Column, Change> changes = new LinkedHashMap<>();
+
+  private final List<SqlError> lateErrors = new ArrayList<>();
+  private Optional<Level> statementLevel = Optional.empty();
+  private boolean readsCatalog;
 
   /// A bound query, with a field for each column of its rows.
   public record BoundQuery(Relation rows, List<Field> fields, List<Type<?>> parameterTypes) {}
@@ -80,6 +94,52 @@ public final class Binder {
     Result result = new QueryBinder(this).bind(query, Scope.outermost()).resolved(this);
     Relation rows = result.project(this);
     return new BoundQuery(rows, result.fields(), parameters.types());
+  }
+
+  /// A bound statement.
+  ///
+  /// @param readsCatalog whether it names objects whose changes leave no stamp on its tables
+  public record BoundCommand(Command command, List<Type<?>> parameterTypes, boolean readsCatalog) {}
+
+  /// Binds a query or a change.
+  public BoundCommand command(Statement statement) {
+    Scope scope = Scope.outermost();
+    statementLevel = Optional.of(scope.level());
+    return finish(
+        switch (statement) {
+          case Statement.Read(Query query) -> {
+            Result result = new QueryBinder(this).bind(query, scope).resolved(this);
+            yield new Command.Query(result.project(this), result.fields());
+          }
+          case Statement.Change change ->
+              new Command.Write(ChangeBinder.bind(this, change, scope), Optional.empty());
+          default ->
+              throw SqlError.unsupported(
+                  "this statement", "only queries and changes can be prepared");
+        });
+  }
+
+  /// Binds COPY FROM.
+  public BoundCommand copy(From.Table table, List<Expr.Name> columns) {
+    return finish(ChangeBinder.copy(this, table, columns));
+  }
+
+  private BoundCommand finish(Command.Main main) {
+    List<Type<?>> types = parameters.types();
+    if (!lateErrors.isEmpty()) {
+      throw lateErrors.getFirst();
+    }
+    return new BoundCommand(new Command(main, changes), types, readsCatalog);
+  }
+
+  /// Notes an error that PostgreSQL finds only after it has resolved all names and types.
+  void failLater(SqlError error) {
+    lateErrors.add(error);
+  }
+
+  /// Whether a WITH in this scope belongs to the statement itself, and so may contain changes.
+  boolean isTopLevel(Scope scope) {
+    return statementLevel.filter(scope.level()::equals).isPresent();
   }
 
   /// Binds an expression of a definition, such as a check or a generated column, and converts it as
@@ -129,7 +189,15 @@ public final class Binder {
     Relation rows = inner.query(view.query()).rows();
     columns = inner.columns;
     nodes = inner.nodes;
+    // A change of a view stamps the tables that it reads, if it has any.
+    readsCatalog |= inner.readsCatalog || !hasScan(rows);
     return rows;
+  }
+
+  private static boolean hasScan(Relation rows) {
+    boolean[] found = {rows instanceof Relation.Scan};
+    rows.forEach(input -> found[0] = found[0] || hasScan(input), _ -> {});
+    return found[0];
   }
 
   ScalarBinder scalars(Scope scope) {
@@ -164,7 +232,7 @@ public final class Binder {
     List<String> parts = written.parts();
     Type<?> element =
         (mayBeBuiltIn(parts) ? PostgresCatalog.type(parts.getLast()) : Optional.<Type<?>>empty())
-            .or(() -> catalog.type(parts))
+            .or(() -> userType(parts))
             .orElseThrow(
                 () ->
                     SqlState.UNDEFINED_OBJECT.error(
@@ -182,6 +250,11 @@ public final class Binder {
   /// Whether a value of one type can be stored in a column of another.
   public static boolean isAssignable(Type<?> source, Type<?> target) {
     return Casts.exists(source, target, Overload.Kind.ASSIGNMENT_CAST);
+  }
+
+  private Optional<Type<?>> userType(List<String> name) {
+    readsCatalog = true;
+    return catalog.type(name);
   }
 
   /// Checks the schema in a name, and returns whether the name can be that of a built-in object.

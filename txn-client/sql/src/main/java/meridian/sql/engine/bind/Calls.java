@@ -6,7 +6,9 @@ import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
@@ -109,8 +111,13 @@ record Calls(ScalarBinder scalars) {
     Binder binder = scalars.binder();
     List<Overload> builtIn =
         binder.mayBeBuiltIn(name) ? FunctionTable.namedInPostgres(name.getLast()) : List.of();
+    // A catalog also implements the built-in functions that need its names, such as `lastval`.
+    Map<Boolean, List<Overload>> byUser =
+        binder.catalog.functions(name).stream()
+            .collect(Collectors.partitioningBy(row -> row.body() instanceof Body.UserDefined));
     return Overloads.distinct(
-        Stream.concat(builtIn.stream(), binder.catalog.functions(name).stream())
+        Stream.of(byUser.get(false), builtIn, byUser.get(true))
+            .flatMap(List::stream)
             .filter(row -> row.kind() == Kind.FUNCTION)
             .flatMap(
                 row ->

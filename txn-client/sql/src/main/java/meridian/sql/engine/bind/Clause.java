@@ -13,6 +13,8 @@ enum Clause {
   FILTER("FILTER"),
   LIMIT("LIMIT, OFFSET and window frames"),
   VALUES("VALUES"),
+  SET("UPDATE and MERGE"),
+  RETURNING("RETURNING"),
   DEFINITION("definitions");
 
   private final String description;

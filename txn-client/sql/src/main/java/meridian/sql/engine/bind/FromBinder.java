@@ -283,7 +283,7 @@ record FromBinder(Binder binder, Scope scope) {
         : new Scalar.Call(Forms.RELABEL, pair.type(), value);
   }
 
-  private static List<Source> together(List<Source> left, List<Source> right) {
+  static List<Source> together(List<Source> left, List<Source> right) {
     if (left.size() + right.size() > SOURCES_MAX) {
       throw SqlError.tooComplex(
           "too large, with more than " + SOURCES_MAX + " tables and joins in one FROM clause");

@@ -37,7 +37,7 @@ final class SelectBinder {
   Result bind(Query.Select select, Query.Ordered clauses) {
     var windows = new Windows(binder, scope);
     select.windows().forEach(windows::define);
-    select.items().forEach(this::addOutputs);
+    select.items().forEach(item -> outputs.addAll(new Selections(in(Clause.OUTPUT)).outputs(item)));
     Constructors.checkWidth(outputs.size());
     select
         .where()
@@ -76,22 +76,14 @@ final class SelectBinder {
     if (!distinctKeys.isEmpty()) {
       rows = new Relation.Distinct(rows, distinctKeys);
     }
+    if (!clauses.lock().isEmpty()) {
+      rows = Locking.bind(binder, clauses.lock(), scope.sources(), rows);
+    }
     return new Result(limit.apply(rows, sortKeys), projected);
   }
 
   private ScalarBinder in(Clause clause) {
     return binder.scalars(scope.in(clause));
-  }
-
-  private void addOutputs(Query.Item item) {
-    ScalarBinder scalars = in(Clause.OUTPUT);
-    Optional<List<Output>> all = new Selections(scalars).star(item.value());
-    if (all.isPresent()) {
-      outputs.addAll(all.get());
-    } else {
-      Scalar value = scalars.bind(item.value());
-      outputs.add(new Output(item.alias().orElseGet(() -> binder.names.of(item.value())), value));
-    }
   }
 
   private List<List<Scalar>> groupingSets(Query.Select select) {

@@ -19,6 +19,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 
 /// Binds what selects a part of a value: names of columns, fields, subscripts and `*`.
@@ -135,6 +136,17 @@ record Selections(ScalarBinder scalars) {
         field.name(),
         new Call(
             Forms.FIELD, List.of(row, Scalars.integer(index)), field.type(), field.modifier()));
+  }
+
+  /// Binds an item of a select list or of RETURNING.
+  List<Output> outputs(Query.Item item) {
+    return star(item.value())
+        .orElseGet(
+            () -> {
+              Scalar value = scalars.bind(item.value());
+              String name = item.alias().orElseGet(() -> scalars.binder().names.of(item.value()));
+              return List.of(new Output(name, value));
+            });
   }
 
   /// Returns the values that `*`, `t.*` or `(value).*` stands for. It is empty for all else.

@@ -112,8 +112,8 @@ record Sorting(Binder binder, Scope scope, List<Output> outputs) {
 
   /// Binds OFFSET and LIMIT, and returns what applies them to sorted rows.
   BiFunction<Relation, List<Order>, Relation> limit(Query.Ordered clauses) {
-    if (!clauses.lock().isEmpty()) {
-      throw SqlError.unsupported("a locking clause", "leave it out");
+    if (!clauses.lock().isEmpty() && !(clauses.body() instanceof Query.Select)) {
+      throw SqlError.unsupported("FOR UPDATE of a set operation or VALUES", "leave it out");
     }
     if (clauses.offset().isEmpty() && clauses.limit().isEmpty()) {
       return (rows, _) -> rows;

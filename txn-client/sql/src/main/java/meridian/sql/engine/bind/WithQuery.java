@@ -8,6 +8,7 @@ import static meridian.sql.engine.types.Type.NO_MODIFIER;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.NamedQuery;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Join;
@@ -37,6 +38,9 @@ final class WithQuery {
     record Stepping(List<Field> fields, Column previous) implements State {}
 
     record Bound(List<Field> fields, NamedQuery query) implements State {}
+
+    /// A change without RETURNING.
+    record Silent() implements State {}
   }
 
   private WithQuery(Binder binder, Query.Named written, Scope scope) {
@@ -73,6 +77,9 @@ final class WithQuery {
           Result.of(new Relation.Shared(columns(fields), query), names(fields));
       case State.Stepping(var fields, var previous) ->
           Result.of(new Relation.PreviousRound(columns(fields), previous), names(fields));
+      case State.Silent _ ->
+          throw SqlState.FEATURE_NOT_SUPPORTED.error(
+              "WITH query \"%s\" does not have a RETURNING clause", written.name());
       case State.Unbound _, State.Starting _ -> throw misplaced("outside the term after UNION");
     };
   }
@@ -81,11 +88,11 @@ final class WithQuery {
     if (!(state instanceof State.Unbound)) {
       return;
     }
-    if (!(written.body() instanceof Statement.Read(Query query))) {
-      throw SqlError.unsupported("a change in WITH", "run it as a statement of its own")
-          .at(written.at());
-    }
     state = new State.Starting();
+    if (!(written.body() instanceof Statement.Read(Query query))) {
+      state = change((Statement.Change) written.body());
+      return;
+    }
     Result result =
         (written.mayRecurse()
                 ? recursive(query, scope)
@@ -94,6 +101,24 @@ final class WithQuery {
     state =
         new State.Bound(
             fields(result), new NamedQuery(result.project(binder), written.isMaterialized()));
+  }
+
+  private State change(Statement.Change body) {
+    if (!binder.isTopLevel(scope.outer().orElseThrow())
+        || body.action() instanceof Statement.Merge) {
+      throw SqlError.unsupported(
+              "this change in WITH", "use INSERT, UPDATE or DELETE in the outermost WITH")
+          .at(written.at());
+    }
+    Change change = ChangeBinder.bind(binder, body, scope);
+    Column name = binder.newColumn(VOID, NO_MODIFIER);
+    binder.changes.put(name, change);
+    if (change.returning().isEmpty()) {
+      return new State.Silent();
+    }
+    List<Field> fields = change.returning().get().fields();
+    var rows = new Relation.Returned(columns(fields), name);
+    return new State.Bound(fields(Result.of(rows, names(fields))), new NamedQuery(rows, false));
   }
 
   private Result recursive(Query query, Scope outer) {

@@ -5,6 +5,7 @@ import static meridian.sql.engine.types.BooleanType.BOOL;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Scalar;
@@ -188,8 +189,10 @@ public final class Folder {
     return new Constant(scalar.type(), scalar.modifier(), value);
   }
 
+  /// A user's function is not called, because a statement is planned outside any transaction.
   private static boolean isImmutable(Scalar.Call call) {
-    return call.function().volatility() == Overload.Volatility.IMMUTABLE;
+    return call.function().volatility() == Overload.Volatility.IMMUTABLE
+        && !(call.function().body() instanceof Body.UserDefined);
   }
 
   private static boolean isConstant(Scalar scalar) {

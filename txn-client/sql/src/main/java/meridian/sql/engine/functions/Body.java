@@ -39,6 +39,9 @@ public sealed interface Body {
   /// so that the call is as volatile and as strict as the expression is for its actual types.
   record Inline(String expression) implements Body {}
 
+  /// Marks the body of a user's function, which can run statements and so needs a transaction.
+  interface UserDefined {}
+
   /// A conversion that changes only the type, such as that from `varchar` to `text`.
   record Same() implements Body {}
 

@@ -77,6 +77,7 @@ public final class Types {
           RecordType.RECORD,
           PseudoType.UNKNOWN,
           PseudoType.VOID,
+          PseudoType.TRIGGER,
           PseudoType.ANY,
           PseudoType.ANYELEMENT,
           PseudoType.ANYNONARRAY,

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import meridian.sql.engine.eval.Folder;
+import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.NamedQuery;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Definition;
@@ -29,6 +30,13 @@ public final class Planner {
     var planner = new Planner(context);
     planner.countUses(query);
     return planner.whole(query);
+  }
+
+  /// Plans all queries of a statement, which share those in its WITH.
+  public static Command plan(Command command, Context context) {
+    var planner = new Planner(context);
+    command.forEach(planner::countUses);
+    return command.map(planner::whole);
   }
 
   private Relation whole(Relation query) {

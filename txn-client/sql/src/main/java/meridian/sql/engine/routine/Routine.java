@@ -102,14 +102,14 @@ public final class Routine {
   }
 
   /// The body of a row that calls a routine for one value.
-  record ValueCall(Routine routine) implements Body.General<Object> {
+  record ValueCall(Routine routine) implements Body.General<Object>, Body.UserDefined {
     @Override
     public @Nullable Object apply(Call call) {
       return routine.call(call).result;
     }
   }
 
-  private record SetCall(Routine routine) implements Body.SetReturning<Object> {
+  private record SetCall(Routine routine) implements Body.SetReturning<Object>, Body.UserDefined {
     @Override
     public Iterator<? extends @Nullable Object> apply(Call call) {
       return routine.call(call).returnedSet();

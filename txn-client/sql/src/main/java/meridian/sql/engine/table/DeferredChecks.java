@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.ConstraintTiming;
+import meridian.sql.syntax.SqlError;
 
 /// The checks of foreign keys that a transaction has put off until its commit, and the modes that
 /// SET CONSTRAINTS has given them.
@@ -66,9 +66,9 @@ public final class DeferredChecks {
             key.in(catalog)
                 .orElseThrow(
                     () ->
-                        SqlState.OBJECT_IN_USE.error(
-                            "cannot change \"%s\" because it has pending trigger events: run SET CONSTRAINTS ALL IMMEDIATE first",
-                            key.child().description().name()));
+                        SqlError.unsupported(
+                            "changing foreign key " + key.name() + " while it has deferred checks",
+                            "run SET CONSTRAINTS ALL IMMEDIATE first"));
     return pending.stream()
         .map(
             doubt ->

@@ -11,6 +11,7 @@ import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +157,7 @@ public final class ForeignKey {
   }
 
   String name() {
-    return child.description().shownName(definition.name());
+    return TableDescription.shownName(definition.name());
   }
 
   /// Returns this key under a later catalog, unless its constraint or its columns have changed.

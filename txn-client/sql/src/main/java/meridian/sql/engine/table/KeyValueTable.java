@@ -143,7 +143,8 @@ public final class KeyValueTable implements ChangeableTable {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "materialized view \"%s\" has not been populated", description.name());
     }
-    Storage storage = ((StorageContext) context).storage();
+    var owner = (StorageContext) context;
+    Storage storage = owner.storage();
     boolean mayLock = columns.contains(VERSION);
     if (!mayLock) {
       storage.footprint().queriedTables.add(number());
@@ -151,7 +152,16 @@ public final class KeyValueTable implements ChangeableTable {
     RowCursor cursor =
         new TableReader(this, storage, mayLock).open(path(index), ranges, isReversed);
     RowFormat.Decoder decoder = format.new Decoder(columns);
-    return max -> cursor.next(max, decoder::decode);
+    long[] seen = {0};
+    return max -> {
+      List<@Nullable Object[]> batch = cursor.next(max, decoder::decode);
+      seen[0] += batch.size();
+      boolean isAll = batch.isEmpty() && ranges.equals(List.of(Range.ALL));
+      if (isAll || seen[0] >= Batches.SIZE) {
+        owner.observe(description.definition(), seen[0], isAll);
+      }
+      return batch;
+    };
   }
 
   /// Returns the key that holds the lock of a row, given its column [#VERSION].

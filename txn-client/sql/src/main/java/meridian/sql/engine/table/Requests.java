@@ -47,6 +47,11 @@ final class Requests {
     }
   }
 
+  void forgetStamps() {
+    unchecked.clear();
+    expected.clear();
+  }
+
   /// Adds a key to the next request.
   void prefetch(Key key) {
     if (expected.add(key)) {
@@ -85,7 +90,7 @@ final class Requests {
       concealment.ifPresentOrElse(
           gaps -> gaps.read(tx, wanted, plain), () -> tx.readAhead(Relation.concat(plain, wanted)));
       missing.forEach(i -> pages.set(i, tx.known(searches.get(i))));
-      cost.count(missing.stream().mapToLong(i -> Math.max(1, pages.get(i).rows().size())).sum());
+      cost.count(missing.stream().map(pages::get).toList());
     }
     checkStamps(tx);
     return pages;

@@ -9,13 +9,15 @@ public final class Rerun extends RuntimeException {
   public enum Cause {
     /// A table's stamp is not that of the definition for which the statement was planned.
     DEFINITION_CHANGED,
-    /// A row that it has locked is newer than the version that it has read.
-    ROW_CHANGED
+    /// A row that it has locked, or its snapshot, is newer than what it has read.
+    ROW_CHANGED,
+    /// It has exceeded the budget of its [Cost].
+    TOO_LARGE
   }
 
   private final Cause reason;
 
-  Rerun(Cause reason) {
+  public Rerun(Cause reason) {
     super(reason.name(), null, false, false);
     this.reason = reason;
   }

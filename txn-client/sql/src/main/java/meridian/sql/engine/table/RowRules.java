@@ -20,6 +20,7 @@ import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.eval.Slots;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Context;
@@ -126,6 +127,14 @@ public final class RowRules {
     return condition == null || condition.holds(oldAndNew.get(), frame);
   }
 
+  /// Whether an assignment to some columns sets another, which may be generated from them.
+  public boolean isSetBy(int position, List<Integer> assigned) {
+    Scalar expression = rules.generated().get(position);
+    return assigned.contains(position)
+        || (expression != null
+            && Scalars.columns(expression).stream().anyMatch(assigned::contains));
+  }
+
   /// Computes the generated columns of a row in place.
   void generate(@Nullable Object[] row, Frame frame) {
     generated.forEach((position, value) -> row[position] = value.evaluate(row, frame));
@@ -145,7 +154,7 @@ public final class RowRules {
           if (condition.evaluate(row, frame) instanceof Boolean holds && !holds) {
             throw SqlState.CHECK_VIOLATION.error(
                 "new row for relation \"%s\" violates check constraint \"%s\"",
-                table.name(), table.shownName(name));
+                table.name(), TableDescription.shownName(name));
           }
         });
   }

@@ -161,6 +161,11 @@ public final class Storage {
     run.requests().read(List.of());
   }
 
+  /// Drops the expected stamps, after the statement itself has changed the definitions.
+  public void forgetStamps() {
+    run.requests().forgetStamps();
+  }
+
   /// Returns an action that undoes the later writes.
   public Runnable savepoint() {
     Optional<Transaction.Mark> mark = run.writer().map(Transaction::mark);

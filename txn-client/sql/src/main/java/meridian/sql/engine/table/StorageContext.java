@@ -10,6 +10,9 @@ public interface StorageContext extends Context {
   /// Estimates the number of rows in a table, for a plan.
   double rowCount(TableDefinition table);
 
+  /// Reports how many rows a scan has found so far, and whether the table has no others.
+  default void observe(TableDefinition table, long rows, boolean isAll) {}
+
   /// The statement's access to its transaction.
   Storage storage();
 }

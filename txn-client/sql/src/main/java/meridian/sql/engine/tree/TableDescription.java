@@ -56,7 +56,7 @@ public record TableDescription(
   }
 
   /// Returns the name of a constraint without the suffix that makes its stored name unique.
-  public String shownName(String constraint) {
+  public static String shownName(String constraint) {
     return constraint.replaceFirst("#\\d+$", "");
   }
 

@@ -1,4 +1,4 @@
-package meridian.sql;
+package meridian.sql.catalog;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,23 +12,17 @@ import meridian.client.Transaction;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.DatabaseId;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.SqlKeyLayout;
-import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.TableReplacement;
 import meridian.txn.Entry;
 
 /// Transfers a table's grants when the table gets a new number, and with it a new key prefix.
 /// Grants apply to key prefixes and are not transactional, so the schema change only records the
 /// new number, and the grants move after its commit. If the client dies in between, the next schema
 /// change, GRANT or REVOKE moves them.
-final class GrantTransfers {
+public final class GrantTransfers {
   private GrantTransfers() {}
 
   /// Records the tables to which one statement has given a new number or a new sequence.
-  static void record(Transaction tx, Catalog before, Catalog after) {
+  public static void record(Transaction tx, Catalog before, Catalog after) {
     for (TableDefinition old : before.all(TableDefinition.class)) {
       long from = old.number();
       if (old.equals(after.definitions().get(from))) {
@@ -47,7 +41,7 @@ final class GrantTransfers {
   /// Applies all recorded grant transfers, oldest first: a table may have been replaced twice.
   ///
   /// @throws MeridianException if a transfer must be retried
-  static void finish(Database kv, DatabaseId database) {
+  public static void finish(Database kv, DatabaseId database) {
     List<TableReplacement> pending = kv.read(ReadOptions.STRICT, tx -> pending(tx, database));
     for (TableReplacement one : pending) {
       move(kv, one);
@@ -76,7 +70,7 @@ final class GrantTransfers {
   }
 
   /// Like [#finish], but ignores failures, which must not mask a successful commit.
-  static void tryToFinish(Database kv, DatabaseId database) {
+  public static void tryToFinish(Database kv, DatabaseId database) {
     try {
       finish(kv, database);
     } catch (MeridianException later) {

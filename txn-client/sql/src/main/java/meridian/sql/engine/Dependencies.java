@@ -1,0 +1,75 @@
+package meridian.sql.engine;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.Command;
+import meridian.sql.engine.tree.NamedQuery;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.TableDescription;
+
+/// What a statement reads and calls, at any depth.
+final class Dependencies {
+  /// The volatile functions that change nothing, so that a query may repeat them.
+  private static final Set<String> HARMLESS =
+      Set.of("random", "clock_timestamp", "timeofday", "gen_random_uuid", "uuid_generate_v4");
+
+  final Set<KeyValueTable> tables = new LinkedHashSet<>();
+  final List<Relation.Scan> scans = new ArrayList<>();
+
+  /// Whether it relies on definitions that the stamps of its tables do not cover.
+  boolean readsCatalog;
+
+  boolean callsVolatileRoutine;
+  boolean hasEffects;
+
+  private final Set<NamedQuery> visited = new HashSet<>();
+
+  Dependencies(Command command) {
+    command.forEach(this::add);
+    for (Change change : command.allChanges()) {
+      hasEffects = true;
+      tables.add((KeyValueTable) change.table());
+      TableDescription.Rules rules = change.table().description().rules().get();
+      rules.checks().forEach(check -> add(check.condition()));
+      rules.generated().values().forEach(this::add);
+    }
+  }
+
+  private void add(Relation relation) {
+    switch (relation) {
+      case Relation.Scan scan -> {
+        scans.add(scan);
+        if (scan.table() instanceof KeyValueTable stored) {
+          tables.add(stored);
+        } else {
+          readsCatalog = true;
+        }
+      }
+      case Relation.Lock _ -> hasEffects = true;
+      case Relation.Shared(_, var query) when visited.add(query) -> add(query.rows());
+      default -> {}
+    }
+    relation.forEach(this::add, this::add);
+  }
+
+  private void add(Scalar scalar) {
+    if (scalar instanceof Scalar.Subquery subquery) {
+      add(subquery.rows());
+    } else if (scalar instanceof Scalar.Call(var function, _, _, _)) {
+      boolean isRoutine = function.body() instanceof Body.UserDefined;
+      boolean isVolatile = function.volatility() == Overload.Volatility.VOLATILE;
+      readsCatalog |= isRoutine;
+      callsVolatileRoutine |= isRoutine && isVolatile;
+      hasEffects |= isVolatile && (isRoutine || !HARMLESS.contains(function.name()));
+    }
+    scalar.operands().forEach(this::add);
+  }
+}

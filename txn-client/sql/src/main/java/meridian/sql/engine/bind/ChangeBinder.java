@@ -1,0 +1,314 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.ByteaType.BYTEA;
+import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.PseudoType.VOID;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.Command;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.tree.Scalar.Constant;
+import meridian.sql.engine.tree.Scalars;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.TriggerSource.Event;
+
+/// Binds INSERT, UPDATE, DELETE or MERGE. Its clauses are bound in PostgreSQL's order, which
+/// decides the first error and the types of parameters.
+final class ChangeBinder {
+  private final Binder binder;
+  private final Scope scope;
+  private final Target target;
+  private final List<Query.Item> returningItems;
+
+  /// The columns of the source after the version and the action.
+  private final List<Scalar> values = new ArrayList<>();
+
+  private final List<Change.Action> actions = new ArrayList<>();
+
+  private ChangeBinder(Binder binder, Scope scope, From.Table table, List<Query.Item> returning) {
+    this.binder = binder;
+    this.scope = scope;
+    this.target = Target.of(binder, table);
+    this.returningItems = returning;
+  }
+
+  static Change bind(Binder binder, Statement.Change written, Scope outer) {
+    Scope scope = WithQuery.define(binder, written.with(), outer).inner();
+    var change = new ChangeBinder(binder, scope, written.target(), written.returning());
+    return switch (written.action()) {
+      case Statement.Insert insert -> change.insert(insert);
+      case Statement.Update update ->
+          change.ofExisting(Event.UPDATE, update.from(), update.where(), update.assignments());
+      case Statement.Delete delete ->
+          change.ofExisting(Event.DELETE, delete.using(), delete.where(), List.of());
+      case Statement.Merge merge -> change.merge(merge);
+      case Statement.Replace _ ->
+          throw new IllegalArgumentException("not of the exact profile: " + written);
+    };
+  }
+
+  /// Binds COPY FROM, which supplies values for identity columns, but none for generated ones.
+  static Command.Write copy(Binder binder, From.Table table, List<Expr.Name> columns) {
+    var change = new ChangeBinder(binder, Scope.outermost().inner(), table, List.of());
+    Target target = change.target;
+    List<Integer> positions = target.copied(columns);
+    List<Column> row = target.newRow();
+    var input =
+        new Relation.Returned(
+            positions.stream().map(row::get).toList(), binder.newColumn(VOID, NO_MODIFIER));
+    var given = new TreeMap<Integer, Scalar>();
+    positions.forEach(position -> given.put(position, row.get(position)));
+    change.addAction(Event.INSERT, change.withDefaults(given), UnaryOperator.identity());
+    return new Command.Write(
+        change.finish(
+            "COPY", input, noVersion(), Scalars.integer(0), Optional.empty(), Optional.empty()),
+        Optional.of(input));
+  }
+
+  private Change insert(Statement.Insert insert) {
+    List<Integer> positions = target.positions(insert.columns());
+    Result rows =
+        switch (insert.source().orElse(null)) {
+          case null -> new Result(Relation.Values.UNIT, List.of());
+          case Query.Values list -> valueLists(list, insert, positions);
+          case Query query -> selected(query, insert, positions);
+        };
+    addAction(
+        Event.INSERT, withDefaults(byPosition(positions, rows.values())), UnaryOperator.identity());
+    Optional<Change.Conflict> conflict =
+        insert.conflict().map(written -> new ConflictBinder(target, scope).bind(written));
+    Optional<Change.Returning> returning = returning(List.of(), List.of());
+    return finish("INSERT", rows.rows(), noVersion(), Scalars.integer(0), conflict, returning);
+  }
+
+  private Result valueLists(Query.Values lists, Statement.Insert insert, List<Integer> positions) {
+    ScalarBinder scalars = binder.scalars(scope.in(Clause.VALUES));
+    var rows = new ArrayList<List<Scalar>>();
+    for (List<Expr> items : lists.rows()) {
+      List<Optional<Scalar>> row = Target.row(items, scalars);
+      if (!rows.isEmpty() && row.size() != rows.getFirst().size()) {
+        throw SqlState.SYNTAX_ERROR
+            .error("VALUES lists must all be the same length")
+            .at(lists.at());
+      }
+      rows.add(converted(row, insert, positions));
+    }
+    List<Column> all = target.newRow();
+    List<Column> columns = positions.stream().limit(rows.getFirst().size()).map(all::get).toList();
+    return Result.of(new Relation.Values(columns, rows), Collections.nCopies(columns.size(), ""));
+  }
+
+  private Result selected(Query query, Statement.Insert insert, List<Integer> positions) {
+    Result result = new QueryBinder(binder).bind(query, scope);
+    List<Scalar> row =
+        converted(result.values().stream().map(Optional::of).toList(), insert, positions);
+    return new Result(result.rows(), row.stream().map(value -> new Output("", value)).toList());
+  }
+
+  private List<Scalar> converted(
+      List<Optional<Scalar>> row, Statement.Insert insert, List<Integer> positions) {
+    if (row.size() > positions.size()) {
+      throw SqlState.SYNTAX_ERROR.error("INSERT has more expressions than target columns");
+    }
+    if (row.size() < insert.columns().size()) {
+      throw SqlState.SYNTAX_ERROR.error("INSERT has more target columns than expressions");
+    }
+    return IntStream.range(0, row.size())
+        .mapToObj(
+            i ->
+                row.get(i)
+                    .map(value -> target.explicit(positions.get(i), value, insert.overriding()))
+                    .orElseGet(() -> target.defaultOf(positions.get(i))))
+        .toList();
+  }
+
+  private static SortedMap<Integer, Scalar> byPosition(List<Integer> positions, List<Scalar> row) {
+    var given = new TreeMap<Integer, Scalar>();
+    row.forEach(value -> given.put(positions.get(given.size()), value));
+    return given;
+  }
+
+  private SortedMap<Integer, Scalar> withDefaults(SortedMap<Integer, Scalar> given) {
+    for (int position = 0; position < target.table().columns().size(); position++) {
+      given.computeIfAbsent(position, target::defaultOf);
+    }
+    return given;
+  }
+
+  private Change ofExisting(
+      Event event, List<From> from, Optional<Expr> where, List<Statement.Assignment> assignments) {
+    List<Column> row = target.newRow();
+    Column version = binder.newColumn(BYTEA, NO_MODIFIER);
+    Relation rows = target.scan(row, version);
+    FromBinder.Item others = new FromBinder(binder, scope).bind(from);
+    if (!from.isEmpty()) {
+      rows = new Relation.Join(Relation.Join.Kind.INNER, rows, others.rows(), Constant.TRUE);
+    }
+    Scope inner = seeing(row, others.sources());
+    if (where.isPresent()) {
+      rows =
+          new Relation.Filter(
+              rows, binder.scalars(inner.in(Clause.WHERE)).condition(where.get(), "WHERE"));
+    }
+    Optional<Change.Returning> returning = returning(others.sources(), others.rows().columns());
+    addAction(
+        event,
+        target.assignments(assignments, binder.scalars(inner.in(Clause.SET))),
+        UnaryOperator.identity());
+    return finish(event.name(), rows, version, Scalars.integer(0), Optional.empty(), returning);
+  }
+
+  private Scope seeing(List<Column> targetRow, List<Source> others) {
+    scope.level().inputs.or(Scalars.ids(targetRow));
+    return scope.seeing(FromBinder.together(List.of(target.source(targetRow)), others));
+  }
+
+  /// Each value is computed only for the rows that take its branch.
+  private Change merge(Statement.Merge merge) {
+    checkReachable(merge.branches());
+    List<Column> row = target.newRow();
+    Column version = binder.newColumn(BYTEA, NO_MODIFIER);
+    FromBinder.Item source = new FromBinder(binder, scope).bind(List.of(merge.source()));
+    Scope both = seeing(row, source.sources());
+    var join =
+        new Relation.Join(
+            merge.branches().stream().allMatch(Statement.When::isMatched)
+                ? Relation.Join.Kind.INNER
+                : Relation.Join.Kind.LEFT,
+            source.rows(),
+            target.scan(row, version),
+            binder.scalars(both.in(Clause.JOIN)).condition(merge.on(), "JOIN/ON"));
+    Column chosen = binder.newColumn(INT4, NO_MODIFIER);
+    var conditions = new ArrayList<Scalar>();
+    var choices = new ArrayList<Scalar>();
+    for (Statement.When branch : merge.branches()) {
+      Scope inner = branch.isMatched() ? both : scope.seeing(source.sources());
+      Scalar isMissing = Scalars.isNull(version);
+      Scalar condition =
+          branch
+              .condition()
+              .map(one -> binder.scalars(inner.in(Clause.WHERE)).condition(one, "WHEN"))
+              .orElse(Constant.TRUE);
+      conditions.add(onlyIf(branch.isMatched() ? Scalars.not(isMissing) : isMissing, condition));
+      Scalar number = Scalars.integer(actions.size());
+      choices.add(branch.action().isPresent() ? number : new Constant(INT4, null));
+      Scalar isChosen = binder.scalars(inner).operator("=", List.of(chosen, number));
+      branch
+          .action()
+          .ifPresent(action -> addBranch(action, inner, value -> onlyIf(isChosen, value)));
+    }
+    choices.add(new Constant(INT4, null));
+    var choice =
+        new Relation.Definition(chosen, new Scalar.Case(conditions, choices, INT4, NO_MODIFIER));
+    var rows =
+        new Relation.Project(
+            join,
+            Relation.concat(
+                join.columns().stream().map(Relation.Definition::of).toList(), List.of(choice)));
+    return finish("MERGE", rows, version, chosen, Optional.empty(), Optional.empty());
+  }
+
+  private static void checkReachable(List<Statement.When> branches) {
+    var exhausted = new HashSet<Boolean>();
+    for (Statement.When branch : branches) {
+      if (exhausted.contains(branch.isMatched())) {
+        throw SqlState.SYNTAX_ERROR.error(
+            "unreachable WHEN clause specified after unconditional WHEN clause");
+      }
+      if (branch.condition().isEmpty()) {
+        exhausted.add(branch.isMatched());
+      }
+    }
+  }
+
+  private void addBranch(Statement.Action action, Scope inner, UnaryOperator<Scalar> guard) {
+    ScalarBinder scalars = binder.scalars(inner.in(Clause.SET));
+    switch (action) {
+      case Statement.Update update ->
+          addAction(Event.UPDATE, target.assignments(update.assignments(), scalars), guard);
+      case Statement.Insert insert -> {
+        List<Integer> positions = target.positions(insert.columns());
+        List<Scalar> row =
+            insert.source().orElse(null) instanceof Query.Values list
+                ? converted(Target.row(list.rows().getFirst(), scalars), insert, positions)
+                : List.of();
+        addAction(Event.INSERT, withDefaults(byPosition(positions, row)), guard);
+      }
+      default -> addAction(Event.DELETE, new TreeMap<>(), guard);
+    }
+  }
+
+  private static Scalar onlyIf(Scalar condition, Scalar value) {
+    return new Scalar.Case(
+        List.of(condition),
+        List.of(value, new Constant(value.type(), null)),
+        value.type(),
+        NO_MODIFIER);
+  }
+
+  private void addAction(
+      Event event, SortedMap<Integer, Scalar> assigned, UnaryOperator<Scalar> guard) {
+    actions.add(new Change.Action(event, List.copyOf(assigned.keySet()), nextOffset()));
+    assigned.values().forEach(value -> values.add(guard.apply(value)));
+  }
+
+  private int nextOffset() {
+    return Change.ACTION + 1 + values.size();
+  }
+
+  /// @param others what it can see besides the changed row, in the columns `ofOthers`
+  private Optional<Change.Returning> returning(List<Source> others, List<Column> ofOthers) {
+    if (returningItems.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Column> row = target.newRow();
+    ScalarBinder scalars = binder.scalars(seeing(row, others).in(Clause.RETURNING));
+    var outputs = new ArrayList<Output>();
+    returningItems.forEach(item -> outputs.addAll(new Selections(scalars).outputs(item)));
+    Result result = new Result(Relation.Values.UNIT, outputs).resolved(binder);
+    Relation rows = result.project(binder);
+    BitSet read = rows.outerColumns();
+    List<Column> carried = ofOthers.stream().filter(column -> read.get(column.id())).toList();
+    var returning =
+        new Change.Returning(
+            result.fields(),
+            new Change.RowQuery(Relation.concat(row, carried), rows),
+            nextOffset());
+    values.addAll(carried);
+    return Optional.of(returning);
+  }
+
+  private static Scalar noVersion() {
+    return new Constant(BYTEA, null);
+  }
+
+  private Change finish(
+      String command,
+      Relation rows,
+      Scalar version,
+      Scalar action,
+      Optional<Change.Conflict> conflict,
+      Optional<Change.Returning> returning) {
+    Relation source =
+        new Result(rows, List.of())
+            .project(binder, Relation.concat(List.of(version, action), values));
+    return new Change(command, target.table(), source, List.copyOf(actions), conflict, returning);
+  }
+}

@@ -1,0 +1,105 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.ByteaType.BYTEA;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.sql.engine.tree.ChangeableTable;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Query;
+import meridian.sql.syntax.SqlError;
+
+/// Binds FOR UPDATE. It carries the version of each stored row up through the query, its subqueries
+/// in FROM and its views, so that only the rows that the query returns are locked.
+final class Locking {
+  private final Binder binder;
+
+  /// The whole rows of the items of FROM that OF does not name.
+  private final List<Scalar> exempt;
+
+  private final List<ChangeableTable> tables = new ArrayList<>();
+  private final List<Column> versions = new ArrayList<>();
+
+  private Locking(Binder binder, List<Scalar> exempt) {
+    this.binder = binder;
+    this.exempt = exempt;
+  }
+
+  static Relation bind(Binder binder, Query.Lock clause, List<Source> sources, Relation rows) {
+    for (String name : clause.tables()) {
+      if (sources.stream().noneMatch(source -> source.isNamed(List.of(name)))) {
+        throw SqlState.UNDEFINED_TABLE.error(
+            "relation \"%s\" in FOR UPDATE clause not found in FROM clause", name);
+      }
+    }
+    List<Scalar> exempt =
+        sources.stream()
+            .filter(source -> !clause.tables().isEmpty() && !source.name().isEmpty())
+            .filter(source -> !clause.tables().contains(source.name().getLast()))
+            .flatMap(source -> source.wholeRow().stream())
+            .toList();
+    var locking = new Locking(binder, exempt);
+    Relation versioned = locking.withVersions(rows);
+    if (locking.tables.size() < clause.tables().stream().distinct().count()) {
+      throw SqlError.unsupported("FOR UPDATE OF something other than a table", "name only tables");
+    }
+    return locking.tables.isEmpty()
+        ? rows
+        : new Relation.Lock(
+            versioned, locking.tables, List.copyOf(locking.versions), waiting(clause));
+  }
+
+  private static Relation.Lock.Waiting waiting(Query.Lock clause) {
+    return switch (clause.sql().replace("FOR UPDATE", "").strip()) {
+      case "" -> Relation.Lock.Waiting.WAIT;
+      case "NOWAIT" -> Relation.Lock.Waiting.NOWAIT;
+      case "SKIP LOCKED" -> Relation.Lock.Waiting.SKIP_LOCKED;
+      default -> throw SqlState.SYNTAX_ERROR.error("syntax error at WAIT: use SET lock_timeout");
+    };
+  }
+
+  private Relation withVersions(Relation relation) {
+    int before = versions.size();
+    return switch (relation) {
+      case Relation.Scan(ChangeableTable table, var columns, var positions, var access) -> {
+        tables.add(table);
+        versions.add(binder.newColumn(BYTEA, NO_MODIFIER));
+        yield new Relation.Scan(
+            table,
+            Relation.concat(columns, List.of(versions.getLast())),
+            Relation.concat(positions, List.of(ChangeableTable.VERSION)),
+            access);
+      }
+      case Relation.Project project when project.columns().stream().anyMatch(exempt::contains) ->
+          project;
+      case Relation.Project(var input, var definitions) -> {
+        Relation below = withVersions(input);
+        yield new Relation.Project(
+            below,
+            Relation.concat(
+                definitions, versions.stream().skip(before).map(Relation.Definition::of).toList()));
+      }
+      case Relation.Join(var kind, var left, var right, var condition, var method) -> {
+        Relation first = withVersions(left);
+        int firstNullable = kind == Relation.Join.Kind.FULL ? before : versions.size();
+        Relation second = withVersions(right);
+        if (kind != Relation.Join.Kind.INNER && versions.size() > firstNullable) {
+          throw SqlError.unsupported(
+              "FOR UPDATE on the nullable side of an outer join", "name the other tables after OF");
+        }
+        yield new Relation.Join(kind, first, second, condition, method);
+      }
+      case Relation.Filter _, Relation.Sort _ -> relation.mapInputs(this::withVersions);
+      case Relation.Values _, Relation.Shared _, Relation.PreviousRound _ -> relation;
+      case Relation.Expand expand when expand.input() instanceof Relation.Values -> relation;
+      default ->
+          throw SqlError.unsupported(
+              "FOR UPDATE of rows that are grouped, combined, limited or not stored",
+              "lock the rows in a query of their table");
+    };
+  }
+}

@@ -1,0 +1,252 @@
+package meridian.sql.engine.bind;
+
+import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.tree.Access;
+import meridian.sql.engine.tree.ChangeableTable;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.tree.Scalar.Column;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+
+/// The table that a statement changes, and the rules for assigning to its columns.
+record Target(Binder binder, ChangeableTable table, List<String> name) {
+  static Target of(Binder binder, From.Table written) {
+    String name = String.join(".", written.name());
+    if (binder.catalog.view(written.name()).isPresent()) {
+      throw SqlError.unsupported("changing the view " + name, "change its table").at(written.at());
+    }
+    Table table =
+        binder
+            .catalog
+            .table(written.name())
+            .orElseThrow(
+                () ->
+                    SqlState.UNDEFINED_TABLE
+                        .error("relation \"%s\" does not exist", name)
+                        .at(written.at()));
+    if (!(table instanceof ChangeableTable changeable)) {
+      throw SqlError.unsupported("changing " + name, "change only tables").at(written.at());
+    }
+    if (changeable.description().definition().isMaterializedView()) {
+      binder.failLater(
+          SqlState.WRONG_OBJECT_TYPE.error("cannot change materialized view \"%s\"", name));
+    }
+    return new Target(
+        binder,
+        changeable,
+        written
+            .alias()
+            .name()
+            .map(List::of)
+            .orElse(List.of(table.schema(), written.name().getLast())));
+  }
+
+  /// Returns new columns for one row of the table.
+  List<Column> newRow() {
+    return table.columns().stream()
+        .map(one -> binder.newColumn(one.type(), one.modifier()))
+        .toList();
+  }
+
+  Source source(List<Column> row) {
+    return source(name, row);
+  }
+
+  Source source(List<String> alias, List<Column> row) {
+    List<Output> outputs =
+        IntStream.range(0, row.size())
+            .mapToObj(i -> new Output(table.columns().get(i).name(), row.get(i)))
+            .toList();
+    return new Source(
+        alias, outputs, Optional.of(Constructors.row(outputs, table.rowType())), true, List.of());
+  }
+
+  /// Reads the table into the columns of a row, and the row's version.
+  Relation scan(List<Column> row, Column version) {
+    return new Relation.Scan(
+        table,
+        Relation.concat(row, List.of(version)),
+        Relation.concat(
+            IntStream.range(0, row.size()).boxed().toList(), List.of(ChangeableTable.VERSION)),
+        Access.all(table.indexes().getFirst()));
+  }
+
+  int position(Expr.Name column) {
+    String first = column.parts().getFirst();
+    int position = table.columns().stream().map(Field::name).toList().indexOf(first);
+    if (position < 0) {
+      throw SqlState.UNDEFINED_COLUMN
+          .error("column \"%s\" of relation \"%s\" does not exist", first, table.rowType().name())
+          .at(column.at());
+    }
+    if (column.parts().size() > 1) {
+      throw SqlError.unsupported("assignment to a field", "assign the whole value").at(column.at());
+    }
+    return position;
+  }
+
+  /// Returns the positions of a list of columns, or of all if it is empty.
+  List<Integer> positions(List<Expr.Name> columns) {
+    var positions = new ArrayList<Integer>();
+    for (Expr.Name column : columns) {
+      int position = position(column);
+      if (positions.contains(position)) {
+        throw SqlState.DUPLICATE_COLUMN
+            .error("column \"%s\" specified more than once", column.parts().getFirst())
+            .at(column.at());
+      }
+      positions.add(position);
+    }
+    return columns.isEmpty()
+        ? IntStream.range(0, table.columns().size()).boxed().toList()
+        : positions;
+  }
+
+  /// Like [#positions], for COPY, which leaves out the generated columns.
+  List<Integer> copied(List<Expr.Name> columns) {
+    List<Integer> positions = positions(columns);
+    if (!columns.isEmpty() && positions.stream().anyMatch(this::isGenerated)) {
+      throw SqlState.INVALID_COLUMN_REFERENCE.error("generated columns cannot be used in COPY");
+    }
+    return positions.stream().filter(position -> !isGenerated(position)).toList();
+  }
+
+  private Scalar assign(int position, Scalar value) {
+    Field field = table.columns().get(position);
+    return binder.coercions.assign(
+        value, field.type(), field.modifier(), "column \"" + field.name() + '"');
+  }
+
+  /// The value of a generated column is NULL until its row is complete.
+  Scalar defaultOf(int position) {
+    Field field = table.columns().get(position);
+    if (isGenerated(position)) {
+      return new Scalar.Constant(field.type(), field.modifier(), null);
+    }
+    Scalar value = table.description().rules().get().defaults().get(position);
+    return value != null ? value : assign(position, new Scalar.Constant(UNKNOWN, null));
+  }
+
+  /// Converts a value that a statement supplies for a column.
+  ///
+  /// @param overriding the OVERRIDING clause of an INSERT; may be empty
+  Scalar explicit(int position, Scalar value, String overriding) {
+    Scalar converted = assign(position, value);
+    boolean isRefused = isGenerated(position);
+    if (filling(position) instanceof ColumnDefinition.Filling.Identity identity) {
+      if (overriding.contains("USER")) {
+        return defaultOf(position);
+      }
+      isRefused = identity.isAlways() && overriding.isEmpty();
+    }
+    if (isRefused) {
+      binder.failLater(
+          SqlState.GENERATED_ALWAYS.error(
+              "column \"%s\" is generated, and can only be set to DEFAULT",
+              table.columns().get(position).name()));
+    }
+    return converted;
+  }
+
+  /// Binds SET, and returns the values by the positions of their columns.
+  SortedMap<Integer, Scalar> assignments(List<Statement.Assignment> written, ScalarBinder scalars) {
+    var columns = new ArrayList<Expr.Name>();
+    var values = new ArrayList<Optional<Scalar>>();
+    for (Statement.Assignment assignment : written) {
+      columns.addAll(assignment.columns());
+      values.addAll(values(assignment, scalars));
+    }
+    var assigned = new TreeMap<Integer, Scalar>();
+    for (int i = 0; i < columns.size(); i++) {
+      int position = position(columns.get(i));
+      Scalar value =
+          values
+              .get(i)
+              .map(one -> explicit(position, one, ""))
+              .orElseGet(() -> defaultOf(position));
+      if (assigned.put(position, value) != null) {
+        binder.failLater(
+            SqlState.SYNTAX_ERROR.error(
+                "multiple assignments to same column \"%s\"",
+                table.columns().get(position).name()));
+      }
+    }
+    return assigned;
+  }
+
+  /// Returns a value for each column of an assignment, which is empty for DEFAULT.
+  private static List<Optional<Scalar>> values(
+      Statement.Assignment assignment, ScalarBinder scalars) {
+    int count = assignment.columns().size();
+    List<Optional<Scalar>> values =
+        switch (assignment.value()) {
+          case Expr.Default _ when count == 1 -> List.of(Optional.empty());
+          case Expr single when count == 1 -> List.of(Optional.of(scalars.bind(single)));
+          case Expr.Row row -> row(row.fields(), scalars);
+          case Expr.Subquery query when query.keyword().isEmpty() -> columnsOf(query, scalars);
+          default ->
+              throw SqlError.unsupported(
+                  "this source for several columns", "write a row or a subquery");
+        };
+    if (values.size() != count) {
+      throw SqlState.SYNTAX_ERROR.error("number of columns does not match number of values");
+    }
+    return values;
+  }
+
+  /// Binds the items of a row, of which DEFAULT is empty.
+  static List<Optional<Scalar>> row(List<Expr> items, ScalarBinder scalars) {
+    var values = new ArrayList<Optional<Scalar>>();
+    for (Expr item : items) {
+      if (item instanceof Expr.Default) {
+        values.add(Optional.empty());
+      } else {
+        new Selections(scalars)
+            .star(item)
+            .ifPresentOrElse(
+                all -> all.forEach(one -> values.add(Optional.of(one.value()))),
+                () -> values.add(Optional.of(scalars.bind(item))));
+      }
+    }
+    return values;
+  }
+
+  /// Each column gets a copy of the subquery, so the subquery must give the same row each time.
+  private static List<Optional<Scalar>> columnsOf(Expr.Subquery query, ScalarBinder scalars) {
+    var values = new ArrayList<Optional<Scalar>>();
+    for (Relation rows = scalars.rows(query); ; rows = scalars.rows(query)) {
+      if (rows.isVolatile()) {
+        throw SqlError.unsupported("a volatile subquery for several columns", "put it in FROM");
+      }
+      if (values.size() == rows.columns().size()) {
+        return values;
+      }
+      Column column = rows.columns().get(values.size());
+      values.add(
+          Optional.of(
+              new Scalar.Subquery(Scalar.Subquery.Use.SINGLE, rows, column, column.type())));
+    }
+  }
+
+  private boolean isGenerated(int position) {
+    return filling(position) instanceof ColumnDefinition.Filling.Generated;
+  }
+
+  private ColumnDefinition.Filling filling(int position) {
+    return table.description().columns().get(position).stored().filling();
+  }
+}

@@ -1,0 +1,195 @@
+package meridian.sql.engine.change;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.ConstraintDefinition.Action;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.table.DeferredChecks;
+import meridian.sql.engine.table.ForeignKey;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.RowWriter;
+import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.table.StoredRow;
+import meridian.sql.engine.tree.Trigger;
+import meridian.sql.syntax.TriggerSource.Event;
+import org.jspecify.annotations.Nullable;
+
+/// What follows the changes of one statement: its foreign keys and AFTER triggers, in the order of
+/// its rows. The events of a referential action join the end of the queue.
+final class AfterEvents {
+  sealed interface Item {}
+
+  /// A call of a row trigger.
+  record OfRow(
+      Trigger trigger,
+      Event event,
+      @Nullable Object @Nullable [] old,
+      @Nullable Object @Nullable [] row)
+      implements Item {}
+
+  /// A call of a statement trigger.
+  record OfStatement(Trigger trigger, Event event) implements Item {}
+
+  private record Check(ForeignKey.Doubt doubt, boolean restricts) implements Item {}
+
+  /// CASCADE, SET NULL or SET DEFAULT.
+  ///
+  /// @param parent its new version, unless it was deleted
+  private record Cascade(ForeignKey.Doubt doubt, Action action, Optional<StoredRow> parent)
+      implements Item {}
+
+  private record Begun(long table, Event event) {}
+
+  private final StorageContext context;
+  private final ArrayDeque<Item> queue = new ArrayDeque<>();
+  private final Set<Begun> begun = new HashSet<>();
+
+  /// The latest place in the queue of each call of a statement trigger. Only that one fires.
+  private final Map<OfStatement, OfStatement> latest = new HashMap<>();
+
+  AfterEvents(StorageContext context) {
+    this.context = context;
+  }
+
+  /// Whether the statement had not yet begun this kind of change of a table.
+  boolean isFirst(KeyValueTable table, Event event) {
+    return begun.add(new Begun(table.number(), event));
+  }
+
+  void add(Item item) {
+    queue.add(item);
+  }
+
+  void addLast(OfStatement call) {
+    latest.put(call, call);
+    queue.add(call);
+  }
+
+  void addCheck(ForeignKey.Doubt doubt) {
+    DeferredChecks deferred = context.storage().deferred();
+    if (deferred.defers(doubt.key())) {
+      deferred.add(doubt);
+    } else {
+      queue.add(new Check(doubt, false));
+    }
+  }
+
+  void addOfParent(ForeignKey.Doubt doubt, Optional<StoredRow> parent) {
+    ConstraintDefinition.ForeignKey key = doubt.key().definition();
+    Action action = parent.isPresent() ? key.onUpdate() : key.onDelete();
+    switch (action) {
+      case NO_ACTION -> addCheck(doubt);
+      case RESTRICT -> queue.add(new Check(doubt, true));
+      case CASCADE, SET_NULL, SET_DEFAULT -> queue.add(new Cascade(doubt, action, parent));
+    }
+  }
+
+  void fire() {
+    while (!queue.isEmpty()) {
+      List<Item> batch =
+          Stream.generate(queue::remove).limit(Math.min(queue.size(), Batches.SIZE)).toList();
+      readAhead(batch);
+      for (Item item : batch) {
+        context.checkCanceled();
+        fire(item);
+      }
+    }
+  }
+
+  private void readAhead(List<Item> batch) {
+    var checks = new LinkedHashMap<ForeignKey, List<ForeignKey.Doubt>>();
+    var parents = new LinkedHashMap<ForeignKey, List<List<Object>>>();
+    for (Item item : batch) {
+      if (item instanceof Check(var doubt, _)) {
+        checks.computeIfAbsent(doubt.key(), _ -> new ArrayList<>()).add(doubt);
+      } else if (item instanceof Cascade(var doubt, _, _)) {
+        parents.computeIfAbsent(doubt.key(), _ -> new ArrayList<>()).add(doubt.values());
+      }
+    }
+    checks.forEach((key, doubts) -> key.readAhead(doubts, context.storage(), context));
+    parents.forEach(
+        (key, values) -> key.childrenOf(values, context.storage().forAction(), context));
+  }
+
+  @SuppressWarnings("ReferenceEquality") // Equal calls differ in their places in the queue.
+  private void fire(Item item) {
+    switch (item) {
+      case OfRow call -> call.trigger().body().fire(call.event(), call.old(), call.row(), context);
+      case OfStatement call -> {
+        if (latest.get(call) == call) {
+          call.trigger().body().fire(call.event(), null, null, context);
+        }
+      }
+      case Check(var doubt, boolean restricts) ->
+          doubt.key().check(doubt, restricts, context.storage(), context);
+      case Cascade cascade -> cascade(cascade);
+    }
+  }
+
+  private void cascade(Cascade cascade) {
+    ForeignKey key = cascade.doubt().key();
+    Storage storage = context.storage().forAction();
+    var changes = new TableChanges(key.child(), storage, context, this);
+    boolean deletes = cascade.action() == Action.CASCADE && cascade.parent().isEmpty();
+    Event event = deletes ? Event.DELETE : Event.UPDATE;
+    List<Integer> positions = key.childPositions();
+    changes.begin(event, positions);
+    List<StoredRow> children = key.childrenOf(List.of(cascade.doubt().values()), storage, context);
+    if (deletes) {
+      children.forEach(changes::delete);
+    } else {
+      List<RowWriter.Proposal> updates =
+          children.stream()
+              .map(
+                  child ->
+                      new RowWriter.Proposal(Optional.of(child), detached(child, cascade, changes)))
+              .toList();
+      changes.writer.readAhead(updates, false);
+      updates.forEach(one -> changes.update(one.old().orElseThrow(), one.values(), positions));
+    }
+    changes.end(event, positions);
+    if (cascade.action() == Action.SET_DEFAULT) {
+      // The default may be the very key that is gone.
+      key.check(cascade.doubt(), false, storage, context);
+    }
+  }
+
+  /// Returns the values of a child that no longer references the old key of its parent.
+  private @Nullable Object[] detached(StoredRow child, Cascade cascade, TableChanges changes) {
+    ForeignKey key = cascade.doubt().key();
+    List<@Nullable Object> values =
+        cascade.action() == Action.CASCADE
+            ? key.childValues(cascade.parent().orElseThrow(), context)
+            : List.of();
+    @Nullable Object[] row = child.values().clone();
+    List<Integer> positions = key.childPositions();
+    for (int i = 0; i < positions.size(); i++) {
+      int position = positions.get(i);
+      row[position] =
+          switch (cascade.action()) {
+            case CASCADE -> values.get(i);
+            case SET_DEFAULT -> changes.writer.defaultOf(position);
+            default -> null;
+          };
+      key.child()
+          .description()
+          .columns()
+          .get(position)
+          .field()
+          .type()
+          .erased()
+          .check(row[position], context);
+    }
+    return row;
+  }
+}

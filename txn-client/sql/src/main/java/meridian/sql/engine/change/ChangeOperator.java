@@ -1,0 +1,186 @@
+package meridian.sql.engine.change;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.exec.Compiler;
+import meridian.sql.engine.exec.Operator;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.RowWriter;
+import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.table.StoredRow;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TriggerSource.Event;
+import org.jspecify.annotations.Nullable;
+
+/// A compiled [Change].
+final class ChangeOperator {
+  /// A compiled [Change.RowQuery].
+  private record RowQuery(int[] slots, Operator rows) {
+    static RowQuery of(Compiler compiler, Change.RowQuery query) {
+      return new RowQuery(
+          query.inputs().stream().mapToInt(compiler::slotOf).toArray(),
+          compiler.compile(query.rows()));
+    }
+
+    /// Runs it for the first `count` values of one row, followed by those of another from `offset`.
+    List<@Nullable Object[]> run(
+        @Nullable Object[] first, int count, @Nullable Object[] second, int offset, Frame frame) {
+      for (int i = 0; i < slots.length; i++) {
+        frame.slots()[slots[i]] = i < count ? first[i] : second[offset + i - count];
+      }
+      return rows.open(frame).next(1);
+    }
+  }
+
+  private final Change change;
+  private final KeyValueTable table;
+  private final boolean callsRoutines;
+  private final Operator source;
+  private final Optional<Change.Upsert> upsert;
+  private final Optional<RowQuery> upsertValues;
+  private final Optional<RowQuery> returning;
+
+  /// The actions whose statement triggers it fires, in the order of their BEFORE triggers.
+  private final Map<Event, List<Integer>> events = new LinkedHashMap<>();
+
+  /// @param callsRoutines whether a volatile function of the user may read the changed rows
+  ChangeOperator(Compiler compiler, Change change, boolean callsRoutines) {
+    this.change = change;
+    this.table = (KeyValueTable) change.table();
+    this.callsRoutines = callsRoutines;
+    this.source = compiler.compile(change.source());
+    this.upsert = change.conflict().flatMap(Change.Conflict::update);
+    this.upsertValues = upsert.map(one -> RowQuery.of(compiler, one.values()));
+    this.returning = change.returning().map(one -> RowQuery.of(compiler, one.values()));
+    List<Change.Action> all =
+        Relation.concat(change.actions(), upsert.map(Change.Upsert::action).stream().toList());
+    for (Event event : List.of(Event.INSERT, Event.UPDATE, Event.DELETE)) {
+      all.stream()
+          .filter(action -> action.event() == event)
+          .forEach(action -> events.merge(event, action.positions(), Relation::concat));
+    }
+  }
+
+  /// Makes all changes, and returns their number.
+  long run(Frame frame, AfterEvents after, Consumer<@Nullable Object[]> returned) {
+    var context = (StorageContext) frame.context();
+    if (context.storage().isReadOnly()) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute %s in a read-only transaction", change.command());
+    }
+    var changes = new TableChanges(table, context.storage(), context, after);
+    events.forEach(changes::begin);
+    long count = 0;
+    // A function in the source must see the changes of all earlier rows, and their triggers'.
+    int batchSize = callsRoutines ? 1 : Batches.SIZE;
+    Batches rows = source.open(frame);
+    for (var batch = rows.next(batchSize); !batch.isEmpty(); batch = rows.next(batchSize)) {
+      List<Step> steps =
+          batch.stream().filter(row -> row[Change.ACTION] != null).map(this::step).toList();
+      changes.writer.readAhead(
+          steps.stream()
+              .filter(step -> step.action().event() != Event.DELETE)
+              .map(Step::proposal)
+              .toList(),
+          change.conflict().isPresent());
+      for (Step step : steps) {
+        context.checkCanceled();
+        Optional<StoredRow> row = apply(step, changes, frame);
+        count += row.isPresent() ? 1 : 0;
+        if (row.isPresent() && returning.isPresent()) {
+          int offset = change.returning().orElseThrow().offset();
+          returning
+              .get()
+              .run(row.get().values(), width(), step.source(), offset, frame)
+              .forEach(returned);
+        }
+      }
+    }
+    List.copyOf(events.keySet())
+        .reversed()
+        .forEach(event -> changes.end(event, requireNonNull(events.get(event))));
+    return count;
+  }
+
+  /// What to do for one row of the source.
+  private record Step(
+      Change.Action action, RowWriter.Proposal proposal, @Nullable Object[] source) {}
+
+  private Step step(@Nullable Object[] row) {
+    Change.Action action = change.actions().get((Integer) requireNonNull(row[Change.ACTION]));
+    Optional<StoredRow> old = Optional.ofNullable((byte[]) row[Change.VERSION]).map(table::row);
+    @Nullable Object[] base =
+        old.isPresent() ? old.get().values() : new Object[table.description().columns().size()];
+    return new Step(action, new RowWriter.Proposal(old, assigned(base, action, row)), row);
+  }
+
+  private static @Nullable Object[] assigned(
+      @Nullable Object[] base, Change.Action action, @Nullable Object[] values) {
+    @Nullable Object[] row = base.clone();
+    for (int i = 0; i < action.positions().size(); i++) {
+      row[action.positions().get(i)] = values[action.offset() + i];
+    }
+    return row;
+  }
+
+  /// Returns the row for RETURNING, if one was changed.
+  private Optional<StoredRow> apply(Step step, TableChanges changes, Frame frame) {
+    @Nullable Object[] values = step.proposal().values();
+    if (step.action().event() == Event.INSERT) {
+      return changes.prepareInsert(values).flatMap(row -> insert(row, changes, frame));
+    }
+    StoredRow old = step.proposal().old().orElseThrow();
+    if (changes.writer.changerOf(old) == Storage.Changer.THIS_COMMAND) {
+      // A join can find a row several times. Only its first match counts.
+      if (change.command().equals("MERGE")) {
+        throw secondTime("MERGE");
+      }
+      return Optional.empty();
+    }
+    return step.action().event() == Event.UPDATE
+        ? changes.update(changes.unchanged(old), values, step.action().positions())
+        : changes.delete(changes.unchanged(old));
+  }
+
+  private Optional<StoredRow> insert(@Nullable Object[] row, TableChanges changes, Frame frame) {
+    Optional<StoredRow> existing =
+        change.conflict().flatMap(conflict -> changes.writer.conflicting(row, conflict.indexes()));
+    if (existing.isEmpty()) {
+      return Optional.of(changes.insert(row));
+    }
+    if (upsert.isEmpty()) {
+      return Optional.empty();
+    }
+    StoredRow old = existing.get();
+    if (changes.writer.changerOf(old) != Storage.Changer.NOBODY) {
+      throw secondTime("ON CONFLICT DO UPDATE");
+    }
+    changes.writer.lock(old);
+    Change.Action action = upsert.get().action();
+    return upsertValues.orElseThrow().run(old.values(), width(), row, 0, frame).stream()
+        .findFirst()
+        .flatMap(
+            values ->
+                changes.update(old, assigned(old.values(), action, values), action.positions()));
+  }
+
+  private int width() {
+    return table.columns().size();
+  }
+
+  private static SqlError secondTime(String command) {
+    return SqlState.CARDINALITY_VIOLATION.error(
+        "%s command cannot affect row a second time", command);
+  }
+}

@@ -1,0 +1,86 @@
+package meridian.sql.engine.session;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import meridian.model.Limits;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.table.Schemas;
+import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.table.StorageContext;
+import meridian.sql.syntax.SqlError;
+
+/// The context of a session outside a run, which suffices to bind statements and to format values.
+class Planning implements StorageContext {
+  final Environment environment;
+  final TransactionState state;
+
+  Planning(Environment environment, TransactionState state) {
+    this.environment = environment;
+    this.state = state;
+  }
+
+  @Override
+  public Schemas catalog() {
+    return environment.catalogs.schemas(
+        state.catalog, environment.settings.get(Setting.SEARCH_PATH));
+  }
+
+  @Override
+  public double rowCount(TableDefinition table) {
+    // A small table may be about to grow, and a scan of it conflicts with every change.
+    return Math.max(Limits.PAGE_ROWS_MAX, environment.statistics.of(table.keys()).rows());
+  }
+
+  @Override
+  public void observe(TableDefinition table, long rows, boolean isAll) {
+    environment.statistics.observe(table.keys(), rows, isAll);
+  }
+
+  @Override
+  public Storage storage() {
+    throw SqlError.unsupported(
+        "reading a table outside a statement", "use no function that does so in a domain's check");
+  }
+
+  @Override
+  public ZoneId zone() {
+    return environment.settings.zone();
+  }
+
+  @Override
+  public Instant transactionTime() {
+    return state.time;
+  }
+
+  @Override
+  public Instant statementTime() {
+    return environment.statementTime;
+  }
+
+  @Override
+  public Instant clockTime() {
+    return environment.now();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return environment.random;
+  }
+
+  @Override
+  public RandomGenerator secureRandom() {
+    return environment.secureRandom;
+  }
+
+  @Override
+  public Optional<String> setting(String name) {
+    return environment.settings.find(name);
+  }
+
+  @Override
+  public void checkCanceled() {
+    environment.cancellation.check();
+  }
+}

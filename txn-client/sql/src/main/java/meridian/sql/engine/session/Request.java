@@ -1,0 +1,75 @@
+package meridian.sql.engine.session;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.copy.CopyOptions;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.TypeName;
+
+/// A statement as a session sees it.
+sealed interface Request {
+  /// A text without a statement.
+  record Empty() implements Request {}
+
+  /// A query or a change.
+  record Data(StatementParser.Parsed parsed) implements Request {}
+
+  /// A schema change, or another statement of the shared parser.
+  record Utility(Statement statement) implements Request {}
+
+  /// The modes that BEGIN or SET TRANSACTION names, as values of their settings.
+  record Modes(Optional<String> isolation, Optional<String> readOnly) {}
+
+  /// The statements that a failed transaction accepts.
+  sealed interface Recovery extends Request {}
+
+  record Begin(String command, Modes modes) implements Request {}
+
+  record SetTransaction(Modes modes, boolean isForSession) implements Request {}
+
+  /// COMMIT or ROLLBACK.
+  record End(boolean commits, boolean chains) implements Recovery {}
+
+  record Savepoint(String name) implements Request {}
+
+  record RollbackTo(String name) implements Recovery {}
+
+  record Release(String name) implements Request {}
+
+  /// SET or RESET. It has no values for the default.
+  record Assign(String command, String name, List<String> values, boolean isLocal)
+      implements Request {}
+
+  record ResetAll() implements Request {}
+
+  record Show(String name) implements Request {}
+
+  record Prepare(String name, List<TypeName> types, Data statement) implements Request {}
+
+  record Execute(String name, List<Expr> arguments) implements Request {}
+
+  /// It has no name for ALL.
+  record Deallocate(Optional<String> name) implements Request {}
+
+  record Declare(String name, boolean isHeld, Data query) implements Request {}
+
+  /// FETCH or MOVE.
+  record Fetch(String cursor, long count, boolean isMove) implements Request {}
+
+  /// It has no name for ALL.
+  record Close(Optional<String> cursor) implements Request {}
+
+  record DiscardAll() implements Request {}
+
+  record Do(String body) implements Request {}
+
+  record CopyIn(From.Table table, List<Expr.Name> columns, CopyOptions options)
+      implements Request {}
+
+  /// @param table present if it copies all stored columns of a table
+  record CopyOut(Data query, Optional<List<String>> table, CopyOptions options)
+      implements Request {}
+}

@@ -1,0 +1,331 @@
+package meridian.sql.engine.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import meridian.sql.copy.CopyOptions;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.From;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
+import meridian.sql.syntax.StatementParser;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
+import meridian.sql.syntax.TypeName;
+
+/// Parses the statements that a session executes itself, and passes the others on.
+final class RequestParser {
+  private static final Set<String> SHARED_VERBS =
+      Token.words(
+          """
+          ( SELECT WITH VALUES TABLE INSERT UPDATE DELETE MERGE CREATE ALTER DROP TRUNCATE COMMENT
+          REFRESH GRANT REVOKE ANALYZE ANALYSE VACUUM REINDEX CHECK""");
+  private static final Set<String> MISSING_VERBS =
+      Token.words(
+          "EXPLAIN LISTEN UNLISTEN NOTIFY LOCK CALL CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
+
+  private final List<Token> tokens;
+  private final Tokens in;
+
+  private RequestParser(List<Token> tokens) {
+    this.tokens = tokens;
+    this.in = new Tokens(tokens, Profile.EXACT);
+  }
+
+  static Request parse(String sql) {
+    var tokens = new ArrayList<>(Lexer.tokens(sql, Profile.EXACT));
+    while (tokens.size() > 1 && tokens.get(tokens.size() - 2).is(";")) {
+      tokens.remove(tokens.size() - 2);
+    }
+    try {
+      var parser = new RequestParser(tokens);
+      Request request = tokens.size() == 1 ? new Request.Empty() : parser.request();
+      parser.in.expectEnd();
+      return request;
+    } catch (StackOverflowError deep) {
+      throw SqlError.tooComplex("nested too deeply for this thread's stack (-Xss)");
+    }
+  }
+
+  private Request request() {
+    if (in.is("SET", "CONSTRAINTS")) {
+      return shared(0, tokens.size() - 1);
+    }
+    String verb = in.next().key();
+    return switch (verb) {
+      case "BEGIN" -> {
+        in.takeAny("WORK", "TRANSACTION");
+        yield new Request.Begin("BEGIN", modes());
+      }
+      case "START" -> {
+        in.expect("TRANSACTION");
+        yield new Request.Begin("START TRANSACTION", modes());
+      }
+      case "COMMIT", "END", "ROLLBACK", "ABORT" -> end(verb);
+      case "SAVEPOINT" -> new Request.Savepoint(name());
+      case "RELEASE" -> new Request.Release(savepoint());
+      case "SET" -> set();
+      case "RESET" ->
+          in.take("ALL")
+              ? new Request.ResetAll()
+              : new Request.Assign("RESET", setting(), List.of(), false);
+      case "SHOW" -> show();
+      case "PREPARE" -> prepare();
+      case "EXECUTE" ->
+          new Request.Execute(
+              name(),
+              in.is("(") ? in.enclosedList(() -> StatementParser.expression(in)) : List.of());
+      case "DEALLOCATE" -> {
+        in.take("PREPARE");
+        yield new Request.Deallocate(nameOrAll());
+      }
+      case "DECLARE" -> declare();
+      case "FETCH", "MOVE" -> fetch(verb.equals("MOVE"));
+      case "CLOSE" -> new Request.Close(nameOrAll());
+      case "DISCARD" -> {
+        require(in.take("ALL"), "this form of DISCARD", "use DISCARD ALL");
+        yield new Request.DiscardAll();
+      }
+      case "DO" -> block();
+      case "COPY" -> copy();
+      default -> {
+        in.seek(0);
+        require(!MISSING_VERBS.contains(verb), verb, "leave it out");
+        if (!SHARED_VERBS.contains(verb)) {
+          throw in.expected("a statement");
+        }
+        yield shared(0, tokens.size() - 1);
+      }
+    };
+  }
+
+  /// Gives some tokens to the parser that queries, changes and definitions share.
+  private Request shared(int from, int to) {
+    int end = tokens.get(to).start();
+    List<Token> part =
+        Relation.concat(
+            tokens.subList(from, to), List.of(new Token(Token.Category.END, "", "", end, end)));
+    StatementParser.Parsed parsed = StatementParser.parse(part, Profile.EXACT);
+    in.seek(to);
+    if (parsed.statement() instanceof Statement.Read
+        || parsed.statement() instanceof Statement.Change) {
+      return new Request.Data(parsed);
+    }
+    if (parsed.asOf().isPresent()) {
+      throw SqlState.SYNTAX_ERROR.error("AS OF SYSTEM TIME is only allowed in a query");
+    }
+    return new Request.Utility(parsed.statement());
+  }
+
+  private Request.Data data(int to) {
+    int at = in.offset();
+    if (shared(in.index(), to) instanceof Request.Data data) {
+      return data;
+    }
+    throw SqlState.SYNTAX_ERROR.error("syntax error: expected a query or a change").at(at);
+  }
+
+  private Request.Modes modes() {
+    Optional<String> isolation = Optional.empty();
+    Optional<String> readOnly = Optional.empty();
+    while (!in.isAtEnd()) {
+      if (in.take("ISOLATION", "LEVEL")) {
+        isolation =
+            Optional.of(
+                in.expectAny(
+                    "SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED", "READ UNCOMMITTED"));
+      } else if (in.takeAny("DEFERRABLE", "NOT DEFERRABLE").isEmpty()) {
+        readOnly =
+            Optional.of(in.expectAny("READ ONLY", "READ WRITE").equals("READ ONLY") ? "on" : "off");
+      }
+      if (in.take(",") && in.isAtEnd()) {
+        throw in.expected("a transaction mode");
+      }
+    }
+    return new Request.Modes(isolation, readOnly);
+  }
+
+  private Request end(String verb) {
+    in.refuse("PREPARED", "commit the transaction itself");
+    in.takeAny("WORK", "TRANSACTION");
+    if (verb.equals("ROLLBACK") && in.take("TO")) {
+      return new Request.RollbackTo(savepoint());
+    }
+    return new Request.End(
+        verb.equals("COMMIT") || verb.equals("END"),
+        in.takeAny("AND CHAIN", "AND NO CHAIN").equals("AND CHAIN"));
+  }
+
+  private String savepoint() {
+    if (in.peek(1).category() != Token.Category.END) {
+      in.take("SAVEPOINT");
+    }
+    return name();
+  }
+
+  private Request set() {
+    if (in.take("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION")) {
+      return new Request.SetTransaction(modes(), true);
+    }
+    in.refuse("SESSION AUTHORIZATION", "connect as that user");
+    boolean isLocal = in.takeAny("SESSION", "LOCAL").equals("LOCAL");
+    in.refuse("ROLE", "connect as that user");
+    in.refuse("TRANSACTION SNAPSHOT", "use AS OF SYSTEM TIME");
+    in.refuse("TIME ZONE INTERVAL", "name the zone");
+    if (in.take("TRANSACTION")) {
+      return new Request.SetTransaction(modes(), false);
+    }
+    boolean isSpecial =
+        in.is("TIME", "ZONE") || in.is("SCHEMA") || in.is("NAMES") || in.is("READS");
+    String name =
+        in.take("SCHEMA") ? "search_path" : in.take("NAMES") ? "client_encoding" : setting();
+    if (name.equals(Setting.READS.key())) {
+      in.takeAny("TO", "=");
+      var words = new StringBuilder();
+      for (int end = in.offset(); !in.isAtEnd(); end = in.peek(-1).end()) {
+        words.append(in.offset() > end ? " " : "").append(in.next().value());
+      }
+      return new Request.Assign("SET", name, List.of(words.toString()), isLocal);
+    }
+    if (!isSpecial) {
+      in.refuse("FROM CURRENT", "give the value");
+      in.expectAny("TO", "=");
+    }
+    boolean isDefault = in.take("DEFAULT") || (isSpecial && in.take("LOCAL"));
+    return new Request.Assign("SET", name, isDefault ? List.of() : in.list(this::value), isLocal);
+  }
+
+  private String value() {
+    String sign = in.takeAny("-", "+").replace("+", "");
+    return switch (in.peek().category()) {
+      case NUMBER -> sign + in.next().value();
+      case STRING -> in.string();
+      default -> in.label();
+    };
+  }
+
+  private String setting() {
+    return switch (in.takeAny(
+        "TIME ZONE", "TRANSACTION ISOLATION LEVEL", "SESSION AUTHORIZATION", "READS")) {
+      case "TIME ZONE" -> "timezone";
+      case "TRANSACTION ISOLATION LEVEL" -> "transaction_isolation";
+      case "SESSION AUTHORIZATION" -> "session_authorization";
+      case "READS" -> Setting.READS.key();
+      default -> String.join(".", in.dottedLabels());
+    };
+  }
+
+  private Request show() {
+    in.refuse("ALL", "name a setting");
+    return in.is("GRANTS", "FOR") ? shared(0, tokens.size() - 1) : new Request.Show(setting());
+  }
+
+  private Request prepare() {
+    require(
+        !in.is("TRANSACTION") || in.peek(1).category() != Token.Category.STRING,
+        "PREPARE TRANSACTION",
+        "commit the transaction");
+    String name = name();
+    List<TypeName> types = in.is("(") ? in.enclosedList(() -> TypeName.parse(in)) : List.of();
+    in.expect("AS");
+    return new Request.Prepare(name, types, data(tokens.size() - 1));
+  }
+
+  private Request declare() {
+    String name = name();
+    while (!in.take("CURSOR")) {
+      in.refuse("SCROLL", "read the cursor forward");
+      in.refuse("BINARY", "ask for binary values in the protocol");
+      in.expectAny("NO SCROLL", "INSENSITIVE", "ASENSITIVE");
+    }
+    boolean isHeld = in.takeAny("WITH HOLD", "WITHOUT HOLD").equals("WITH HOLD");
+    in.expect("FOR");
+    int at = in.offset();
+    Request.Data query = data(tokens.size() - 1);
+    if (!(query.parsed().statement() instanceof Statement.Read)) {
+      throw SqlState.SYNTAX_ERROR.error("syntax error: a cursor needs a query").at(at);
+    }
+    return new Request.Declare(name, isHeld, query);
+  }
+
+  private Request fetch(boolean isMove) {
+    String direction =
+        in.takeAny("NEXT", "FORWARD", "PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD");
+    long count = in.take("ALL") ? Long.MAX_VALUE : in.is("-") ? 0 : 1;
+    if (in.is(Token.Category.NUMBER)) {
+      count =
+          Optional.of(in.next().value())
+              .filter(text -> text.matches("\\d{1,18}"))
+              .map(Long::valueOf)
+              .orElse(0L);
+    }
+    require(
+        count > 0 && List.of("", "NEXT", "FORWARD").contains(direction),
+        "this movement of a cursor",
+        "move it forward by one row or more");
+    in.takeAny("FROM", "IN");
+    return new Request.Fetch(name(), count, isMove);
+  }
+
+  private Request block() {
+    Optional<String> language = in.after("LANGUAGE", this::value);
+    String body = in.string();
+    require(
+        language.or(() -> in.after("LANGUAGE", this::value)).orElse("plpgsql").equals("plpgsql"),
+        "this language",
+        "use plpgsql");
+    return new Request.Do(body);
+  }
+
+  private Request copy() {
+    if (in.is("(")) {
+      int open = in.index();
+      in.skipGroup();
+      int close = in.index() - 1;
+      in.seek(open + 1);
+      Request.Data query = data(close);
+      in.expect(")");
+      in.expect("TO");
+      return new Request.CopyOut(query, Optional.empty(), options());
+    }
+    in.refuse("BINARY", "write WITH (FORMAT binary)");
+    var table = new From.Table(in.offset(), in.qualifiedName(), new From.Alias(Optional.empty()));
+    List<Expr.Name> columns =
+        in.is("(") ? in.enclosedList(() -> new Expr.Name(in.offset(), List.of(name()))) : List.of();
+    if (in.expectAny("FROM", "TO").equals("FROM")) {
+      return new Request.CopyIn(table, columns, options());
+    }
+    return new Request.CopyOut(
+        Copy.queryOf(table, columns),
+        Optional.of(table.name()).filter(_ -> columns.isEmpty()),
+        options());
+  }
+
+  private CopyOptions options() {
+    return SqlError.unchecked(() -> CopyOptions.parse(in));
+  }
+
+  private Optional<String> nameOrAll() {
+    return in.take("ALL") ? Optional.empty() : Optional.of(name());
+  }
+
+  private String name() {
+    int at = in.offset();
+    List<String> parts = in.qualifiedName();
+    if (parts.size() > 1) {
+      throw SqlState.SYNTAX_ERROR.error("syntax error: this name cannot be qualified").at(at);
+    }
+    return parts.getFirst();
+  }
+
+  private void require(boolean isSupported, String feature, String remedy) {
+    if (!isSupported) {
+      throw SqlError.unsupported(feature, remedy).at(in.offset());
+    }
+  }
+}

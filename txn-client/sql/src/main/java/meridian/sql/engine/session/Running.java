@@ -1,0 +1,216 @@
+package meridian.sql.engine.session;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.client.Transaction;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.CatalogFence;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.GrantTransfers;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.Definer;
+import meridian.sql.engine.PreparedQuery;
+import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.bind.Variables;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.routine.Routine;
+import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.types.Sequences;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// The context of one run of a statement, or of a statement nested in it.
+final class Running extends Planning implements Definer.Step {
+  private final Storage storage;
+  private final Optional<Transaction> writer;
+  private final Portal portal;
+
+  Running(
+      Environment environment,
+      TransactionState state,
+      Storage storage,
+      Optional<Transaction> writer,
+      Portal portal) {
+    super(environment, state);
+    this.storage = storage;
+    this.writer = writer;
+    this.portal = portal;
+  }
+
+  @Override
+  public Storage storage() {
+    return storage;
+  }
+
+  @Override
+  public Memory memory() {
+    return portal.memory();
+  }
+
+  @Override
+  public Instant statementTime() {
+    return portal.time;
+  }
+
+  @Override
+  public void checkCanceled() {
+    super.checkCanceled();
+    portal.cost.checkBudget();
+  }
+
+  @Override
+  public Sequences sequences() {
+    return new SequenceValues(
+        environment.kv, environment.sequences, environment.drawn, state, writer.isEmpty());
+  }
+
+  @Override
+  public StatementResult run(
+      PreparedQuery statement,
+      List<@Nullable Object> parameters,
+      boolean isVolatile,
+      Memory memory) {
+    if (!isVolatile && statement.changesRows()) {
+      throw SqlError.unsupported(
+          "a change in a function that is not volatile", "declare it VOLATILE");
+    }
+    return statement.execute(parameters, isVolatile ? nested() : this, memory);
+  }
+
+  @Override
+  public StatementResult execute(
+      String sql, List<Type<?>> types, List<@Nullable Object> parameters) {
+    return switch (RequestParser.parse(sql)) {
+      case Request.Data(var parsed) when parsed.asOf().isEmpty() ->
+          run(
+              PreparedQuery.of(parsed.statement(), types, Variables.NONE, catalog(), this),
+              parameters,
+              true,
+              memory());
+      case Request.Utility(var statement) ->
+          new Utilities(environment).run(statement, new Inline(this));
+      case Request.Assign assignment -> SettingCommands.assign(assignment, environment.settings);
+      case Request.Do(String body) -> runBlock(body);
+      case Request.Empty _ -> StatementResult.of("");
+      default ->
+          throw SqlError.unsupported("this statement in a function", "run it from the client");
+    };
+  }
+
+  StatementResult runBlock(String body) {
+    storage.useCatalog(state.catalog.database());
+    Routine.run(body, this);
+    return StatementResult.of("DO");
+  }
+
+  private Running nested() {
+    return new Running(environment, state, storage.nested(), writer, portal);
+  }
+
+  @Override
+  public <T> T subtransaction(Supplier<T> work) {
+    Runnable undo = savepoint();
+    try {
+      return work.get();
+    } catch (SqlError failed) {
+      undo.run();
+      throw failed;
+    }
+  }
+
+  /// Returns an action that undoes the later effects of the run.
+  Runnable savepoint() {
+    List<Runnable> undos =
+        List.of(storage.savepoint(), state.savepoint(), environment.settings.savepoint());
+    return () -> undos.forEach(Runnable::run);
+  }
+
+  @Override
+  public void notice(String severity, SqlError message) {
+    environment.notice(severity, message);
+  }
+
+  @Override
+  public void set(String setting, @Nullable String value, boolean isLocal) {
+    environment.settings.set(setting, value, isLocal);
+  }
+
+  @Override
+  public Transaction transaction() {
+    return writer.orElseThrow(
+        () ->
+            SqlState.READ_ONLY_SQL_TRANSACTION.error(
+                "cannot change the schema in a read-only transaction"));
+  }
+
+  /// Runs a step of a schema change on the transaction's current catalog.
+  <T> T step(Function<Definer.Step, T> work) {
+    Transaction tx = transaction();
+    tx.requirePresent(); // The step may read a sequence that an earlier statement has advanced.
+    state.catalog = environment.catalogs.current(tx, state.catalog);
+    if (state.catalog.version() == 0
+        && CatalogFence.raiseIfEmpty(environment.kv, tx, state.catalog.database())) {
+      state.catalog = environment.catalogs.read(tx);
+    }
+    return work.apply(nested());
+  }
+
+  @Override
+  public void define(Catalog changed) {
+    Catalog before = state.catalog;
+    changed.write(transaction(), before);
+    GrantTransfers.record(transaction(), before, changed);
+    state.catalog = changed;
+    state.hasDefined = true;
+    storage.forgetStamps();
+    // After a rollback, another sequence can get the same number, and so the same counter.
+    changed.all(Definition.Sequence.class).stream()
+        .map(Definition.Sequence::number)
+        .filter(
+            number ->
+                !before.definitions().containsKey(number) && !state.counters.containsKey(number))
+        .forEach(number -> state.restart(number, 0));
+    state.deferred.requireIntact(catalog());
+  }
+
+  @Override
+  public void restart(Definition.Sequence sequence, long taken) {
+    state.restart(sequence.number(), taken);
+  }
+
+  /// The transaction reads the stored counter, and so conflicts with any later reservation.
+  @Override
+  public long taken(Definition.Sequence sequence) {
+    Long own = state.counters.get(sequence.number());
+    return own != null
+        ? own
+        : transaction()
+            .get(SqlKeyLayout.counter(sequence.number()))
+            .map(value -> value.asNumber().orElse(0))
+            .orElse(0L);
+  }
+
+  /// Runs the utility statement of a routine as a part of the calling statement.
+  private record Inline(Running caller) implements Utilities.Host {
+    @Override
+    public Database database() {
+      return caller.environment.kv;
+    }
+
+    @Override
+    public boolean isInTransaction() {
+      return true;
+    }
+
+    @Override
+    public <T> T run(Function<Running, T> work) {
+      return caller.subtransaction(() -> work.apply(caller));
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package meridian.sql.engine.session;
+
+import java.math.BigInteger;
+import java.util.SequencedMap;
+import java.util.function.Supplier;
+import meridian.client.Database;
+import meridian.client.UnknownOutcomeException;
+import meridian.model.Value;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.SharedSequences;
+import meridian.sql.engine.types.Sequences;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+
+/// Draws the values of sequences for one transaction. Except for the sequences that it has created
+/// or restarted, that happens outside the transaction, and is never undone.
+///
+/// @param drawn the session's latest value of each sequence, with the most recent last
+record SequenceValues(
+    Database kv,
+    SharedSequences shared,
+    SequencedMap<Long, Long> drawn,
+    TransactionState transaction,
+    boolean isReadOnly)
+    implements Sequences {
+
+  /// A block has at most this fraction of a sequence's values, so that the unused blocks of idle
+  /// processes do not exhaust a small sequence.
+  private static final int BLOCKS_MIN = 4_096;
+
+  @Override
+  public long next(long number) {
+    Definition.Sequence sequence = changeable(number, "nextval");
+    Long own = transaction.counters.computeIfPresent(number, (_, taken) -> taken + 1);
+    long taken = own != null ? own : reserve(sequence);
+    BigInteger value =
+        BigInteger.valueOf(taken - 1)
+            .multiply(BigInteger.valueOf(sequence.step()))
+            .add(BigInteger.valueOf(sequence.first()));
+    if (value.bitLength() >= Long.SIZE || !isWithin(sequence, value.longValue())) {
+      throw SqlState.SEQUENCE_GENERATOR_LIMIT_EXCEEDED.error(
+          "nextval: reached %s value of sequence \"%s\" (%d)",
+          sequence.step() > 0 ? "maximum" : "minimum", sequence.name(), sequence.last());
+    }
+    drawn.putLast(number, value.longValue());
+    return value.longValue();
+  }
+
+  private long reserve(Definition.Sequence sequence) {
+    double all = ((double) sequence.most() - sequence.least()) / Math.abs((double) sequence.step());
+    long blockMax = (long) Math.max(1, all / BLOCKS_MIN);
+    return shared
+        .takeReserved(sequence.number(), 1)
+        .orElseGet(
+            () ->
+                outside(
+                    () ->
+                        SqlError.unchecked(() -> shared.take(kv, sequence.number(), 1, blockMax))))
+        .end();
+  }
+
+  @Override
+  public long current(long number) {
+    Long value = drawn.get(number);
+    if (value == null) {
+      throw notDrawn("currval of sequence \"" + definition(number).name() + '"');
+    }
+    return value;
+  }
+
+  @Override
+  public long last() {
+    if (drawn.isEmpty()
+        || !transaction.catalog.definitions().containsKey(drawn.lastEntry().getKey())) {
+      throw notDrawn("lastval");
+    }
+    return drawn.lastEntry().getValue();
+  }
+
+  @Override
+  public void set(long number, long value, boolean isCalled) {
+    Definition.Sequence sequence = changeable(number, "setval");
+    if (!isWithin(sequence, value)) {
+      throw SqlState.NUMERIC_VALUE_OUT_OF_RANGE.error(
+          "setval: value %d is out of bounds for sequence \"%s\" (%d..%d)",
+          value, sequence.name(), sequence.least(), sequence.most());
+    }
+    BigInteger position = sequence.positionOf(value);
+    BigInteger taken = isCalled ? position.add(BigInteger.ONE) : position;
+    if (taken.bitLength() >= Long.SIZE
+        || position.longValue() * sequence.step() + sequence.first() != value) {
+      throw SqlError.unsupported(
+          "setval to a value that sequence " + sequence.name() + " never has",
+          "use ALTER SEQUENCE ... RESTART");
+    }
+    if (transaction.counters.replace(number, taken.longValue()) == null) {
+      outside(() -> kv.put(SqlKeyLayout.counter(number), Value.number(taken.longValue())));
+      shared.discard(number);
+    }
+    if (isCalled && drawn.replace(number, value) == null) {
+      drawn.putFirst(number, value);
+    }
+  }
+
+  /// The unknown outcome of this separate write must not be taken for that of the statement.
+  private static <T> T outside(Supplier<T> write) {
+    try {
+      return write.get();
+    } catch (UnknownOutcomeException unanswered) {
+      throw SqlState.SERIALIZATION_FAILURE.error("timed out changing a sequence: try again");
+    }
+  }
+
+  private Definition.Sequence changeable(long number, String function) {
+    if (isReadOnly) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute %s() in a read-only transaction", function);
+    }
+    return definition(number);
+  }
+
+  private Definition.Sequence definition(long number) {
+    if (transaction.catalog.definitions().get(number) instanceof Definition.Sequence sequence) {
+      return sequence;
+    }
+    throw SqlState.UNDEFINED_TABLE.error("the sequence has been dropped");
+  }
+
+  private static boolean isWithin(Definition.Sequence sequence, long value) {
+    return value >= sequence.least() && value <= sequence.most();
+  }
+
+  private static SqlError notDrawn(String what) {
+    return SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+        "%s is not yet defined in this session", what);
+  }
+}

@@ -1,0 +1,127 @@
+package meridian.sql.engine.session;
+
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.client.PermanentException;
+import meridian.client.ReadTransaction;
+import meridian.client.Transaction;
+import meridian.model.ErrorReason;
+import meridian.sql.engine.table.Isolation;
+import meridian.sql.engine.table.Rerun;
+import meridian.sql.engine.table.RowLocks;
+import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+
+/// Runs one statement in one transaction. It starts again only if a definition has changed, or a
+/// row that the statement locks.
+///
+/// @param writer the same transaction as `tx`, unless the statement may not write
+/// @param isolation empty if the statement locks no rows, and all its reads are validated
+record StatementRunner(
+    Environment environment,
+    TransactionState state,
+    ReadTransaction tx,
+    Optional<Transaction> writer,
+    Optional<Isolation> isolation) {
+
+  /// Leaves no effect in the transaction if it throws.
+  <T> T run(Portal portal, boolean isQuery, Function<Running, T> work) {
+    Optional<RowLocks> locks =
+        isolation.map(
+            how -> new RowLocks(tx, how, isQuery, key -> StoreErrors.tableOf(key, state.catalog)));
+    try {
+      boolean hasReloaded = false;
+      while (true) {
+        portal.release();
+        Storage storage =
+            Storage.of(
+                environment.kv,
+                tx,
+                writer,
+                locks,
+                state.deferred,
+                environment.home(state.catalog),
+                portal.cost);
+        var running = new Running(environment, state, storage, writer, portal);
+        Runnable undo = running.savepoint();
+        Runnable dropNotices = environment.noticesSavepoint();
+        try {
+          T result = environment.cancellation.interruptibly(() -> once(running, locks, work));
+          locks.ifPresent(RowLocks::succeed);
+          return result;
+        } catch (Rerun rerun) {
+          undo.run();
+          dropNotices.run();
+          prepareRerun(rerun, locks, hasReloaded);
+          hasReloaded |= rerun.reason() == Rerun.Cause.DEFINITION_CHANGED;
+        } catch (RuntimeException failed) {
+          undo.run();
+          throw failed;
+        }
+      }
+    } finally {
+      locks.ifPresent(RowLocks::close);
+    }
+  }
+
+  /// An error is reported only if current definitions and locked rows would give it too.
+  private <T> T once(Running running, Optional<RowLocks> locks, Function<Running, T> work) {
+    T result;
+    try {
+      result = work.apply(running);
+    } catch (SqlError failed) {
+      if (StoreErrors.mayDependOnCatalog(failed) || StoreErrors.mayDependOnRows(failed)) {
+        checkDefinitions(running.storage(), StoreErrors.mayDependOnCatalog(failed));
+      }
+      if (StoreErrors.mayDependOnRows(failed)) {
+        acquire(locks, true);
+      }
+      throw failed;
+    } catch (PermanentException refused) {
+      // A schema change may have moved the table, and with it the grants.
+      if (refused.errorReason() == ErrorReason.PERMISSION_DENIED) {
+        checkVersion();
+      }
+      throw refused;
+    }
+    checkDefinitions(running.storage(), false);
+    acquire(locks, false);
+    return result;
+  }
+
+  private void checkDefinitions(Storage storage, boolean needsVersion) {
+    storage.checkStamps();
+    if (needsVersion || storage.hasUsedCatalog()) {
+      checkVersion();
+    }
+  }
+
+  private void checkVersion() {
+    if (state.catalog.database().version(tx) != state.catalog.version()) {
+      throw new Rerun(Rerun.Cause.DEFINITION_CHANGED);
+    }
+  }
+
+  private static void acquire(Optional<RowLocks> locks, boolean hasFailed) {
+    if (locks.isPresent() && !locks.get().acquire(hasFailed)) {
+      throw new Rerun(Rerun.Cause.ROW_CHANGED);
+    }
+  }
+
+  private void prepareRerun(Rerun rerun, Optional<RowLocks> locks, boolean hasReloaded) {
+    switch (rerun.reason()) {
+      case ROW_CHANGED -> locks.ifPresent(RowLocks::prepareRerun);
+      case DEFINITION_CHANGED -> {
+        if (hasReloaded) {
+          // Replicas have returned definitions and stamps of different times, and would do so
+          // again.
+          throw SqlState.SERIALIZATION_FAILURE.error(
+              "another session has just changed the definition of a table: try again");
+        }
+        state.catalog = environment.catalogs.read(tx);
+      }
+      case TOO_LARGE -> throw rerun;
+    }
+  }
+}

@@ -1,0 +1,66 @@
+package meridian.sql.engine.session;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import meridian.client.Transaction;
+import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.table.DeferredChecks;
+
+/// What a transaction has beside its reads and writes.
+final class TransactionState {
+  final Instant time;
+  final DeferredChecks deferred = new DeferredChecks();
+
+  /// The definitions as the transaction sees them.
+  Catalog catalog;
+
+  boolean hasDefined;
+
+  /// How many values are used up of each sequence that it has created or restarted. These counters
+  /// commit with the definitions.
+  final NavigableMap<Long, Long> counters = new TreeMap<>();
+
+  /// Undoes each creation or restart of a sequence, oldest first. Values that were drawn stay used.
+  private final List<Runnable> restartUndos = new ArrayList<>();
+
+  TransactionState(Instant time, Catalog catalog) {
+    this.time = time;
+    this.catalog = catalog;
+  }
+
+  void restart(long sequence, long taken) {
+    Long before = counters.put(sequence, taken);
+    restartUndos.add(() -> counters.compute(sequence, (_, _) -> before));
+  }
+
+  /// Returns an action that undoes the later changes of this state.
+  Runnable savepoint() {
+    Catalog kept = catalog;
+    int restarts = restartUndos.size();
+    Runnable restoreChecks = deferred.savepoint();
+    return () -> {
+      catalog = kept;
+      while (restartUndos.size() > restarts) {
+        restartUndos.removeLast().run();
+      }
+      restoreChecks.run();
+    };
+  }
+
+  /// Writes the counters, just before the commit.
+  void finish(Transaction tx) {
+    counters.forEach(
+        (sequence, taken) -> {
+          if (taken == 0) {
+            tx.delete(SqlKeyLayout.counter(sequence));
+          } else if (catalog.definitions().containsKey(sequence)) {
+            tx.put(SqlKeyLayout.counter(sequence), Value.number(taken));
+          }
+        });
+  }
+}

@@ -1,0 +1,96 @@
+package meridian.sql.syntax;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Parses INSERT, UPDATE, DELETE and MERGE under [Profile#EXACT], after their verbs.
+record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
+  Statement.Change change(List<Query.Named> with, String verb) {
+    if (verb.equals("DELETE")) {
+      in.expect("FROM");
+    }
+    boolean isInsert = verb.startsWith("INSERT");
+    if (!isInsert) {
+      in.take("ONLY");
+    }
+    int at = in.offset();
+    List<String> name = in.qualifiedName();
+    if (!isInsert) {
+      in.take("*");
+    }
+    Optional<String> alias = isInsert || in.is("SET") ? in.after("AS", in::name) : in.alias();
+    var target = new From.Table(at, name, new From.Alias(alias));
+    if (verb.startsWith("MERGE")) {
+      if (with.stream().anyMatch(Query.Named::mayRecurse)) {
+        throw new SqlError("42601", "WITH RECURSIVE is not supported for MERGE").at(at);
+      }
+      return new Statement.Change(with, target, merge(), List.of());
+    }
+    Statement.Action action =
+        switch (verb) {
+          case "UPDATE" ->
+              new Statement.Update(
+                  clauses.assignments(),
+                  queries.tablesAfter("FROM"),
+                  clauses.where(),
+                  Optional.empty());
+          case "DELETE" ->
+              new Statement.Delete(queries.tablesAfter("USING"), clauses.where(), Optional.empty());
+          default -> insert(false);
+        };
+    return new Statement.Change(
+        with, target, action, in.take("RETURNING") ? queries.items() : List.of());
+  }
+
+  /// In MERGE it has one row of values, and no ON CONFLICT.
+  private Statement.Insert insert(boolean isOfMerge) {
+    List<Expr.Name> columns = clauses.columns();
+    String overriding = in.takeAny("OVERRIDING SYSTEM VALUE", "OVERRIDING USER VALUE");
+    Optional<Query> source;
+    if (columns.isEmpty() && overriding.isEmpty() && in.take("DEFAULT", "VALUES")) {
+      source = Optional.empty();
+    } else if (isOfMerge) {
+      int at = in.offset();
+      in.expect("VALUES");
+      List<Expr> row = in.enclosedList(queries.expressions()::expression);
+      source = Optional.of(new Query.Values(at, List.of(row)));
+    } else {
+      source = Optional.of(queries.query());
+    }
+    return new Statement.Insert(
+        columns, overriding, source, isOfMerge ? Optional.empty() : clauses.conflict());
+  }
+
+  private Statement.Merge merge() {
+    in.expect("USING");
+    From source = queries.table();
+    in.expect("ON");
+    Expr on = queries.expressions().expression();
+    var branches = new ArrayList<Statement.When>();
+    do {
+      boolean isMatched = in.expectAny("WHEN MATCHED", "WHEN NOT MATCHED").equals("WHEN MATCHED");
+      Optional<Expr> condition = in.after("AND", queries.expressions()::expression);
+      in.expect("THEN");
+      branches.add(new Statement.When(isMatched, condition, action(isMatched)));
+    } while (in.is("WHEN"));
+    return new Statement.Merge(source, on, branches);
+  }
+
+  private Optional<Statement.Action> action(boolean isMatched) {
+    String verb =
+        isMatched
+            ? in.expectAny("UPDATE", "DELETE", "DO NOTHING")
+            : in.expectAny("INSERT", "DO NOTHING");
+    return switch (verb) {
+      case "UPDATE" ->
+          Optional.of(
+              new Statement.Update(
+                  clauses.assignments(), List.of(), Optional.empty(), Optional.empty()));
+      case "DELETE" ->
+          Optional.of(new Statement.Delete(List.of(), Optional.empty(), Optional.empty()));
+      case "INSERT" -> Optional.of(insert(true));
+      default -> Optional.empty();
+    };
+  }
+}

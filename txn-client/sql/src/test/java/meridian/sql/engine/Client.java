@@ -1,0 +1,120 @@
+package meridian.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.ByteArrayOutputStream;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import meridian.client.Database;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.copy.CopyFormat;
+import meridian.sql.copy.CopyReader;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.table.Cost;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
+import meridian.sql.syntax.SqlError;
+
+/// A session of the engine, with results as texts.
+final class Client implements AutoCloseable, Session.CopyChannel {
+  final Session session;
+  final List<String> notices = new ArrayList<>();
+
+  /// What the next COPY FROM reads, or what the last COPY TO has written.
+  byte[] copyData = {};
+
+  /// What the last statement has read.
+  Cost cost = new Cost();
+
+  Client(Database kv) {
+    session =
+        new Session(
+            kv,
+            new Session.Options(
+                DatabaseId.DEFAULT,
+                "meridian",
+                "test",
+                InstantSource.system(),
+                () -> new Memory(256 << 20),
+                notice -> notices.add(notice.message().getMessage()),
+                this));
+  }
+
+  Outcome outcome(String sql) {
+    try (Portal portal = session.execute(sql)) {
+      cost = portal.cost();
+      return outcome(portal.result());
+    } catch (SqlError refused) {
+      return Outcome.error(refused.state(), refused.getMessage());
+    }
+  }
+
+  Outcome outcome(StatementResult result) {
+    if (result.fields().isEmpty()) {
+      return Outcome.ofCount(result.count());
+    }
+    List<Field> fields = result.fields().get();
+    Context context = session.context();
+    var rows = new ArrayList<String>();
+    result
+        .rows()
+        .forEach(
+            row ->
+                rows.add(
+                    Outcome.row(
+                        IntStream.range(0, row.length)
+                            .mapToObj(
+                                i ->
+                                    row[i] == null
+                                        ? null
+                                        : fields.get(i).type().erased().format(row[i], context)))));
+    return Outcome.of(fields.stream().map(Outcome::column), rows);
+  }
+
+  /// Runs statements that must succeed.
+  void each(String... statements) {
+    for (String sql : statements) {
+      var _ = rows(sql);
+    }
+  }
+
+  /// Returns the rows of a statement that must succeed, separated by semicolons.
+  String rows(String sql) {
+    Outcome outcome = outcome(sql);
+    assertFalse(outcome.isError(), () -> sql + ": " + outcome);
+    return String.join(";", outcome.rows());
+  }
+
+  /// Returns the SQLSTATE with which a statement fails, or "ok".
+  String state(String sql) {
+    Outcome outcome = outcome(sql);
+    return outcome.isError() ? outcome.header().substring("ERROR ".length()) : "ok";
+  }
+
+  @Override
+  public CopyReader.Source receive(CopyFormat format, int columns) {
+    var chunks = new ArrayDeque<>(List.of(java.nio.ByteBuffer.wrap(copyData)));
+    return () -> Optional.ofNullable(chunks.poll());
+  }
+
+  @Override
+  public Consumer<byte[]> send(CopyFormat format, int columns) {
+    var out = new ByteArrayOutputStream();
+    return bytes -> {
+      out.writeBytes(bytes);
+      copyData = out.toByteArray();
+    };
+  }
+
+  @Override
+  public void close() {
+    session.close();
+  }
+}
