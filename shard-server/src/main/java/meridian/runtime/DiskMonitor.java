@@ -1,6 +1,6 @@
 package meridian.runtime;
 
-import io.vertx.core.internal.ContextInternal;
+import io.vertx.core.Context;
 import java.util.EnumSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -25,7 +25,7 @@ final class DiskMonitor {
 
   private final NodeId self;
   private final Disk disk;
-  private final ContextInternal loop;
+  private final Context loop;
   private final BooleanSupplier isStill;
   private final Consumer<DiskSpaceLevel> listener;
 
@@ -49,7 +49,7 @@ final class DiskMonitor {
   DiskMonitor(
       NodeId self,
       Disk disk,
-      ContextInternal loop,
+      Context loop,
       BooleanSupplier isStill,
       Consumer<DiskSpaceLevel> listener) {
     this.self = self;

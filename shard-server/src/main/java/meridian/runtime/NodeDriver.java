@@ -1,8 +1,8 @@
 package meridian.runtime;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -23,6 +23,7 @@ import meridian.node.Node;
 import meridian.node.Now;
 import meridian.storage.StateFlush;
 import meridian.storage.StoreUnusable;
+import meridian.vertx.EventLoops;
 import meridian.wire.Traced;
 
 /// Runs one node: passes it all queued inputs, makes its writes durable, and then sends its
@@ -80,7 +81,7 @@ public final class NodeDriver {
   private final NodeClock clock;
   private final Meters meters;
   private final Settings settings;
-  private final ContextInternal loop;
+  private final Context loop;
   private final Optional<DiskMonitor> diskWatch;
   private final Optional<LogThread> log;
   private final Optional<StateFlushThread> state;
@@ -129,7 +130,7 @@ public final class NodeDriver {
       NodeId self,
       Node node,
       Outbox outbox,
-      ContextInternal loop,
+      Context loop,
       NodeClock clock,
       Meters meters,
       Settings settings,
@@ -306,7 +307,7 @@ public final class NodeDriver {
   private void wakeAfter(long micros, Now now) {
     if (now.monotonicMicros() + micros < wakeDueMicros) {
       wakeDueMicros = now.monotonicMicros() + micros;
-      var _ = loop.nettyEventLoop().schedule(this::wake, micros, TimeUnit.MICROSECONDS);
+      var _ = EventLoops.of(loop).schedule(this::wake, micros, TimeUnit.MICROSECONDS);
     }
   }
 

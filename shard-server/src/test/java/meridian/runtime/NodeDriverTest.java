@@ -18,9 +18,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -37,6 +36,7 @@ import meridian.node.DiskSpaceLevel;
 import meridian.node.Input;
 import meridian.storage.LogStore;
 import meridian.storage.LogWrite;
+import meridian.vertx.EventLoops;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,7 @@ class NodeDriverTest {
   private static final Input ENOUGH = new Input.RoomLeft(DiskSpaceLevel.ENOUGH);
 
   private final Vertx vertx = Vertx.vertx();
-  private final ContextInternal loop = ((VertxInternal) vertx).createEventLoopContext();
+  private final Context loop = EventLoops.newContext(vertx);
   private final GatedLog log = new GatedLog();
   private final RecordingState state = new RecordingState();
   private final RecordingOutbox outgoing = new RecordingOutbox();

@@ -10,11 +10,11 @@ import java.net.HttpURLConnection;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import meridian.net.HostPort;
-import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.NodeServer;
 import meridian.runtime.grpc.PortGuard;
 import meridian.server.console.Console;
 import meridian.server.host.HostedNode;
+import meridian.vertx.H2cUpgrades;
 
 /// The web console of `dev`. It has a port of its own, so that it outlives any killed node.
 final class DevConsole implements AutoCloseable {

@@ -11,6 +11,7 @@ import java.util.logging.LogManager;
 import java.util.logging.Logger;
 import meridian.config.TelemetryConfig;
 import meridian.server.telemetry.ProcessMetrics;
+import meridian.vertx.Channels;
 
 /// Configures the destination, format and level of the process's log.
 public final class Logging {
@@ -21,11 +22,6 @@ public final class Logging {
   /// Meridian's own logger. Only it gets the debug level, at which libraries would log the contents
   /// of messages.
   private static final Logger OURS = Logger.getLogger("meridian");
-
-  /// A Vert.x logger that is silenced. It only warns "Connection evicted" after each failed
-  /// connection attempt, which Meridian itself logs once and with a reason.
-  private static final Logger DIALS =
-      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnection");
 
   private static final AsyncLogHandler STANDARD_ERROR =
       new AsyncLogHandler(System.err, ProcessMetrics::countDroppedLogLine);
@@ -58,7 +54,8 @@ public final class Logging {
     STANDARD_ERROR.setFormatter(new LogFormat(config.logsJson()));
     STANDARD_ERROR.setLevel(config.logLevel());
     OURS.setLevel(config.logLevel());
-    DIALS.setLevel(Level.SEVERE);
+    // Meridian logs a failed connection attempt itself, once and with a reason.
+    Channels.EVICTION_LOG.setLevel(Level.SEVERE);
   }
 
   /// Sends the log to a file, to keep it out of an interactive shell.
@@ -74,6 +71,6 @@ public final class Logging {
     handler.setFormatter(new LogFormat(false));
     ROOT.addHandler(handler);
     ROOT.setLevel(Level.INFO);
-    DIALS.setLevel(Level.SEVERE);
+    Channels.EVICTION_LOG.setLevel(Level.SEVERE);
   }
 }

@@ -2,10 +2,10 @@ package meridian.runtime.grpc;
 
 import io.netty.channel.ChannelFutureListener;
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
@@ -31,6 +31,7 @@ import meridian.runtime.Meters;
 import meridian.tls.Certificates;
 import meridian.tls.ForwardedCaller;
 import meridian.txn.ClientMessage;
+import meridian.vertx.Channels;
 import meridian.wire.BadMessage;
 import meridian.wire.ClientFrame;
 import meridian.wire.TraceNote;
@@ -81,7 +82,7 @@ final class ClientSessions {
 
   private final NodeId self;
   private final Vertx vertx;
-  private final ContextInternal loop;
+  private final Context loop;
   private final Authenticator authenticator;
   private final SlowClientLimits patience;
   private final SendBacklog backlog;
@@ -100,7 +101,7 @@ final class ClientSessions {
 
   ClientSessions(
       NodeId self,
-      ContextInternal loop,
+      Context loop,
       SlowClientLimits patience,
       Meters meters,
       InboundHandler delivery,
@@ -148,7 +149,7 @@ final class ClientSessions {
     // memory.
     var waiting = new AtomicReference<>(Optional.of(request));
     ChannelFutureListener forget = closed -> waiting.set(Optional.empty());
-    PortGuard.channel(request.connection()).closeFuture().addListener(forget);
+    Channels.of(request.connection()).closeFuture().addListener(forget);
     login.onComplete(
         known ->
             loop.runOnContext(
@@ -156,7 +157,7 @@ final class ClientSessions {
                     Objects.requireNonNull(waiting.get())
                         .ifPresent(
                             open -> {
-                              PortGuard.channel(open.connection())
+                              Channels.of(open.connection())
                                   .closeFuture()
                                   .removeListener(forget);
                               finishLogin(open, known);
@@ -252,7 +253,7 @@ final class ClientSessions {
     Session(GrpcServerRequest<Buffer, Buffer> request, Authenticator.Login login) {
       this.login = login;
       stream = FrameStream.serverEnd(request, backlog, meters, this::read, this::over);
-      progress = SendProgress.of(PortGuard.channel(request.connection()));
+      progress = SendProgress.of(Channels.of(request.connection()));
     }
 
     private void read(byte[] bytes) throws BadMessage {

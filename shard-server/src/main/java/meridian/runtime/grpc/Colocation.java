@@ -1,13 +1,12 @@
 package meridian.runtime.grpc;
 
 import io.netty.channel.EventLoop;
-import io.vertx.core.ThreadingModel;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
-import java.util.ArrayList;
+import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.function.Predicate;
 import meridian.model.NodeId;
+import meridian.vertx.EventLoops;
 
 /// Describes how a node shares its process with other nodes. They all listen on one port, and
 /// Vert.x distributes its connections among them round-robin. Each connection is served on the
@@ -27,16 +26,10 @@ public record Colocation(int position, int nodes, Predicate<NodeId> isLocal, Nod
 
   /// Creates the node's Vert.x context. With several nodes it selects the event loop explicitly,
   /// since Vert.x could put two nodes on one loop.
-  ContextInternal newContext(VertxInternal vertx) {
-    if (nodes == 1) {
-      return vertx.createEventLoopContext();
-    }
-    List<EventLoop> loops = new ArrayList<>();
-    vertx.nettyEventLoopGroup().forEach(loop -> loops.add((EventLoop) loop));
-    return vertx
-        .contextBuilder()
-        .withThreadingModel(ThreadingModel.EVENT_LOOP)
-        .withEventLoop(loops.get(position % loops.size()))
-        .build();
+  Context newContext(Vertx vertx) {
+    List<EventLoop> loops = EventLoops.all(vertx);
+    return nodes == 1
+        ? EventLoops.newContext(vertx)
+        : EventLoops.newContext(vertx, loops.get(position % loops.size()));
   }
 }

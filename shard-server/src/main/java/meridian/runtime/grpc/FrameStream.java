@@ -1,10 +1,8 @@
 package meridian.runtime.grpc;
 
-import io.netty.buffer.Unpooled;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
 import io.vertx.grpc.common.GrpcMessage;
@@ -22,6 +20,7 @@ import meridian.client.grpc.LargePacketProbe;
 import meridian.net.NetworkErrors;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
+import meridian.vertx.Channels;
 import meridian.wire.BadMessage;
 
 /// The client or server end of a stream of frames, on its own connection. If the receiver is slow,
@@ -196,7 +195,7 @@ final class FrameStream {
     unsentBytes += size;
     framesOffered++;
     try {
-      out.write(BufferInternal.buffer(Unpooled.wrappedBuffer(frame)))
+      out.write(Channels.wrap(frame))
           .onComplete(leftOrLost -> taken(size));
     } catch (IllegalStateException broken) {
       taken(size);

@@ -1,5 +1,6 @@
 package meridian.runtime.grpc;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -8,8 +9,6 @@ import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.grpc.server.GrpcServer;
 import io.vertx.grpc.server.Service;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.grpc.Dialling;
 import meridian.identity.Gatekeeper;
@@ -52,6 +50,7 @@ import meridian.runtime.Wan;
 import meridian.storage.Feature;
 import meridian.tls.Certificates;
 import meridian.txn.ClientMessage;
+import meridian.vertx.EventLoops;
 import meridian.wire.ClientFrame;
 import meridian.wire.TraceNote;
 import meridian.wire.Traced;
@@ -159,7 +158,7 @@ public final class NodeServer {
   }
 
   private final Setup setup;
-  private final ContextInternal loop;
+  private final Context loop;
   private final NodeClock clock;
   private final Meters meters = new Meters();
   private final Peers peers;
@@ -241,13 +240,13 @@ public final class NodeServer {
       NodeClock clock,
       NodeDriver.Fatal fatal,
       ClientSessions.SlowClientLimits patience) {
-    ContextInternal loop = setup.colocation.newContext((VertxInternal) vertx);
-    return onLoop(
+    Context loop = setup.colocation.newContext(vertx);
+    return EventLoops.submit(
         loop, () -> new NodeServer(loop, setup, node, disk, wan, clock, fatal, patience).listen());
   }
 
   private NodeServer(
-      ContextInternal loop,
+      Context loop,
       Setup setup,
       Node node,
       Optional<Disk> disk,
@@ -376,7 +375,7 @@ public final class NodeServer {
 
   /// Dials the servers of a cluster, and keeps on dialling those that cannot be reached.
   public Future<Void> join(Cluster cluster) {
-    return onLoop(
+    return EventLoops.submit(
         loop,
         () -> {
           peers.updateGatekeeper(
@@ -434,7 +433,7 @@ public final class NodeServer {
   }
 
   /// The event loop that steps the node.
-  public ContextInternal loop() {
+  public Context loop() {
     return loop;
   }
 
@@ -463,7 +462,7 @@ public final class NodeServer {
   }
 
   public Future<UpgradeState> upgradeState() {
-    return onLoop(loop, () -> Future.succeededFuture(features().apply(Gatekeeper::upgradeState)));
+    return EventLoops.submit(loop, () -> Future.succeededFuture(features().apply(Gatekeeper::upgradeState)));
   }
 
   /// Returns the releases of the connected clients.
@@ -486,7 +485,7 @@ public final class NodeServer {
   /// Enables a feature without checking that the other servers support it, since they may be
   /// permanently lost.
   public Future<Void> forceEnable(Feature feature) {
-    return onLoop(
+    return EventLoops.submit(
         loop,
         () -> {
           peers.updateGatekeeper(gatekeeper -> gatekeeper.forceEnable(feature));
@@ -496,13 +495,13 @@ public final class NodeServer {
 
   /// Calls the node's gatekeeper on its event loop, and notifies the peers of any change.
   public <T> Future<T> ask(Function<Gatekeeper, T> call) {
-    return onLoop(loop, () -> Future.succeededFuture(peers.ask(call)));
+    return EventLoops.submit(loop, () -> Future.succeededFuture(peers.ask(call)));
   }
 
   /// Like [#ask], for a call that is refused while servers are absent. Waits briefly for new
   /// servers to connect.
   public Future<Optional<String>> askWithAll(Function<Gatekeeper, Optional<String>> call) {
-    return onLoop(loop, () -> peers.askWithAll(call));
+    return EventLoops.submit(loop, () -> peers.askWithAll(call));
   }
 
   /// Stops at once, like a crash, and completes when the disk may be closed.
@@ -510,7 +509,7 @@ public final class NodeServer {
     directoryClient.closeDatabase();
     reaperClient.closeDatabase();
     Future<Void> driverClosed = driver.close();
-    return onLoop(
+    return EventLoops.submit(
             loop,
             () -> {
               closeStreams();
@@ -585,10 +584,6 @@ public final class NodeServer {
     driver.deliverFromClient(from, message, sizeBytes);
   }
 
-  private static <T> Future<T> onLoop(ContextInternal loop, Supplier<Future<T>> action) {
-    return loop.<Void>future(promise -> loop.runOnContext(promise::complete))
-        .compose(go -> action.get());
-  }
 
   /// Routes outgoing messages to nodes and clients.
   private final class Streams implements Outbox {

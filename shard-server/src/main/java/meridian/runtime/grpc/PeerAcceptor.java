@@ -1,8 +1,8 @@
 package meridian.runtime.grpc;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.grpc.common.GrpcStatus;
 import io.vertx.grpc.server.GrpcServerRequest;
 import java.lang.System.Logger.Level;
@@ -13,6 +13,7 @@ import meridian.model.NodeId;
 import meridian.net.HostPort;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
+import meridian.vertx.EventLoops;
 import meridian.wire.BadMessage;
 
 /// Answers the streams that other nodes open. The first frame is a greeting, or a request to join.
@@ -22,13 +23,13 @@ final class PeerAcceptor {
   private final Peers peers;
   private final Handshake handshake;
   private final PeerFrame.Hello us;
-  private final ContextInternal loop;
+  private final Context loop;
   private final Meters meters;
   private final RecentWarnings refusals = new RecentWarnings();
   private NodeAdmission admission = NodeAdmission.CLOSED;
   private Predicate<NodeId> isLocal = _ -> false;
 
-  PeerAcceptor(Peers peers, Handshake handshake, ContextInternal loop, Meters meters) {
+  PeerAcceptor(Peers peers, Handshake handshake, Context loop, Meters meters) {
     this.peers = peers;
     this.handshake = handshake;
     this.us = handshake.us();
@@ -144,7 +145,7 @@ final class PeerAcceptor {
       peers.updateGatekeeper(
           gate -> gate.onJoinRequest(new HostPort(wanted.host(), wanted.port()).toString()));
       Future<NodeAdmission.Granted> asked = admission.admit(wanted, number);
-      loop.<NodeAdmission.Granted>future(onLoop -> asked.onComplete(onLoop))
+      EventLoops.bind(loop, asked)
           .map(
               granted ->
                   new NodeAdmission.Welcome(

@@ -1,9 +1,9 @@
 package meridian.runtime.grpc;
 
 import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.common.GrpcStatus;
@@ -33,7 +33,7 @@ final class PeerDialler {
 
   private final Peers peers;
   private final Cluster.Member member;
-  private final ContextInternal loop;
+  private final Context loop;
   private final Meters meters;
   private final Optional<Certificates> certificates;
   private long pauseMillis = PAUSE_MILLIS_FIRST;
@@ -58,7 +58,7 @@ final class PeerDialler {
   PeerDialler(
       Peers peers,
       Cluster.Member member,
-      ContextInternal loop,
+      Context loop,
       Meters meters,
       Optional<Certificates> certificates) {
     this.peers = peers;

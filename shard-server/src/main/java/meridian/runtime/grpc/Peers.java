@@ -1,7 +1,7 @@
 package meridian.runtime.grpc;
 
+import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.internal.ContextInternal;
 import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -40,6 +40,7 @@ import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
 import meridian.storage.StoreUnusable;
 import meridian.tls.Certificates;
+import meridian.vertx.EventLoops;
 
 /// Manages the streams between this node and others. Each server dials every other, so each pair
 /// has two streams, and a server sends on the one that it has dialled. A standalone coordinator is
@@ -63,7 +64,7 @@ final class Peers {
 
   private final PeerFrame.Hello us;
   private final GatekeeperView features;
-  private final ContextInternal loop;
+  private final Context loop;
   private final Wan wan;
   private final Meters meters;
   private final InboundHandler delivery;
@@ -104,7 +105,7 @@ final class Peers {
   Peers(
       PeerFrame.Hello us,
       GatekeeperView features,
-      ContextInternal loop,
+      Context loop,
       Wan wan,
       Meters meters,
       InboundHandler delivery,
@@ -457,7 +458,7 @@ final class Peers {
     // Delay the report by three emulated one-way trips: the close, the new connection request, and
     // its refusal.
     long delayNanos = 3 * wan.oneWayNanos(server.region(), us.region());
-    var _ = loop.nettyEventLoop().schedule(report, delayNanos, TimeUnit.NANOSECONDS);
+    var _ = EventLoops.of(loop).schedule(report, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   private PeerLink opened(
@@ -465,7 +466,7 @@ final class Peers {
     if (them.node().isServer() && them.siblingOf().isServer()) {
       features.addSibling(them.node(), them.siblingOf());
     }
-    PeerLink link = new PeerLink(ours, them, stream, wan, loop.nettyEventLoop(), meters);
+    PeerLink link = new PeerLink(ours, them, stream, wan, EventLoops.of(loop), meters);
     PeerLink before = links.put(them.node(), link);
     rejections.streamOpened();
     if (before != null) {

@@ -15,12 +15,12 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import meridian.vertx.Channels;
 
 /// Limits the resources that callers can hold on a port: connections, streams, headers, and the
 /// bytes of incomplete messages. Vert.x limits each message, but not their total.
@@ -110,7 +110,7 @@ public final class PortGuard {
   /// Records that a complete message was read from a connection, which now counts as a session.
   /// Does nothing for outgoing connections.
   static void taken(HttpConnection connection, int bytes) {
-    Caller caller = channel(connection).attr(CALLER).get();
+    Caller caller = Channels.of(connection).attr(CALLER).get();
     if (caller != null) {
       if (!caller.hasSentMessage) {
         ConnectionBudget.protect(caller.channel, false);
@@ -124,17 +124,15 @@ public final class PortGuard {
   ///
   /// @param onProgress runs repeatedly while a large message arrives slowly
   static void markAsNode(HttpConnection connection, Runnable onProgress) {
-    ConnectionBudget.protect(channel(connection), true);
-    Optional.ofNullable(channel(connection).attr(CALLER).get())
+    ConnectionBudget.protect(Channels.of(connection), true);
+    Optional.ofNullable(Channels.of(connection).attr(CALLER).get())
         .ifPresent(caller -> caller.onNodeProgress = Optional.of(onProgress));
   }
 
-  static Channel channel(HttpConnection connection) {
-    return ((ConnectionBase) connection).channel();
-  }
+
 
   private Caller callerOf(HttpConnection connection) {
-    Channel channel = channel(connection);
+    Channel channel = Channels.of(connection);
     Caller known = channel.attr(CALLER).get();
     if (known != null) {
       return known;
@@ -205,7 +203,7 @@ public final class PortGuard {
 
     Caller(HttpConnection connection) {
       this.connection = connection;
-      this.channel = channel(connection);
+      this.channel = Channels.of(connection);
       this.host = String.valueOf(connection.remoteAddress().hostAddress());
     }
 

@@ -1,12 +1,10 @@
 package meridian.client;
 
-import io.netty.buffer.Unpooled;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.grpc.client.GrpcClientRequest;
 import io.vertx.grpc.client.GrpcClientResponse;
@@ -35,6 +33,7 @@ import meridian.net.NetworkErrors;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Reply;
 import meridian.txn.ClientMessage.Request;
+import meridian.vertx.Channels;
 import meridian.wire.BadMessage;
 import meridian.wire.ClientFrame;
 import meridian.wire.TraceNote;
@@ -243,7 +242,7 @@ final class CoordinatorStream {
       waitingBytes += frame.length;
       try {
         request
-            .write(BufferInternal.buffer(Unpooled.wrappedBuffer(frame)))
+            .write(Channels.wrap(frame))
             .onComplete(
                 left -> {
                   waitingBytes -= frame.length;

@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.logging.Level;
-import java.util.logging.Logger;
 import meridian.client.grpc.Dial;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 import meridian.txn.ClientMessage.Request;
+import meridian.vertx.Channels;
 import meridian.wire.ClientFrame;
 import meridian.wire.TraceNote;
 
@@ -31,14 +31,9 @@ final class GrpcTransport implements Transport {
   private static final int STREAM_WINDOW_BYTES = 8 * 1024 * 1024;
   private static final int CONNECTION_WINDOW_BYTES = 32 * 1024 * 1024;
 
-  /// This logger only warns "Connection evicted" after a failed connection attempt, which `connect`
-  /// and each transaction already report with a reason. The field keeps the logger, and thus its
-  /// level, from being garbage collected.
-  private static final Logger DIALS =
-      Logger.getLogger("io.vertx.core.http.impl.HttpClientConnection");
-
   static {
-    DIALS.setLevel(Level.SEVERE);
+    // `connect` and each transaction already report a failed connection attempt, with a reason.
+    Channels.EVICTION_LOG.setLevel(Level.SEVERE);
   }
 
   private final List<Endpoint> endpoints;

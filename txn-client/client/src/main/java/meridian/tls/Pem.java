@@ -1,7 +1,6 @@
 package meridian.tls;
 
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,9 +25,13 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.vertx.OpenSslKeys;
 
 /// Reads PEM files (RFC 7468). A file may mix certificates, a key and other text in any order. Each
 /// error is an `IllegalArgumentException` that names the file.
+///
+/// This class only finds the blocks, and the JDK parses their content. Java 25's own `PEMDecoder`
+/// is a preview, and Bouncy Castle's parser would nearly double the size of the client's jar.
 public final class Pem {
   private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Za-z0-9 ]+)-----");
   private static final List<String> CERTIFICATES =
@@ -177,9 +180,9 @@ public final class Pem {
       PrivateKey key =
           switch (block.label()) {
             case "RSA PRIVATE KEY" ->
-                KeyFactory.getInstance("RSA").generatePrivate(PrivateKeyParser.getRSAKeySpec(der));
+                KeyFactory.getInstance("RSA").generatePrivate(OpenSslKeys.rsa(der));
             case "EC PRIVATE KEY" ->
-                KeyFactory.getInstance("EC").generatePrivate(PrivateKeyParser.getECKeySpec(der));
+                KeyFactory.getInstance("EC").generatePrivate(OpenSslKeys.ellipticCurve(der));
             default -> pkcs8(der); // cfssl labels it "Ed25519 PRIVATE KEY"
           };
       checkCurve(key);

@@ -60,6 +60,7 @@ import meridian.server.host.ClockFault;
 import meridian.server.host.HostedNode;
 import meridian.server.telemetry.Telemetry;
 import meridian.storage.StoreUnusable;
+import meridian.vertx.EventLoops;
 
 /// A running server of a federation. Its client port serves its own organization, like an ordinary
 /// server's, and its peer port carries messages between replicas. Thread-safe.
@@ -271,7 +272,7 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   private void repeat(Vertx vertx, long millis, Runnable action) {
-    long timer = server.loop().setPeriodic(millis, _ -> action.run());
+    long timer = EventLoops.repeat(server.loop(), millis, action);
     closers.push(() -> vertx.cancelTimer(timer));
   }
 
@@ -367,10 +368,7 @@ public final class FederatedServer implements AutoCloseable {
   }
 
   private <T> Future<T> onLoop(Supplier<Future<T>> action) {
-    return server
-        .loop()
-        .<Void>future(promise -> server.loop().runOnContext(promise::complete))
-        .compose(_ -> action.get());
+    return EventLoops.submit(server.loop(), action);
   }
 
   private static <T> T listening(HostPort address, Future<T> started) throws IOException {

@@ -2,13 +2,13 @@ package meridian.gateway.kv;
 
 import io.netty.channel.Channel;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import meridian.gateway.access.TcpKeepAlive;
 import meridian.runtime.grpc.FlushBatching;
 import meridian.runtime.grpc.SendProgress;
+import meridian.vertx.Channels;
 
 /// Limits the connections of a port. Thread-safe.
 final class ConnectionLimiter {
@@ -24,7 +24,7 @@ final class ConnectionLimiter {
 
   void admit(HttpConnection connection) {
     connection.exceptionHandler(_ -> {}); // Vert.x would log every broken connection as severe
-    Channel channel = ((ConnectionBase) connection).channel();
+    Channel channel = Channels.of(connection);
     if (open.add(channel)) {
       channel.closeFuture().addListener(_ -> open.remove(channel));
     }
@@ -41,7 +41,7 @@ final class ConnectionLimiter {
   @SuppressWarnings(
       "FutureReturnValueIgnored") // close() fails only if the channel is already closed
   static void abort(HttpConnection connection) {
-    Optional.ofNullable(((ConnectionBase) connection).channel().pipeline().firstContext())
+    Optional.ofNullable(Channels.of(connection).pipeline().firstContext())
         .ifPresent(first -> first.close());
   }
 }

@@ -9,10 +9,10 @@ import io.netty.handler.codec.http2.Http2Stream;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.gateway.access.MessageBudget;
+import meridian.vertx.Channels;
 
 /// Splits a gRPC request stream into messages, within the limits on size, memory and time. Confined
 /// to one event loop.
@@ -55,7 +55,7 @@ final class GrpcMessageReader implements AutoCloseable {
     this.loop = loop;
     this.allowance = new CallMemoryBudget(budget);
     this.onFailure = onFailure;
-    this.channel = ((ConnectionBase) request.connection()).channel();
+    this.channel = Channels.of(request.connection());
     this.connection = channel.pipeline().get(Http2ConnectionHandler.class).connection();
   }
 

@@ -1,14 +1,12 @@
 package meridian.gateway.kv;
 
 import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.EventExecutor;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.time.Duration;
@@ -23,11 +21,12 @@ import java.util.function.Supplier;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.MessageBudget;
 import meridian.net.HostPort;
-import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.TlsPort;
 import meridian.server.host.HostedNode;
 import meridian.server.telemetry.Scrape;
 import meridian.tls.Certificates;
+import meridian.vertx.EventLoops;
+import meridian.vertx.H2cUpgrades;
 
 /// The HTTP port of a gateway. Its connections are distributed over all event loops of a Vert.x
 /// instance.
@@ -104,9 +103,8 @@ public final class KeyValueServer implements AutoCloseable {
         tls.map(port -> port.secured(httpOptions())).orElseGet(KeyValueServer::httpOptions);
     var connections = new ConnectionLimiter(limits.connections());
     var browsers = new BrowserPolicy(options.listen, options.origins);
-    var internal = (VertxInternal) vertx;
-    for (EventExecutor thread : internal.nettyEventLoopGroup()) {
-      Context loop = internal.contextBuilder().withEventLoop((EventLoop) thread).build();
+    for (EventLoop thread : EventLoops.all(vertx)) {
+      Context loop = EventLoops.newContext(vertx, thread);
       var calls =
           new CallExecutor(
               new PortLoop(loop, limits.transfer()),

@@ -5,8 +5,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.core.internal.http.HttpServerRequestInternal;
-import io.vertx.core.internal.http.HttpServerRequestWrapper;
 import io.vertx.core.streams.WriteStream;
 import io.vertx.grpc.common.ServiceName;
 import io.vertx.grpc.health.HealthService;
@@ -20,6 +18,7 @@ import io.vertx.grpc.server.Service;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import meridian.vertx.ForwardingRequest;
 
 /// gRPC's reflection and health services. They need no login.
 final class StandardServices {
@@ -70,7 +69,7 @@ final class StandardServices {
 
   void handle(HttpServerRequest request) {
     server.handle(
-        new HttpServerRequestWrapper((HttpServerRequestInternal) request) {
+        new ForwardingRequest(request) {
           // Maps the `v1alpha` reflection path, the only one that many tools know, to `v1`. The
           // messages are the same.
           @Override

@@ -16,11 +16,11 @@ import meridian.admin.client.AdminClient;
 import meridian.config.TlsConfig;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
-import meridian.runtime.grpc.H2cUpgrades;
 import meridian.runtime.grpc.PortGuard;
 import meridian.runtime.grpc.TlsPort;
 import meridian.server.host.HostedNode;
 import meridian.server.host.NodeGroup;
+import meridian.vertx.H2cUpgrades;
 
 /// Serves the [meridian.admin.Routes] on a node's health address and client port.
 public final class HttpApi {

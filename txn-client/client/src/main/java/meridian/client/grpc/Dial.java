@@ -1,12 +1,9 @@
 package meridian.client.grpc;
 
-import io.vertx.core.Closeable;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.internal.CloseFuture;
-import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import io.vertx.grpc.client.GrpcClient;
@@ -17,6 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import meridian.net.NetworkErrors;
 import meridian.tls.Credentials;
 import meridian.tls.Handshakes;
+import meridian.vertx.ResourceOwner;
 
 /// Internal: a single connection attempt with its own gRPC client. If a host accepts a connection
 /// and disappears before the HTTP/2 handshake, the connection stays pending and would block later
@@ -30,10 +28,10 @@ public final class Dial {
 
   private final Optional<Credentials> certificates;
 
-  /// Vert.x refers to a client's connections strongly only from here. Without this field, a garbage
-  /// collection would leave a client that can neither connect nor close.
+  /// Without this field, a garbage collection would leave a client that can neither connect nor
+  /// close.
   @SuppressWarnings("FieldCanBeLocal")
-  private final CloseFuture owner = new CloseFuture();
+  private final ResourceOwner owner;
 
   private final GrpcClient client;
   private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -49,21 +47,16 @@ public final class Dial {
       Optional<Credentials> certificates) {
     this.certificates = certificates;
     certificates.ifPresent(ours -> secure(http, ours));
-    client = Dialling.client(vertx, owner, grpc, http);
-    closeWith((VertxInternal) vertx);
-  }
-
-  /// Makes Vert.x close this connection before it stops its event loops. A TLS connection finishes
-  /// closing in a later task, and Netty logs a severe error if that task is rejected.
-  private void closeWith(VertxInternal vertx) {
-    Closeable hook =
-        done -> {
+    owner = new ResourceOwner(vertx);
+    client = owner.create(() -> GrpcClient.client(vertx, grpc, http));
+    // A TLS connection finishes closing in a later task, and Netty logs a severe error if an event
+    // loop that has stopped rejects that task.
+    owner.closeBeforeShutdown(
+        () -> {
           close();
           vertx.setTimer(CLOSE_MILLIS_MAX, timer -> closed.tryComplete());
-          closed.future().onComplete(done);
-        };
-    vertx.addCloseHook(hook);
-    closed.future().onComplete(result -> vertx.removeCloseHook(hook));
+        },
+        closed.future());
   }
 
   private void secure(HttpClientOptions options, Credentials ours) {

@@ -1,15 +1,8 @@
 package meridian.client.grpc;
 
-import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.file.FileSystemOptions;
-import io.vertx.core.http.HttpClientOptions;
-import io.vertx.core.internal.CloseFuture;
-import io.vertx.core.internal.ContextInternal;
-import io.vertx.core.internal.VertxInternal;
-import io.vertx.grpc.client.GrpcClient;
-import io.vertx.grpc.client.GrpcClientOptions;
 
 /// Internal: utilities that let clients and servers keep reconnecting, for months, to a peer that
 /// is down or has changed its address.
@@ -37,31 +30,6 @@ public final class Dialling {
             new FileSystemOptions()
                 .setFileCachingEnabled(false)
                 .setClassPathResolvingEnabled(false));
-  }
-
-  /// Returns a client for one connection, which leaks nothing once it is closed.
-  ///
-  /// Vert.x registers each HTTP client with the context that creates it, to close both together,
-  /// and never unregisters a client that is closed earlier. Each client therefore gets its own
-  /// context, which is garbage collected with it.
-  ///
-  /// @param owner holds the client, and must stay reachable until the client is closed
-  static GrpcClient client(
-      Vertx vertx, CloseFuture owner, GrpcClientOptions grpc, HttpClientOptions http) {
-    ContextInternal caller = ((VertxInternal) vertx).getOrCreateContext();
-    ContextInternal own =
-        caller
-            .owner()
-            .contextBuilder()
-            .withEventLoop(caller.nettyEventLoop())
-            .withCloseFuture(owner)
-            .build();
-    ContextInternal before = own.beginDispatch();
-    try {
-      return GrpcClient.client(vertx, grpc, http);
-    } finally {
-      own.endDispatch(before);
-    }
   }
 
   /// Returns options that resolve the host name again for each connection attempt. By default,

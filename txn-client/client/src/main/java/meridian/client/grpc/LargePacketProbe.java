@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
+import meridian.vertx.Channels;
 
 /// Internal: makes a connection fall silent if its link drops large packets (rule C25).
 ///
@@ -24,7 +24,7 @@ public final class LargePacketProbe {
   @SuppressWarnings("FutureReturnValueIgnored") // the connection's streams report a failed write
   public static void send(HttpConnection connection) {
     ChannelHandlerContext http2 =
-        ((ConnectionBase) connection).channel().pipeline().context(Http2ConnectionHandler.class);
+        Channels.of(connection).pipeline().context(Http2ConnectionHandler.class);
     if (http2 != null && http2.handler() instanceof Http2ConnectionHandler handler) {
       var padding = Unpooled.wrappedBuffer(new byte[BYTES]);
       handler

@@ -3,7 +3,7 @@ package meridian.client.grpc;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.net.impl.ConnectionBase;
+import meridian.vertx.Channels;
 
 /// Internal: records when bytes last arrived on a connection, including parts of a large message.
 public final class ReceiveTimeTracker extends ChannelInboundHandlerAdapter {
@@ -14,7 +14,7 @@ public final class ReceiveTimeTracker extends ChannelInboundHandlerAdapter {
   /// Must be called, and its result used, on the connection's event loop.
   public static ReceiveTimeTracker of(HttpConnection connection) {
     var tracker = new ReceiveTimeTracker();
-    ((ConnectionBase) connection).channel().pipeline().addFirst(tracker);
+    Channels.of(connection).pipeline().addFirst(tracker);
     return tracker;
   }
 

@@ -2,7 +2,6 @@ package meridian.federation.server.peerport;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -16,6 +15,7 @@ import meridian.ledger.format.Decoder;
 import meridian.ledger.format.InvalidChain;
 import meridian.model.Limits;
 import meridian.net.NetworkErrors;
+import meridian.vertx.Channels;
 
 /// A socket that carries frames: a kind, a length and that many bytes. It bounds the memory that
 /// the peer can occupy, and reads a limited number of frames per turn, so that a flood delays no
@@ -75,7 +75,7 @@ final class Connection {
   /// @param whenClosed called once, with the reason
   Connection(NetSocket socket, BiConsumer<Kind, byte[]> receiver, Consumer<String> whenClosed) {
     this.socket = socket;
-    this.channel = ((NetSocketInternal) socket).channelHandlerContext();
+    this.channel = Channels.handlerOf(socket);
     this.receiver = receiver;
     this.whenClosed = whenClosed;
 

@@ -1,7 +1,6 @@
 package meridian.federation.server.peerport;
 
 import io.netty.handler.ssl.SslHandler;
-import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -28,6 +27,7 @@ import meridian.model.NodeId;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.grpc.ConnectionBudget;
+import meridian.vertx.Channels;
 
 /// Accepts connections, and keeps the newest one of each authenticated peer and
 /// [PeerConnectionKind].
@@ -150,8 +150,7 @@ final class InboundConnections {
                       countRefusal();
                     }
                   });
-      ((NetSocketInternal) connection.socket())
-          .channelHandlerContext()
+      Channels.handlerOf(connection.socket())
           .pipeline()
           .addFirst("ssl", handler);
     }
@@ -197,7 +196,7 @@ final class InboundConnections {
       handshakes.remove(this);
       sessions.put(origin, this);
       ConnectionBudget.protect(
-          ((NetSocketInternal) connection.socket()).channelHandlerContext().channel(), true);
+          Channels.handlerOf(connection.socket()).channel(), true);
       peer = Optional.of(proven);
       connection.acceptEnvelopes(lane.envelopeBytesMax);
     }

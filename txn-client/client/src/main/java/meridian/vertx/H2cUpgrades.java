@@ -1,4 +1,4 @@
-package meridian.runtime.grpc;
+package meridian.vertx;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -18,7 +18,7 @@ import java.lang.reflect.Field;
 /// and then occasionally loses the frame boundaries of a large first response.
 ///
 /// Vert.x's own option also disables HTTP/2 with prior knowledge, which gRPC needs, and its
-/// connection handler runs after the upgrade. This class therefore depends on Vert.x internals.
+/// connection handler runs after the upgrade.
 public final class H2cUpgrades {
   private static final String UPGRADE_HANDLER = "h2c";
 
