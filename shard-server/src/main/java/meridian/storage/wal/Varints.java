@@ -4,6 +4,9 @@ import java.util.Arrays;
 
 /// Encodes and decodes sequences of zigzag-encoded variable-length integers. Callers verify a
 /// checksum before decoding.
+///
+/// The bytes are those of protobuf's `sint64`. Protobuf's own streams cannot be used here, because
+/// this package is pure.
 final class Varints {
   private static final int BYTES_MAX = 10;
 
