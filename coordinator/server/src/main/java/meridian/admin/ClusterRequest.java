@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.NodeId;
@@ -24,7 +25,7 @@ public sealed interface ClusterRequest extends Request {
 
   /// Asks which membership changes an action needs.
   record Plan(
-      @WireName("do") String action,
+      @JsonProperty("do") String action,
       Optional<String> shard,
       Optional<String> from,
       Optional<String> to,
@@ -138,7 +139,7 @@ public sealed interface ClusterRequest extends Request {
   /// @param leaderRegion the region whose replica leads; part of the placement
   record SetPolicy(
       String prefix,
-      @WireName("region") List<String> regions,
+      @JsonProperty("region") List<String> regions,
       Optional<Integer> replicas,
       Optional<Boolean> survivesRegion,
       Optional<String> commit,

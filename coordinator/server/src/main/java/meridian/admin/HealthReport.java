@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -7,7 +8,7 @@ import java.util.stream.Stream;
 
 /// The health of a node. A caller without the configured health token gets only `healthy`.
 public record HealthReport(
-    @WireName("fit") boolean healthy,
+    @JsonProperty("fit") boolean healthy,
     Optional<String> trouble,
     Optional<Tls> tls,
     Optional<String> warning,

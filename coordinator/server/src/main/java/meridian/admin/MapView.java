@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ public record MapView(
     List<Placement> policies,
     SortedMap<String, String> settings,
     Optional<JsonObject> cuts,
-    @WireName("cessions") int migrations,
+    @JsonProperty("cessions") int migrations,
     List<Integer> withdrawals,
     boolean isMerging,
     List<String> unmetPolicies) {
@@ -58,7 +59,7 @@ public record MapView(
       Optional<SortedMap<String, Long>> copies,
       Optional<Boolean> isLed,
       Optional<String> unmet,
-      @WireName("cession") Optional<String> migration) {
+      @JsonProperty("cession") Optional<String> migration) {
     public SortedMap<String, Long> copying() {
       return copies.orElseGet(TreeMap::new);
     }

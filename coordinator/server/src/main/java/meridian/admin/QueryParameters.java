@@ -7,6 +7,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.net.URLEncoder;
@@ -56,7 +57,10 @@ final class QueryParameters {
       } else if (field.getType() == List.class) {
         fields.put(name, new JsonArray(query.getAll(name)));
       } else if (query.contains(name)) {
-        Type scalar = isOptional ? RecordJson.element(field.getGenericType()) : field.getType();
+        Type scalar = 
+            field.getGenericType() instanceof ParameterizedType optional
+                ? optional.getActualTypeArguments()[0]
+                : field.getType();
         fields.put(name, scalar(scalar, name, query.get(name)));
       } else if (!isOptional && names.contains(name)) {
         throw Request.missing(name);
@@ -90,11 +94,11 @@ final class QueryParameters {
 
   private static Object scalar(Type type, String name, String text) {
     try {
-      return switch (RecordJson.kind(type)) {
-        case BOOLEAN -> bool(name, text);
-        case INT -> Integer.valueOf(text);
-        case LONG -> nonNegative(text);
-        case STRING, OPTIONAL, LIST, MAP, OBJECT, RECORD -> text;
+      return switch (type.getTypeName()) {
+        case "boolean", "java.lang.Boolean" -> bool(name, text);
+        case "int", "java.lang.Integer" -> Integer.valueOf(text);
+        case "long", "java.lang.Long" -> nonNegative(text);
+        default -> text;
       };
     } catch (NumberFormatException malformed) {
       throw new IllegalArgumentException(

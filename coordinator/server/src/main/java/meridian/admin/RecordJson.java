@@ -1,179 +1,129 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
-import java.lang.reflect.Type;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.Objects;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.cfg.CoercionAction;
+import tools.jackson.databind.cfg.CoercionInputShape;
+import tools.jackson.databind.exc.InvalidNullException;
+import tools.jackson.databind.exc.MismatchedInputException;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.type.LogicalType;
 
 /// Converts between the records of this package and JSON.
 ///
 /// So that different releases interoperate, unknown fields are ignored, and a missing field reads
-/// as empty, zero or false. An empty `Optional` is omitted.
+/// as empty, zero or false. An empty `Optional` is omitted. No value is coerced to another type.
 public final class RecordJson {
-  /// The supported types of record components.
-  enum Kind {
-    STRING,
-    BOOLEAN,
-    INT,
-    LONG,
-    OPTIONAL,
-    LIST,
-    MAP,
-    OBJECT,
-    RECORD
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder()
+          .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
+          .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
+          .changeDefaultPropertyInclusion(all -> all.withValueInclusion(Include.NON_ABSENT))
+          .changeDefaultNullHandling(_ -> JsonSetter.Value.construct(Nulls.AS_EMPTY, Nulls.FAIL))
+          .addModule(EmptyRecords.module())
+          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+          .withCoercionConfig(
+              LogicalType.Textual,
+              text ->
+                  text.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                      .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                      .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+          .addMixIn(JsonObject.class, AsMap.class)
+          .addMixIn(JsonArray.class, AsList.class)
+          .build();
+
+  /// Tells Jackson that Vert.x's `JsonObject` stands for its map.
+  private abstract static class AsMap {
+    @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+    AsMap(Map<String, Object> unused) {}
+
+    @JsonValue
+    abstract Map<String, Object> getMap();
   }
 
-  private static final Map<Type, Kind> KINDS =
-      Map.ofEntries(
-          Map.entry(String.class, Kind.STRING),
-          Map.entry(boolean.class, Kind.BOOLEAN),
-          Map.entry(Boolean.class, Kind.BOOLEAN),
-          Map.entry(int.class, Kind.INT),
-          Map.entry(Integer.class, Kind.INT),
-          Map.entry(long.class, Kind.LONG),
-          Map.entry(Long.class, Kind.LONG),
-          Map.entry(Optional.class, Kind.OPTIONAL),
-          Map.entry(List.class, Kind.LIST),
-          Map.entry(SortedMap.class, Kind.MAP),
-          Map.entry(JsonObject.class, Kind.OBJECT));
-
-  /// The components of each record class. Cached, because the JDK recreates them and parses their
-  /// annotations on each call.
-  private static final ClassValue<RecordComponent[]> FIELDS =
-      new ClassValue<>() {
-        @Override
-        protected RecordComponent[] computeValue(Class<?> type) {
-          return type.getRecordComponents();
-        }
-      };
+  /// Tells Jackson that Vert.x's `JsonArray` stands for its list.
+  private interface AsList {
+    @JsonValue
+    List<?> getList();
+  }
 
   private RecordJson() {}
 
-  /// A record, list or map as indented JSON.
+  /// Returns a record, list or map as indented JSON.
   public static String pretty(Object value) {
-    return Json.encodePrettily(encode(value));
+    return Json.encodePrettily(MAPPER.convertValue(value, Object.class));
   }
 
   public static JsonObject write(Object record) {
-    JsonObject json = new JsonObject();
-    for (RecordComponent field : FIELDS.get(record.getClass())) {
-      try {
-        Object value = field.getAccessor().invoke(record);
-        Optional<?> present = value instanceof Optional<?> optional ? optional : Optional.of(value);
-        present.ifPresent(content -> json.put(name(field), encode(content)));
-      } catch (ReflectiveOperationException failure) {
-        throw new IllegalStateException("cannot read " + field, failure);
-      }
-    }
-    return json;
-  }
-
-  private static Object encode(Object value) {
-    return switch (value) {
-      case Record record -> write(record);
-      case List<?> list -> new JsonArray(list.stream().map(RecordJson::encode).toList());
-      case Map<?, ?> map -> {
-        JsonObject json = new JsonObject();
-        map.forEach((key, each) -> json.put(key.toString(), encode(each)));
-        yield json;
-      }
-      default -> value;
-    };
+    return MAPPER.convertValue(record, JsonObject.class);
   }
 
   /// @throws IllegalArgumentException if the text is not JSON of that type
   static <T> T parse(Class<T> type, String text) {
     try {
-      return expect(type, Json.decodeValue(text), "the body");
+      Object value = Json.decodeValue(text);
+      if (!type.isInstance(value)) {
+        throw new IllegalArgumentException(wrongType("the body", type));
+      }
+      return type.cast(value);
     } catch (DecodeException malformed) {
       throw new IllegalArgumentException("the body is not valid JSON", malformed);
     }
   }
 
-  /// @throws IllegalArgumentException if a field has the wrong type
+  /// @throws IllegalArgumentException if a field has the wrong type or is out of range
   static <T> T read(Class<T> type, Object value) {
-    JsonObject json = expect(JsonObject.class, value, type.getSimpleName());
-    RecordComponent[] fields = FIELDS.get(type);
-    Object[] values = Stream.of(fields).map(field -> field(field, json)).toArray();
-    Class<?>[] types = Stream.of(fields).map(RecordComponent::getType).toArray(Class<?>[]::new);
+    if (!(value instanceof JsonObject)) {
+      throw new IllegalArgumentException(wrongType(type.getSimpleName(), JsonObject.class));
+    }
     try {
-      return type.getConstructor(types).newInstance(values);
-    } catch (ReflectiveOperationException failure) {
-      throw new IllegalStateException("cannot create " + type, failure);
-    }
-  }
-
-  private static Object field(RecordComponent field, JsonObject json) {
-    String name = name(field);
-    Type type = field.getGenericType();
-    if (json.getValue(name) != null) {
-      return decode(type, json.getValue(name), name);
-    }
-    return switch (kind(type)) {
-      case STRING -> "";
-      case BOOLEAN -> false;
-      case INT, LONG -> decode(type, 0, name);
-      case OPTIONAL -> Optional.empty();
-      case LIST -> List.of();
-      case MAP, OBJECT, RECORD -> decode(type, new JsonObject(), name);
-    };
-  }
-
-  private static Object decode(Type type, Object value, String name) {
-    return switch (kind(type)) {
-      case STRING -> expect(String.class, value, name);
-      case BOOLEAN -> expect(Boolean.class, value, name);
-      case INT -> expect(Integer.class, value, name);
-      case LONG ->
-          value instanceof Integer small ? small.longValue() : expect(Long.class, value, name);
-      case OPTIONAL -> Optional.of(decode(element(type), value, name));
-      case LIST ->
-          expect(JsonArray.class, value, name).stream()
-              .map(each -> decode(element(type), each, name))
-              .toList();
-      case MAP -> {
-        SortedMap<String, Object> map = new TreeMap<>();
-        expect(JsonObject.class, value, name)
-            .forEach(
-                entry -> map.put(entry.getKey(), decode(element(type), entry.getValue(), name)));
-        yield map;
-      }
-      case OBJECT -> expect(JsonObject.class, value, name);
-      case RECORD -> read((Class<?>) type, value);
-    };
-  }
-
-  private static <T> T expect(Class<T> type, Object value, String name) {
-    if (!type.isInstance(value)) {
+      return MAPPER.convertValue(value, type);
+    } catch (JacksonException wrong) {
+      // Jackson's message would quote the value, which may be a password.
+      String field =
+          wrong.getPath().reversed().stream()
+              .map(JacksonException.Reference::getPropertyName)
+              .filter(Objects::nonNull)
+              .findFirst()
+              .orElse("a field");
       throw new IllegalArgumentException(
-          "%s has the wrong type: expected %s"
-              .formatted(name, type.getSimpleName().replace("Json", "").toLowerCase(Locale.ROOT)));
+          wrong instanceof MismatchedInputException mismatch
+                  && !(wrong instanceof InvalidNullException)
+                  && mismatch.getTargetType() != null
+              ? wrongType(field, mismatch.getTargetType())
+              : field + " has an invalid value",
+          wrong);
     }
-    return type.cast(value);
   }
 
-  static Kind kind(Type type) {
-    return KINDS.getOrDefault(
-        type instanceof ParameterizedType generic ? generic.getRawType() : type, Kind.RECORD);
+  private static String wrongType(String name, Class<?> expected) {
+    String kind =
+        Iterable.class.isAssignableFrom(expected) && expected != JsonObject.class
+            ? "array"
+            : expected.getSimpleName().replace("Json", "").toLowerCase(Locale.ROOT);
+    return "%s has the wrong type: expected %s".formatted(name, kind);
   }
 
-  /// The type of the values in an optional, list or map.
-  static Type element(Type container) {
-    return List.of(((ParameterizedType) container).getActualTypeArguments()).getLast();
-  }
-
+  /// Returns the name of a field in JSON and in a query.
   static String name(RecordComponent field) {
-    WireName name = field.getAnnotation(WireName.class);
+    JsonProperty name = field.getAccessor().getAnnotation(JsonProperty.class);
     return name == null ? field.getName() : name.value();
   }
 }

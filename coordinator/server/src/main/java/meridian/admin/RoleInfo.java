@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /// A role and the rights granted to it.
@@ -7,4 +8,4 @@ public record RoleInfo(
     String name,
     List<String> read,
     List<String> write,
-    @WireName("admin-of") List<String> adminOf) {}
+    @JsonProperty("admin-of") List<String> adminOf) {}

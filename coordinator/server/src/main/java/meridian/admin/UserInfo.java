@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /// A user and the rights granted to it.
@@ -7,6 +8,6 @@ public record UserInfo(
     String name,
     List<String> read,
     List<String> write,
-    @WireName("admin-of") List<String> adminOf,
+    @JsonProperty("admin-of") List<String> adminOf,
     boolean admin,
     List<String> roles) {}

@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
 /// Changes to users, roles and tokens. A prefix is text, or `0x` and hexadecimal digits.
@@ -14,7 +15,7 @@ public sealed interface UserRequest extends Request {
       boolean admin,
       List<String> read,
       List<String> write,
-      @WireName("admin-of") List<String> adminOf,
+      @JsonProperty("admin-of") List<String> adminOf,
       List<String> roles)
       implements UserRequest {
     public Allow rights() {
@@ -40,7 +41,7 @@ public sealed interface UserRequest extends Request {
       String name,
       List<String> read,
       List<String> write,
-      @WireName("admin-of") List<String> adminOf,
+      @JsonProperty("admin-of") List<String> adminOf,
       List<String> roles)
       implements UserRequest {}
 

@@ -1,16 +1,19 @@
 package meridian.shell;
 
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
-import tools.jackson.databind.node.StringNode;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.json.JsonFactory;
 
 /// Prints rows as one JSON array of objects.
 public final class JsonPrinter implements RowPrinter {
-  /// Numbers that JSON has no way to write.
+  private static final JsonFactory FACTORY = new JsonFactory();
+
+  /// Numbers that JSON cannot represent.
   private static final Set<String> NO_NUMBERS = Set.of("NaN", "Infinity", "-Infinity");
 
   private final PrintWriter out;
@@ -39,27 +42,30 @@ public final class JsonPrinter implements RowPrinter {
   /// @param hasNulls whether an empty cell is `null`, instead of being omitted
   public static String object(
       List<Column> columns, List<Optional<String>> cells, boolean hasNulls) {
-    var fields = new StringJoiner(",", "{", "}");
-    for (int i = 0; i < cells.size(); i++) {
-      Column column = columns.get(i);
-      if (hasNulls || cells.get(i).isPresent()) {
-        fields.add(
-            text(column.name()) + ":" + cells.get(i).map(c -> value(column, c)).orElse("null"));
+    var text = new StringWriter();
+    try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      json.writeStartObject();
+      for (int i = 0; i < cells.size(); i++) {
+        Column column = columns.get(i);
+        if (cells.get(i).isPresent()) {
+          write(json.writeName(column.name()), column, cells.get(i).get());
+        } else if (hasNulls) {
+          json.writeNullProperty(column.name());
+        }
       }
+      json.writeEndObject();
     }
-    return fields.toString();
+    return text.toString();
   }
 
-  private static String value(Column column, String cell) {
-    return switch (column.kind()) {
-      case NUMBER -> NO_NUMBERS.contains(cell) ? text(cell) : cell;
-      case TRUTH -> cell.toLowerCase(Locale.ROOT);
-      case JSON -> cell;
-      case TEXT, BYTES -> text(cell);
-    };
-  }
-
-  private static String text(String text) {
-    return StringNode.valueOf(text).toString();
+  private static void write(JsonGenerator json, Column column, String cell) {
+    var _ =
+        switch (column.kind()) {
+          case NUMBER ->
+              NO_NUMBERS.contains(cell) ? json.writeString(cell) : json.writeNumber(cell);
+          case TRUTH -> json.writeBoolean(Boolean.parseBoolean(cell));
+          case JSON -> json.writeRawValue(cell);
+          case TEXT, BYTES -> json.writeString(cell);
+        };
   }
 }

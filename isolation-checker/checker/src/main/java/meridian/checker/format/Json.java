@@ -1,74 +1,67 @@
 package meridian.checker.format;
 
+import java.io.StringWriter;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.CharacterEscapes;
+import tools.jackson.core.json.JsonFactory;
+import tools.jackson.core.json.JsonWriteFeature;
 
 /// Writes JSON: certificates and reports.
 public final class Json {
+  private static final JsonFactory FACTORY =
+      JsonFactory.builder()
+          .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+          .characterEscapes(new Escapes())
+          .build();
+
   private Json() {}
 
-  /// The text of a value made of maps, lists, int arrays, strings, numbers and booleans.
+  /// Returns the text of a value made of maps, lists, int arrays, numbers and booleans. Any other
+  /// object is written as a string.
   public static String text(Object value) {
-    var text = new StringBuilder();
-    write(value, text);
+    var text = new StringWriter();
+    try (JsonGenerator out = FACTORY.createGenerator(ObjectWriteContext.empty(), text)) {
+      write(value, out);
+    }
     return text.toString();
   }
 
-  private static void write(Object value, StringBuilder text) {
+  private static void write(Object value, JsonGenerator out) {
     switch (value) {
       case Map<?, ?> map -> {
-        var separator = '{';
-        for (var entry : map.entrySet()) {
-          text.append(separator);
-          quote(entry.getKey().toString(), text);
-          text.append(':');
-          write(entry.getValue(), text);
-          separator = ',';
-        }
-        text.append(map.isEmpty() ? "{}" : "}");
+        out.writeStartObject();
+        map.forEach((name, member) -> write(member, out.writeName(name.toString())));
+        out.writeEndObject();
       }
       case Iterable<?> list -> {
-        var separator = "[";
-        boolean empty = true;
-        for (var element : list) {
-          text.append(separator);
-          write(element, text);
-          separator = ",";
-          empty = false;
-        }
-        text.append(empty ? "[]" : "]");
+        out.writeStartArray();
+        list.forEach(element -> write(element, out));
+        out.writeEndArray();
       }
-      case int[] numbers -> {
-        text.append('[');
-        for (int i = 0; i < numbers.length; i++) {
-          text.append(i == 0 ? "" : ",").append(numbers[i]);
-        }
-        text.append(']');
-      }
-      case Number number -> text.append(number);
-      case Boolean truth -> text.append(truth);
-      default -> quote(value.toString(), text);
+      case int[] numbers -> out.writeArray(numbers, 0, numbers.length);
+      case Number number -> out.writeNumber(number.toString());
+      case Boolean truth -> out.writeBoolean(truth);
+      default -> out.writeString(value.toString());
     }
   }
 
-  private static void quote(String string, StringBuilder text) {
-    text.append('"');
-    for (int i = 0; i < string.length(); i++) {
-      char c = string.charAt(i);
-      switch (c) {
-        case '"' -> text.append("\\\"");
-        case '\\' -> text.append("\\\\");
-        case '\n' -> text.append("\\n");
-        case '\t' -> text.append("\\t");
-        case '\r' -> text.append("\\r");
-        default -> {
-          if (c < ' ') {
-            text.append(String.format("\\u%04x", (int) c));
-          } else {
-            text.append(c);
-          }
-        }
-      }
+  /// Writes a backspace and a form feed by their numbers, as it does other control characters.
+  private static final class Escapes extends CharacterEscapes {
+    @Override
+    public int[] getEscapeCodesForAscii() {
+      int[] codes = standardAsciiEscapesForJSON();
+      codes['\b'] = ESCAPE_STANDARD;
+      codes['\f'] = ESCAPE_STANDARD;
+      return codes;
     }
-    text.append('"');
+
+    @Override
+    public @Nullable SerializableString getEscapeSequence(int character) {
+      return null;
+    }
   }
 }

@@ -1,14 +1,12 @@
 package meridian.sql.types;
 
+import io.netty.util.NetUtil;
 import java.math.BigInteger;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import java.net.Inet6Address;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.sql.syntax.SqlError;
@@ -21,7 +19,6 @@ public record NetworkAddress(BigInteger address, int width, int prefix) {
   private static final Pattern SYNTAX =
       Pattern.compile(
           "(?:(\\d{1,3}(?:\\.\\d{1,3}){0,3})|(\\p{XDigit}{0,4}:[\\p{XDigit}:.]{1,44}))(?:/(\\d{1,3}))?");
-  private static final Pattern ZERO_GROUPS = Pattern.compile("(?:^|:)0(?::0)+(?::|$)");
   private static final BigInteger MAPPED = BigInteger.valueOf(0xffff);
 
   public static NetworkAddress of(byte[] bytes, int prefix) {
@@ -66,11 +63,10 @@ public record NetworkAddress(BigInteger address, int width, int prefix) {
 
   private static BigInteger version6(String host) {
     try {
-      // In brackets, a text is never looked up as a name. Java shortens a mapped IPv4 address.
-      byte[] bytes = InetAddress.getAllByName("[" + host + "]")[0].getAddress();
+      byte[] bytes = Inet6Address.ofLiteral(host).getAddress(); // shortens a mapped IPv4 address
       return new BigInteger(1, bytes)
           .or(bytes.length == 4 ? MAPPED.shiftLeft(32) : BigInteger.ZERO);
-    } catch (UnknownHostException malformed) {
+    } catch (IllegalArgumentException malformed) {
       throw invalid(host);
     }
   }
@@ -101,34 +97,13 @@ public record NetworkAddress(BigInteger address, int width, int prefix) {
     return kind == Kind.INET && prefix == width ? host() : host() + "/" + prefix;
   }
 
+  /// As in PostgreSQL, an IPv6 address that embeds an IPv4 address ends with that one's text.
   public String host() {
-    if (width == 32) {
-      return groups(4, 8, 10, ".");
-    }
-    if (address.shiftRight(32).equals(MAPPED)
-        || (address.bitLength() > 16 && address.bitLength() <= 32)) {
-      return (address.bitLength() > 32 ? "::ffff:" : "::") + groups(4, 8, 10, ".");
-    }
-    String full = groups(8, 16, 16, ":");
-    return ZERO_GROUPS
-        .matcher(full)
-        .results()
-        .reduce((first, later) -> zeros(later) > zeros(first) ? later : first)
-        .map(run -> full.substring(0, run.start()) + "::" + full.substring(run.end()))
-        .orElse(full);
-  }
-
-  private static int zeros(MatchResult run) {
-    return run.group().replace(":", "").length();
-  }
-
-  private String groups(int count, int bits, int radix, String separator) {
-    return IntStream.rangeClosed(1, count)
-        .mapToObj(
-            i ->
-                Integer.toString(
-                    address.shiftRight((count - i) * bits).intValue() & ((1 << bits) - 1), radix))
-        .collect(Collectors.joining(separator));
+    boolean isMapped = address.shiftRight(32).equals(MAPPED);
+    boolean isCompatible = address.bitLength() > 16 && address.bitLength() <= 32;
+    return width == 128 && (isMapped || isCompatible)
+        ? (isMapped ? "::ffff:" : "::") + NetUtil.intToIpAddress(address.intValue())
+        : NetUtil.bytesToIpAddress(bytes());
   }
 
   /// Returns bytes in PostgreSQL's order: by family, network, prefix and address.
