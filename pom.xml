@@ -51,6 +51,7 @@
     <jackson.version>3.3.1</jackson.version>
     <!-- Vert.x parses JSON with the core of Jackson 2. Our code uses Jackson 3. -->
     <jackson2.version>2.23.1</jackson2.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <!-- Jackson names 3.0.1, which fails on an emoji at the end of its buffer. -->
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -221,6 +222,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java-util</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>${commons-io.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

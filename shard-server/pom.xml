@@ -51,6 +51,10 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
+    <dependency>
+      <groupId>commons-io</groupId>
+      <artifactId>commons-io</artifactId>
+    </dependency>
     <!-- The contracts that the codecs, written by hand, are tested against. -->
     <dependency>
       <groupId>dev.meridian</groupId>

@@ -154,6 +154,10 @@
                     <shadedPattern>meridian.shaded.com.google</shadedPattern>
                   </relocation>
                   <relocation>
+                    <pattern>org.apache.commons.io</pattern>
+                    <shadedPattern>meridian.shaded.org.apache.commons.io</shadedPattern>
+                  </relocation>
+                  <relocation>
                     <pattern>org.bouncycastle</pattern>
                     <shadedPattern>meridian.shaded.org.bouncycastle</shadedPattern>
                   </relocation>

@@ -1,7 +1,7 @@
 package meridian.storage.lmdb;
 
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import meridian.storage.cells.StorageCipher;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /// The keys of a `storage-key-file`, one per line. The first protects a directory's [DataKey]. The
 /// others are accepted once, for a rotation.
@@ -54,15 +56,19 @@ public final class StorageKeys {
   }
 
   private static String text(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+    // Windows tools begin a file with a byte order mark, and PowerShell writes UTF-16.
+    try (BOMInputStream in =
+        BOMInputStream.builder()
+            .setPath(file)
+            .setByteOrderMarks(ByteOrderMark.UTF_8, ByteOrderMark.UTF_16BE, ByteOrderMark.UTF_16LE)
+            .get()) {
       byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
       if (bytes.length > FILE_BYTES_MAX) {
         throw new IllegalArgumentException(file + " has over 64 KiB: " + EXPECTED);
       }
-      // Windows tools begin a file with a byte order mark, and PowerShell writes UTF-16.
-      boolean isUtf16 = bytes.length > 1 && (bytes[0] & 0xfe) == 0xfe;
-      return new String(bytes, isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-          .replaceFirst("^\uFEFF", "");
+      Charset charset =
+          in.hasBOM() ? Charset.forName(in.getBOMCharsetName()) : StandardCharsets.UTF_8;
+      return new String(bytes, charset);
     } catch (IOException failure) {
       String cause =
           switch (failure) {

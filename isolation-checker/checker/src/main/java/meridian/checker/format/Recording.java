@@ -5,13 +5,11 @@ import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -19,6 +17,8 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import meridian.checker.BadHistory;
 import meridian.checker.History;
+import org.apache.commons.io.ByteOrderMark;
+import org.apache.commons.io.input.BOMInputStream;
 
 /// A history read from a file or a directory, with the name of its format.
 ///
@@ -62,14 +62,15 @@ public record Recording(History history, String format, SortedSet<String> unread
       in.mark(FIRST_BYTES);
       var first = in.readNBytes(FIRST_BYTES);
       in.reset();
-      if (wide(first).isEmpty() && starts(first, MeridianReader::recognises)) {
+      boolean isUtf8 = !isWide(first) && !startsWithZeros(first);
+      if (isUtf8 && starts(first, MeridianReader::recognises)) {
         return MeridianReader.read(new BlockSplitter(in));
       }
       // Load a pipe whole, because it cannot be read again if streaming fails.
       if (!Files.isRegularFile(path)) {
         return of(in.readAllBytes());
       }
-      if (wide(first).isEmpty()
+      if (isUtf8
           && starts(first, JepsenReader::recognises)
           && !starts(first, DbcopReaders::isJson)
           && !starts(first, LineReaders::isDbcop)) {
@@ -99,35 +100,48 @@ public record Recording(History history, String format, SortedSet<String> unread
 
   private static final int FIRST_BYTES = 1 << 16;
 
-  /// Detects UTF-16, by a byte order mark or two leading ASCII characters, and UTF-32, whose byte
-  /// order mark must not be mistaken for that of UTF-16.
-  private static Optional<Charset> wide(byte[] first) {
-    if (first.length < 4) {
-      return Optional.empty();
+  /// Whether a text begins with the byte order mark of UTF-16 or UTF-32.
+  private static boolean isWide(byte[] bytes) throws IOException {
+    try (var text = withoutWideMark(bytes)) {
+      return text.hasBOM();
     }
-    int four = ByteBuffer.wrap(first).getInt();
-    if (four == 0xfeff || four == 0xfffe0000) {
-      return Optional.of(StandardCharsets.UTF_32);
+  }
+
+  /// An invalid character becomes U+FFFD, which the history then refuses with its line.
+  private static byte[] asUtf8(byte[] wide) throws IOException {
+    try (var text = withoutWideMark(wide)) {
+      return new String(text.readAllBytes(), Charset.forName(text.getBOMCharsetName()))
+          .getBytes(StandardCharsets.UTF_8);
     }
-    int mark = four >>> 16;
-    boolean little = first[0] > 0 && first[1] == 0 && first[2] > 0 && first[3] == 0;
-    boolean big = first[0] == 0 && first[1] > 0 && first[2] == 0 && first[3] > 0;
-    if (mark == 0xfeff || mark == 0xfffe) {
-      return Optional.of(StandardCharsets.UTF_16);
-    }
-    return little
-        ? Optional.of(StandardCharsets.UTF_16LE)
-        : big ? Optional.of(StandardCharsets.UTF_16BE) : Optional.empty();
+  }
+
+  private static BOMInputStream withoutWideMark(byte[] bytes) throws IOException {
+    return BOMInputStream.builder()
+        .setByteArray(bytes)
+        .setByteOrderMarks(
+            ByteOrderMark.UTF_16BE,
+            ByteOrderMark.UTF_16LE,
+            ByteOrderMark.UTF_32BE,
+            ByteOrderMark.UTF_32LE)
+        .get();
+  }
+
+  /// Whether the bytes are binary, or text in UTF-16 or UTF-32 without a byte order mark.
+  private static boolean startsWithZeros(byte[] bytes) {
+    return bytes.length > 1 && (bytes[0] == 0 || bytes[1] == 0);
   }
 
   /// Reads a recording from its bytes.
   public static Recording of(byte[] bytes) throws IOException {
-    var wide = wide(bytes);
-    if (wide.isPresent()) {
-      return of(new String(bytes, wide.get()).getBytes(StandardCharsets.UTF_8));
+    if (isWide(bytes)) {
+      return of(asUtf8(bytes));
     }
     if (bytes.length > 2 && bytes[0] == 0x1f && bytes[1] == (byte) 0x8b) {
       return of(unpacked(bytes));
+    }
+    if (startsWithZeros(bytes) && !DbcopReaders.isBincode(bytes)) {
+      throw new BadHistory(
+          "line 1: the text is not UTF-8: convert it, or begin it with a byte order mark");
     }
     // Test for YAML first: the other readers would parse a leading YAML comment as an EDN tag.
     if (DbcopYaml.startsWithComment(bytes) && DbcopYaml.recognises(bytes)) {

@@ -44,7 +44,7 @@ class EncodingTest {
     var edn = TWO_KEYS.replace("\"Zoë\"", "äx").replace("\"Zoé\"", "öx");
     for (var text :
         List.of(edn, "\ufeff" + edn.replace("\n", "\r\n\ufeff\u00a0"), "[a:=1 äx:=1 öx:=2]")) {
-      for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
         var keys = Recording.of(text.getBytes(encoding)).history().keyNames();
         assertTrue(keys.containsAll(List.of("äx", "öx")), keys.toString());
       }

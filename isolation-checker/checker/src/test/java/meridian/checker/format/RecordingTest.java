@@ -630,10 +630,13 @@ class RecordingTest {
   @Test
   void readsTextsOfSixteenBits(@TempDir Path folder) throws IOException {
     var text = timed("1", "2").replace("\"x\"", "\"\u00fc\"");
-    for (var charset :
-        List.of(StandardCharsets.UTF_16, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
-      var file = Files.writeString(folder.resolve("history"), text, charset);
+    for (var charset : List.of(StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
+      var file = Files.writeString(folder.resolve("history"), '\ufeff' + text, charset);
       assertEquals("C0 write(\u00fc, 1)", summary(Recording.read(file).history()));
+
+      Files.writeString(file, text, charset);
+      var unmarked = assertThrows(BadHistory.class, () -> Recording.read(file));
+      assertTrue(unmarked.getMessage().contains("line 1: the text is not UTF-8"));
     }
     var marked = Files.writeString(folder.resolve("history"), '\ufeff' + text);
     assertEquals("C0 write(\u00fc, 1)", summary(Recording.read(marked).history()));

@@ -18,7 +18,6 @@ import meridian.backup.BatchWriter;
 import meridian.backup.EpochCheck;
 import meridian.backup.csv.CsvOptions;
 import meridian.backup.etcd.EtcdctlJson;
-import meridian.backup.text.Csv;
 import meridian.backup.text.ImportRun;
 import meridian.backup.text.RowParser;
 import meridian.backup.text.TextFormat;
@@ -75,7 +74,7 @@ public final class ImportCommand extends ImportExportCommand {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "The encoding of a CSV file that is not Unicode, such as windows-1252.")
+      description = "The encoding of a file that has no byte order mark, such as windows-1252 (default: UTF-8).")
   private Optional<Charset> encoding = Optional.empty();
 
   @Option(
@@ -118,8 +117,7 @@ public final class ImportCommand extends ImportExportCommand {
   }
 
   private RowParser parser(InputStream from) throws IOException {
-    TextFormat as = format(file);
-    return as == TextFormat.CSV ? new Csv.Parser(from, csvOptions()) : as.parser(from);
+    return format(file).parser(from, csvOptions());
   }
 
   @Override
@@ -137,9 +135,11 @@ public final class ImportCommand extends ImportExportCommand {
     }
     boolean isEtcdctl = formatName().filter("etcd"::equalsIgnoreCase).isPresent();
     boolean isCsv = !isEtcdctl && format(file) == TextFormat.CSV;
-    if (!isCsv && !csvOptions().equals(CsvOptions.NONE)) {
-      throw new BackupException(
-          ExitCode.USAGE, "--encoding, --separator and --header-line need --format csv");
+    if (!isCsv && (separator.isPresent() || headerLine.isPresent())) {
+      throw new BackupException(ExitCode.USAGE, "--separator and --header-line need --format csv");
+    }
+    if (isEtcdctl && encoding.isPresent()) {
+      throw new BackupException(ExitCode.USAGE, "--encoding does not apply to --format etcd");
     }
     try (var in =
         new PushbackInputStream(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import meridian.backup.TextInput;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
@@ -33,7 +34,6 @@ public final class CsvReader implements Closeable {
   private static final int HEADER_CHARS_MAX = 64_000;
   private static final Pattern QUOTED = Pattern.compile("\"[^\"]*+\"");
 
-  private static final List<Optional<String>> CLOSING_FENCE = List.of(Optional.of(Preamble.FENCE));
   private static final Pattern TOTAL = Pattern.compile("(?i)(grand )?totals?:?|sum:?");
 
   private static final ObjectReader READER =
@@ -82,7 +82,7 @@ public final class CsvReader implements Closeable {
   ///   header
   public CsvReader(InputStream from, CsvOptions options, Predicate<List<String>> isHeader)
       throws IOException {
-    this(CharsetDecoding.of(from, options.encoding()), options, isHeader);
+    this(TextInput.open(from, options.encoding()), options, isHeader);
   }
 
   private CsvReader(BufferedReader text, CsvOptions options, Predicate<List<String>> isHeader)
@@ -100,6 +100,9 @@ public final class CsvReader implements Closeable {
             .filter(one -> !one.isBlank())
             .findFirst()
             .orElse("");
+    if (!TextInput.isValidWithoutZeros(names)) {
+      throw new MalformedCsvException(preamble.lines().size() + 1L, TextInput.WRONG_ENCODING);
+    }
     separator = options.separator().or(preamble::separator).orElse(separatorOf(names));
     isHeaderQuoted = start.startsWith("\"");
     CsvSchema schema =
@@ -168,9 +171,8 @@ public final class CsvReader implements Closeable {
     }
     var all = new ArrayList<String>();
     names.orElse(List.of()).forEach(name -> all.add(name.orElse("").strip()));
-    if (!all.stream().allMatch(CharsetDecoding::isValid)) {
-      throw new MalformedCsvException(
-          line, "the file is not text: save it as CSV in UTF-8, or name its --encoding");
+    if (!all.stream().allMatch(TextInput::isValid)) {
+      throw new MalformedCsvException(line, TextInput.WRONG_ENCODING);
     }
     return all;
   }
@@ -196,7 +198,7 @@ public final class CsvReader implements Closeable {
   /// @throws MalformedCsvException if quotes are misplaced
   public Optional<Row> next() throws IOException {
     Optional<List<Optional<String>>> fields = record(true);
-    while (fields.isPresent() && isFiller(fields.get())) {
+    while (fields.isPresent() && header.size() > 1 && isSpace(fields.get())) {
       fields = record(true);
     }
     Optional<Row> row = fields.map(this::row);
@@ -226,11 +228,6 @@ public final class CsvReader implements Closeable {
                     .formatted(row.line()));
   }
 
-  private boolean isFiller(List<Optional<String>> fields) {
-    return (header.size() > 1 && isSpace(fields))
-        || (fields.equals(CLOSING_FENCE) && preamble.opensFence());
-  }
-
   private static boolean isSpace(List<Optional<String>> fields) {
     return fields.size() == 1 && fields.getFirst().orElse("").isBlank();
   }
@@ -241,10 +238,8 @@ public final class CsvReader implements Closeable {
       fields.removeLast();
     }
     Optional<String> problem = Optional.empty();
-    if (!fields.stream().allMatch(field -> CharsetDecoding.isValid(field.orElse("")))) {
-      problem =
-          Optional.of(
-              "it is not UTF-8: convert the file, or add an option like --encoding windows-1252");
+    if (!fields.stream().allMatch(field -> TextInput.isValid(field.orElse("")))) {
+      problem = Optional.of(TextInput.WRONG_ENCODING);
     } else if (fields.size() != header.size() || count > width) {
       problem =
           Optional.of(

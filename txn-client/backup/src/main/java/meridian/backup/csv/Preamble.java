@@ -6,11 +6,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/// The lines above a header: titles, comments, names of column groups and Excel's `sep=`.
+/// The lines above a header: titles, names of column groups and Excel's `sep=`.
 record Preamble(List<String> lines) {
-  /// The Markdown code fence, which may enclose a table that was copied from a document.
-  static final String FENCE = "```";
-
   private static final int LINES_MAX = 50;
   private static final int SHOWN_CHARS_MAX = 60;
   private static final Pattern SEPARATOR_LINE = Pattern.compile("sep=.");
@@ -50,9 +47,6 @@ record Preamble(List<String> lines) {
   }
 
   private static boolean isTitle(String line, char separator, int columns) throws IOException {
-    if (line.startsWith("# ") || line.startsWith(FENCE)) {
-      return true;
-    }
     List<String> cells = CsvReader.cells(line, Optional.of(separator));
     boolean isUnreadable = cells.isEmpty() && line.chars().anyMatch(Character::isLetterOrDigit);
     return !isUnreadable && cells.stream().filter(cell -> !cell.isEmpty()).count() <= columns / 2;
@@ -64,10 +58,6 @@ record Preamble(List<String> lines) {
         .findFirst()
         .filter(SEPARATOR_LINE.asMatchPredicate())
         .map(line -> line.charAt(line.length() - 1));
-  }
-
-  boolean opensFence() {
-    return lines.stream().anyMatch(line -> line.startsWith(FENCE));
   }
 
   /// Returns a notice for the user about any skipped text.

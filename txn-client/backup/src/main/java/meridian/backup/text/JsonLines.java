@@ -1,16 +1,17 @@
 package meridian.backup.text;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.Reader;
+import java.nio.charset.Charset;
 import java.util.Optional;
 import meridian.backup.BackupException;
+import meridian.backup.TextInput;
 import meridian.backup.text.RowParser.Parsed;
 import meridian.exit.ExitCode;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -18,11 +19,14 @@ import tools.jackson.databind.json.JsonMapper;
 
 /// Reads and writes rows as JSON, one object per line.
 final class JsonLines {
-  private static final int BUFFER_BYTES = 64 * 1024;
+  private static final int BUFFER_CHARS = 64 * 1024;
 
   /// The maximum length of a line. It exceeds the largest row, even with every byte written as a
   /// six-character escape.
-  private static final int LINE_BYTES_MAX = 8 * 1024 * 1024;
+  private static final int LINE_CHARS_MAX = 8 * 1024 * 1024;
+
+  /// Concatenated files have one at the start of each part.
+  private static final char BYTE_ORDER_MARK = '\uFEFF';
 
   private static final ObjectMapper JSON =
       new JsonMapper(JsonFactory.builder().rootValueSeparator("").build());
@@ -62,39 +66,30 @@ final class JsonLines {
   }
 
   static final class Parser implements RowParser {
-    private final InputStream in;
-    private final byte[] buffer = new byte[BUFFER_BYTES];
+    private final Reader in;
+    private final char[] buffer = new char[BUFFER_CHARS];
 
-    /// The bounds of the buffered bytes that are not consumed yet.
+    /// The bounds of the buffered characters that are not consumed yet.
     private int start;
 
     private int end;
     private long number;
 
-    Parser(InputStream from) {
-      in = from;
+    Parser(InputStream from, Optional<Charset> encoding) throws IOException {
+      in = TextInput.open(from, encoding);
     }
 
     @Override
     public Optional<Parsed> next() throws IOException {
-      byte[] line = new byte[0];
-      while (isBlank(line)) {
+      String line = "";
+      while (line.isBlank()) {
         if (start == end && !fill()) {
           return Optional.empty();
         }
         number++;
         line = line();
       }
-      return Optional.of(line.length > LINE_BYTES_MAX ? tooLong() : parsed(line));
-    }
-
-    private static boolean isBlank(byte[] line) {
-      for (byte b : line) {
-        if (b != ' ' && b != '\t' && b != '\r') {
-          return false;
-        }
-      }
-      return true;
+      return Optional.of(line.length() > LINE_CHARS_MAX ? tooLong() : parsed(line));
     }
 
     private static Parsed tooLong() {
@@ -108,27 +103,30 @@ final class JsonLines {
     }
 
     /// Reads a line, discarding the rest of one that is longer than any row.
-    private byte[] line() throws IOException {
-      var line = new ByteArrayOutputStream();
+    private String line() throws IOException {
+      var line = new StringBuilder();
       do {
         int at = start;
         while (at < end && buffer[at] != '\n') {
           at++;
         }
-        if (line.size() <= LINE_BYTES_MAX) {
-          line.write(buffer, start, at - start);
+        if (line.length() <= LINE_CHARS_MAX) {
+          line.append(buffer, start, at - start);
         }
         start = at + 1;
         if (at < end) {
-          return line.toByteArray();
+          return line.toString();
         }
       } while (fill());
-      return line.toByteArray();
+      return line.toString();
     }
 
-    private static Parsed parsed(byte[] line) {
+    private static Parsed parsed(String line) {
+      if (!TextInput.isValidWithoutZeros(line)) {
+        return new Parsed.Bad(TextInput.WRONG_ENCODING);
+      }
       try {
-        JsonNode json = JSON.readTree(line);
+        JsonNode json = JSON.readTree(line.charAt(0) == BYTE_ORDER_MARK ? line.substring(1) : line);
         // Such a row may or may not have been decoded already, and text can be valid Base64.
         if (json.has("create_revision") && json.has("mod_revision")) {
           throw new BackupException(
@@ -146,8 +144,6 @@ final class JsonLines {
                     json.path(TextRow.HEX).asString(""),
                     deadline.isContainer() ? deadline.toString() : deadline.asString("")))
             : new Parsed.Bad("expected an object like {\"key\":\"a\",\"value\":\"1\"}");
-      } catch (JacksonIOException notUtf8) {
-        return new Parsed.Bad("it is not UTF-8");
       } catch (JacksonException notJson) {
         return new Parsed.Bad("it is not JSON: " + notJson.getOriginalMessage());
       }

@@ -22,8 +22,8 @@ public enum TextFormat {
     }
 
     @Override
-    public RowParser parser(InputStream from) {
-      return new JsonLines.Parser(from);
+    public RowParser parser(InputStream from, CsvOptions options) throws IOException {
+      return new JsonLines.Parser(from, options.encoding());
     }
   },
 
@@ -35,14 +35,15 @@ public enum TextFormat {
     }
 
     @Override
-    public RowParser parser(InputStream from) throws IOException {
-      return new Csv.Parser(from, CsvOptions.NONE);
+    public RowParser parser(InputStream from, CsvOptions options) throws IOException {
+      return new Csv.Parser(from, options);
     }
   };
 
   public abstract RowPrinter printer(OutputStream to) throws IOException;
 
-  public abstract RowParser parser(InputStream from) throws IOException;
+  /// @param options JSON lines use only the encoding
+  public abstract RowParser parser(InputStream from, CsvOptions options) throws IOException;
 
   /// Returns the requested format, or else the one for the file's extension, or else JSON lines.
   public static TextFormat of(Optional<String> asked, Optional<Path> file) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,11 +70,37 @@ class CsvReaderTest {
     assertEquals(List.of("a|b", "2:-|x"), read("a\tb\n\tx\n"));
     assertEquals(List.of("a|b", "3:1|2"), read("sep=|\na|b\n1|2\n"));
     assertEquals(List.of("a|b", "2:1|2", "3:1|2"), read("a,b,\n1,2,\n1,2\n"));
-    for (String charset : List.of("UTF-16", "UTF-16LE", "x-UTF-16LE-BOM", "UTF-32", "UTF-32LE")) {
+  }
+
+  @Test
+  void aByteOrderMarkDeterminesTheEncoding() throws IOException {
+    for (String charset : List.of("UTF-8", "UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE")) {
       assertEquals(
           List.of("a|b", "2:é|😀"),
-          read(new ByteArrayInputStream("a;b\né;😀".getBytes(charset))),
+          read(new ByteArrayInputStream("\uFEFFa;b\né;😀".getBytes(Charset.forName(charset)))),
           charset);
+    }
+  }
+
+  @Test
+  void anotherEncodingWithoutAMarkNeedsTheOption() throws IOException {
+    for (String charset : List.of("UTF-16BE", "UTF-16LE", "UTF-32BE", "UTF-32LE")) {
+      for (String text : List.of("a;b\n1;2", "\"a\";\"b\"\r\n1;2")) {
+        byte[] bytes = text.getBytes(Charset.forName(charset));
+        var refused =
+            assertThrows(MalformedCsvException.class, () -> read(new ByteArrayInputStream(bytes)));
+        assertTrue(refused.getMessage().matches("line 1: .*--encoding.*"), refused.getMessage());
+
+        var named =
+            new CsvOptions(
+                Optional.of(Charset.forName(charset)),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        try (var csv = new CsvReader(new ByteArrayInputStream(bytes), named, _ -> true)) {
+          assertEquals(List.of("a", "b"), csv.header());
+        }
+      }
     }
   }
 

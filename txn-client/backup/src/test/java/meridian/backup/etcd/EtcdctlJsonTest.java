@@ -16,6 +16,7 @@ import java.util.Optional;
 import meridian.backup.BackupException;
 import meridian.backup.Row;
 import meridian.backup.Stores;
+import meridian.backup.csv.CsvOptions;
 import meridian.backup.text.ImportRun;
 import meridian.backup.text.TextFormat;
 import meridian.exit.ExitCode;
@@ -75,6 +76,6 @@ class EtcdctlJsonTest {
 
   @Test
   void entriesAreNotMistakenForText() {
-    Stores.assertExit(ExitCode.DATA, () -> TextFormat.JSONL.parser(stream(FULL)).next());
+    Stores.assertExit(ExitCode.DATA, () -> TextFormat.JSONL.parser(stream(FULL), CsvOptions.NONE).next());
   }
 }

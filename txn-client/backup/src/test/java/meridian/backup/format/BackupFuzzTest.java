@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.backup.BackupException;
 import meridian.backup.Row;
+import meridian.backup.csv.CsvOptions;
 import meridian.backup.store.BackupLocation;
 import meridian.backup.text.RowParser;
 import meridian.backup.text.TextFormat;
@@ -85,7 +86,7 @@ class BackupFuzzTest {
         format.name(),
         Value.utf8(valid),
         bytes -> {
-          try (RowParser rows = format.parser(new ByteArrayInputStream(bytes))) {
+          try (RowParser rows = format.parser(new ByteArrayInputStream(bytes), CsvOptions.NONE)) {
             while (rows.next().isPresent()) {}
           }
         },

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import meridian.backup.BackupException;
 import meridian.backup.BatchWriter;
 import meridian.backup.Stores;
+import meridian.backup.TextInput;
+import meridian.backup.csv.CsvOptions;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.Options;
@@ -185,6 +188,33 @@ class TextTest {
   }
 
   @Test
+  void jsonLinesAreUtf8OrHaveAMarkOrANamedEncoding() throws IOException {
+    String text = "{\"key\":\"a\",\"value\":\"1\"}\r\n{\"key\":\"b\",\"value\":\"Zürich\"}\r\n";
+    var rows = Map.of(Key.utf8("a"), Value.utf8("1"), Key.utf8("b"), Value.utf8("Zürich"));
+    for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
+      assertEquals(rows, read(TextFormat.JSONL, ("\uFEFF" + text).getBytes(Charset.forName(charset)), false));
+    }
+
+    byte[] latin1 = text.getBytes(StandardCharsets.ISO_8859_1);
+    assertEquals(1, read(TextFormat.JSONL, latin1, true).size());
+    assertTrue(said.toString().contains("row 2 is bad: " + TextInput.WRONG_ENCODING));
+    assertEquals(Map.of(), read(TextFormat.JSONL, text.getBytes(StandardCharsets.UTF_16LE), true));
+    assertTrue(said.toString().contains("row 1 is bad: " + TextInput.WRONG_ENCODING));
+
+    var named =
+        new CsvOptions(
+            Optional.of(StandardCharsets.ISO_8859_1),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
+    try (RowParser parser = TextFormat.JSONL.parser(new ByteArrayInputStream(latin1), named)) {
+      parser.next();
+      assertEquals(
+          Optional.of(new RowParser.Parsed.Good(new TextRow("b", "Zürich", ""))), parser.next());
+    }
+  }
+
+  @Test
   void aKeyOfSqlIsABadRow() throws IOException {
     String text = "key,value,hex\nsqlite,1,\n73716c150100,2,key\n";
     assertEquals(1, read(TextFormat.CSV, text.getBytes(StandardCharsets.UTF_8), true).size());
@@ -216,7 +246,7 @@ class TextTest {
   private Map<Key, Value> read(TextFormat format, byte[] text, boolean skipsBad)
       throws IOException {
     var rows = new TreeMap<Key, Value>();
-    try (RowParser parser = format.parser(new ByteArrayInputStream(text))) {
+    try (RowParser parser = format.parser(new ByteArrayInputStream(text), CsvOptions.NONE)) {
       new ImportRun(parser, skipsBad, new PrintWriter(said, true))
           .run("read", row -> rows.put(row.key(), row.value().orElseThrow()));
     }

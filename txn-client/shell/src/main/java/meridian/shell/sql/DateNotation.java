@@ -3,13 +3,17 @@ package meridian.shell.sql;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.LocalDate;
-import java.time.Month;
+import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
-import java.util.Arrays;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
+import java.time.temporal.ChronoField;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -23,12 +27,28 @@ final class DateNotation implements ValueNotation {
       Pattern.compile(
           "(\\d{1,4}|\\p{Alpha}{3,9})(?:[-/ ]|\\. ?)(\\d\\d?|\\p{Alpha}{3,9})(?:[-/ ]|[.,] ?)"
               + "(\\d{4}|\\d\\d?)(?:(?:,? |T)(\\d\\d?:.*))?");
-  private static final Pattern DAY = Pattern.compile("\\d\\d?");
-  private static final Pattern YEAR = Pattern.compile("\\d{2}|\\d{4}");
   private static final Pattern MIDNIGHT = Pattern.compile("[ T]00?:00(:00(\\.0+)?)?$");
   private static final Pattern SERIAL = Pattern.compile("\\d{1,6}([.,]\\d+)?");
-  private static final Pattern HALF_DAY =
-      Pattern.compile("(?i)(0?[1-9]|1[0-2])(:[\\d:.]+)\\p{Zs}?([AP])M");
+  private static final Pattern HALF_DAY = Pattern.compile("(?i)\\p{Zs}?([AP]M)$");
+
+  private static final DateTimeFormatter TWELVE_HOURS =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .appendPattern("h:mm[:ss")
+          .appendFraction(ChronoField.NANO_OF_SECOND, 0, 9, true)
+          .appendPattern("]a")
+          .toFormatter(Locale.ENGLISH)
+          .withResolverStyle(ResolverStyle.STRICT);
+
+  /// Parses a year, a month and a day, separated by spaces. British English writes `Sept`.
+  private static final DateTimeFormatter DATE =
+      new DateTimeFormatterBuilder()
+          .parseCaseInsensitive()
+          .appendPattern("uuuu [MMMM][")
+          .appendText(ChronoField.MONTH_OF_YEAR, Map.of(9L, "Sept"))
+          .appendPattern("][MMM][M] d")
+          .toFormatter(Locale.ENGLISH)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   /// The serial number of 1 March 1900. Earlier ones differ between spreadsheets, because Excel
   /// counts a 29 February 1900.
@@ -82,17 +102,19 @@ final class DateNotation implements ValueNotation {
     if (date.group(3).length() < 4 || isName(date, 1) || isName(date, 2)) {
       return Optional.empty();
     }
-    int first = Integer.parseInt(date.group(1));
-    int second = Integer.parseInt(date.group(2));
-    boolean isDayFirst = exists(first, second);
-    boolean isDaySecond = exists(second, first);
+    boolean isDayFirst = parse(date.group(3), date.group(2), date.group(1)).isPresent();
+    boolean isDaySecond = parse(date.group(3), date.group(1), date.group(2)).isPresent();
     return isDayFirst == isDaySecond
         ? Optional.empty()
         : Optional.of(isDayFirst ? Form.DMY : Form.MDY);
   }
 
-  private static boolean exists(int day, int month) {
-    return month >= 1 && month <= 12 && day >= 1 && day <= Month.of(month).maxLength();
+  private static Optional<LocalDate> parse(String year, String month, String day) {
+    try {
+      return Optional.of(LocalDate.parse(String.join(" ", year, month, day), DATE));
+    } catch (DateTimeParseException _) {
+      return Optional.empty();
+    }
   }
 
   private static boolean isName(Matcher date, int part) {
@@ -131,20 +153,15 @@ final class DateNotation implements ValueNotation {
       return text;
     }
     String parts = orderOf(date).name();
-    String year = date.group(parts.indexOf('Y') + 1);
-    String day = date.group(parts.indexOf('D') + 1);
-    int month = month(date.group(parts.indexOf('M') + 1));
-    if (month < 1 || month > 12 || !DAY.matcher(day).matches() || !YEAR.matcher(year).matches()) {
-      throw invalid(text, "is not a date in the order " + parts.toLowerCase(Locale.ROOT));
-    }
-    return String.format(
-            Locale.ROOT,
-            "%s-%02d-%02d %s",
-            year(year, text),
-            month,
-            Integer.parseInt(day),
-            time(time))
-        .strip();
+    LocalDate day =
+        parse(
+                withCentury(date.group(parts.indexOf('Y') + 1), text),
+                date.group(parts.indexOf('M') + 1),
+                date.group(parts.indexOf('D') + 1))
+            .orElseThrow(
+                () ->
+                    invalid(text, "is not a date in the order " + parts.toLowerCase(Locale.ROOT)));
+    return (day + " " + time(time)).strip();
   }
 
   private Form orderOf(Matcher date) throws SQLException {
@@ -170,19 +187,8 @@ final class DateNotation implements ValueNotation {
                         + (endsWithYear ? " or --dates mdy" : ", mdy or ymd, and --first-year")));
   }
 
-  /// Returns the number of a month, or 0 for an unknown name.
-  private static int month(String text) {
-    return Character.isDigit(text.charAt(0))
-        ? Integer.parseInt(text)
-        : Arrays.stream(Month.values())
-            .filter(month -> month.name().startsWith(text.toUpperCase(Locale.ROOT)))
-            .mapToInt(Month::getValue)
-            .findFirst()
-            .orElse(0);
-  }
-
-  private String year(String digits, String text) throws SQLException {
-    if (digits.length() == 4) {
+  private String withCentury(String digits, String text) throws SQLException {
+    if (!digits.matches("\\d\\d")) {
       return digits;
     }
     int first =
@@ -195,12 +201,15 @@ final class DateNotation implements ValueNotation {
 
   /// Converts an AM or PM time to the 24-hour clock.
   static String time(String text) {
-    Matcher time = HALF_DAY.matcher(text);
-    if (!time.matches()) {
-      return text;
+    Matcher half = HALF_DAY.matcher(text);
+    try {
+      return half.find()
+          ? LocalTime.parse(half.replaceFirst("$1"), TWELVE_HOURS)
+              .format(DateTimeFormatter.ISO_LOCAL_TIME)
+          : text;
+    } catch (DateTimeParseException _) {
+      return text; // the column's type refuses it
     }
-    int hour = Integer.parseInt(time.group(1)) % 12;
-    return (time.group(3).equalsIgnoreCase("P") ? hour + 12 : hour) + time.group(2);
   }
 
   private String ofSerial(String text) throws SQLException {

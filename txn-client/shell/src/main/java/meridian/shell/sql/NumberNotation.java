@@ -1,9 +1,9 @@
 package meridian.shell.sql;
 
 import java.sql.SQLException;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -11,53 +11,28 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDefinition;
 
-/// Normalizes numbers as spreadsheets format them: `1.234,5`, `$1,234.50`, `(12)`.
+/// Normalizes numbers as spreadsheets format them: `1.234,5`, `$1,234.50`, `(12)`. It decides on
+/// the decimal mark of a column, and refuses a value that this leaves ambiguous.
 final class NumberNotation implements ValueNotation {
   private static final Pattern CURRENCY = Pattern.compile("\\p{Sc}");
 
-  /// A leading or trailing currency symbol. Cent signs are excluded, because 50¢ may mean 0.50.
-  private static final Pattern OUTER_CURRENCY =
-      Pattern.compile("(?<=^[-+(]?)[\\p{Sc}&&[^¢￠]] ?| ?[\\p{Sc}&&[^¢￠]](?=[-)]?$)");
-
   private static final Pattern MISSING = Pattern.compile("(?i)#?N/?A|NULL|\\\\N|-");
-  private static final Pattern SPACE = Pattern.compile("\\p{Zs}");
 
-  /// A decimal mark.
+  /// A decimal mark. The other one separates thousands.
   enum Mark {
-    POINT('.', ','),
-    COMMA(',', '.');
+    POINT,
+    COMMA;
 
-    private final char decimal;
-    private final char thousands;
-    private final Pattern number;
-
-    Mark(char decimal, char thousands) {
-      this.decimal = decimal;
-      this.thousands = thousands;
-      number =
-          Pattern.compile(
-              ("[+-]?(?:(?:\\d++(?:[%1$c]\\d*+)?|[%1$c]\\d++)(?:[eE][+-]?\\d++)?"
-                      + "|[1-9]\\d{0,2}([%2$c '’])\\d{3}(?:\\1\\d{3}){0,20}(?:[%1$c]\\d++)?)")
-                  .formatted(decimal, thousands));
+    char decimal() {
+      return this == POINT ? '.' : ',';
     }
 
-    private static List<Mark> fitting(String text) {
-      return Arrays.stream(values()).filter(mark -> mark.number.matcher(text).matches()).toList();
+    char thousands() {
+      return this == POINT ? ',' : '.';
     }
 
     private boolean groups(String text) {
-      return text.indexOf(thousands) >= 0;
-    }
-
-    private String read(String text) {
-      var plain = new StringBuilder();
-      for (int i = 0; i < text.length(); i++) {
-        char c = text.charAt(i);
-        if (c != thousands && " '’".indexOf(c) < 0) {
-          plain.append(c == decimal ? '.' : c);
-        }
-      }
-      return plain.toString();
+      return text.indexOf(thousands()) >= 0;
     }
   }
 
@@ -67,14 +42,14 @@ final class NumberNotation implements ValueNotation {
   record Evidence(Set<Mark> marks, boolean groups) {
     static Evidence of(List<String> sample) {
       var marks = EnumSet.noneOf(Mark.class);
+      var parser = new NumberParser();
       boolean groups = false;
       for (String text : sample) {
         if (!isDigits(text)) {
-          String number = bare(text);
-          List<Mark> fitting = Mark.fitting(number);
+          Set<Mark> fitting = parser.readings(text).keySet();
           if (fitting.size() == 1) {
             marks.addAll(fitting);
-            groups |= fitting.getFirst().groups(number);
+            groups |= fitting.iterator().next().groups(text);
           }
         }
       }
@@ -82,6 +57,7 @@ final class NumberNotation implements ValueNotation {
     }
   }
 
+  private final NumberParser parser = new NumberParser();
   private final ColumnDefinition column;
   private final boolean isMarkSpecified;
   private final Mark mark;
@@ -138,9 +114,8 @@ final class NumberNotation implements ValueNotation {
     if (isDigits(text) || (mark == Mark.POINT && trustsDecimals && FieldConverter.isNumber(text))) {
       return text;
     }
-    String number = bare(text);
-    List<Mark> fitting = Mark.fitting(number);
-    if (fitting.isEmpty()) {
+    Map<Mark, String> readings = parser.readings(text);
+    if (readings.isEmpty()) {
       if (MISSING.matcher(text).matches()) {
         throw invalid(text, "is not a number: if it means NULL, add --null " + text);
       }
@@ -154,7 +129,8 @@ final class NumberNotation implements ValueNotation {
               ? "has a currency symbol, and the first rows have none: remove it"
               : "differs in its currency from other values: convert them to one");
     }
-    if (!fitting.contains(mark)) {
+    String standard = readings.get(mark);
+    if (standard == null) {
       throw invalid(
           text,
           isMarkSpecified
@@ -162,14 +138,14 @@ final class NumberNotation implements ValueNotation {
               : "has another decimal mark than other values: add --decimal comma or point");
     }
     boolean isTrusted =
-        mark.groups(number) ? trustsGroups : trustsDecimals || number.indexOf(mark.decimal) < 0;
-    if (fitting.size() > 1 && !isTrusted) {
+        mark.groups(text) ? trustsGroups : trustsDecimals || text.indexOf(mark.decimal()) < 0;
+    if (readings.size() > 1 && !isTrusted) {
       throw invalid(
           text,
           "is ambiguous: add --decimal point for %s, or --decimal comma for %s"
-              .formatted(Mark.POINT.read(number), Mark.COMMA.read(number)));
+              .formatted(readings.get(Mark.POINT), readings.get(Mark.COMMA)));
     }
-    return mark.read(number);
+    return standard;
   }
 
   private static boolean isDigits(String text) {
@@ -179,23 +155,6 @@ final class NumberNotation implements ValueNotation {
       }
     }
     return true;
-  }
-
-  /// Returns a number in ASCII, without a currency symbol, and with the sign first.
-  private static String bare(String text) {
-    var ascii = new StringBuilder();
-    SPACE
-        .matcher(text.replace('−', '-'))
-        .replaceAll(" ")
-        .chars()
-        .forEach(c -> ascii.append((char) (c >= '！' && c <= '～' ? c - '！' + '!' : c)));
-    String number = OUTER_CURRENCY.matcher(ascii.toString().strip()).replaceFirst("").strip();
-    if (number.startsWith("(") && number.endsWith(")")) {
-      return "-" + number.substring(1, number.length() - 1).strip();
-    }
-    // In a price such as 12,- or 12.- the dash stands for zero cents.
-    boolean endsWithSign = number.endsWith("-") && !number.endsWith(",-") && !number.endsWith(".-");
-    return endsWithSign ? "-" + number.substring(0, number.length() - 1) : number;
   }
 
   private SQLException invalid(String text, String why) {

@@ -60,9 +60,9 @@ class SpreadsheetFilesTest {
 
   @Test
   void titlesAreSkippedAndDataIsNot() throws IOException {
-    gives("1 a", "Sales, by month;~;~# From: a;b~i;s~1;a", "");
+    gives("1 a", "Sales, by month;~;~# From: a~i;s~1;a", "");
     said("the header is line 4");
-    gives("1 a", "```csv~i,s~1,a~```", "");
+    refuses("--header-line 2", "# 2,b~i,s~1,a", "");
     refuses("line 4: 'x'", "Sales~~i,s~x,a", "");
     refuses("--header-line 2", "2,b~i,s~1,a", "");
     gives("1 a", "2,b~i,s~1,a", "--header-line 2");
@@ -77,6 +77,8 @@ class SpreadsheetFilesTest {
     gives("12000 1234~1 1234.5", "i;n~12.000;1.234~1;1.234,50 €", "");
     gives("-1234.5~-2~-3~-4~15", "n~\"($1,234.50)\"~-$2~3-~−4~１５", "");
     gives("1.234", "n~1.234", "");
+    gives("0.01234", "n;s~1,234E-2;", "");
+    gives("0.123~1234.5~1234.5~0.015~7", "n;s~0,123;~1'234,5;~1’234,5;~1,5E-2;~+7;", "");
   }
 
   @Test
@@ -89,7 +91,10 @@ class SpreadsheetFilesTest {
     refuses("another decimal mark", "n;s~1.5;~2,5;", "");
     refuses("another decimal mark", "n~1.5", "--decimal comma");
     refuses("currency", "n~$1~€1", "");
-    for (String text : new String[] {"5%", "1€50", "(-1)", "1 2", "1,23,4", "2²", "$"}) {
+    for (String text :
+        new String[] {
+          "5%", "1€50", "(-1)", "1 2", "1,23,4", "2²", "$", "1,,234", "1234,567,890", "1E9E9", "+-1", "∞"
+        }) {
       refuses("is not a number", "n;s~" + text + ";", "");
     }
   }
