@@ -172,7 +172,7 @@ public final class Main implements Runnable {
     return USAGE;
   }
 
-  /// Explains each unknown option that an earlier release had.
+  /// Gives the upgrade step for each option that has been removed.
   private static List<String> upgradeSteps(ParameterException wrong) {
     return wrong instanceof CommandLine.UnmatchedArgumentException unknown
         ? unknown.getUnmatched().stream()

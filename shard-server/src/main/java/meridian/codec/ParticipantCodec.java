@@ -265,8 +265,8 @@ final class ParticipantCodec {
   }
 
   /// Encodes a prepared status. If every participant is one of the cluster's initial shards, the
-  /// participant list goes in a field that earlier releases skip. Those releases expect no list in
-  /// that case: they would take one for a mismatch of participants, and abort the transaction.
+  /// participant list goes in field 5, and otherwise in field 3 of the nested message. The choice
+  /// of the field thus encodes `areInitial`.
   private static void prepared(WireWriter out, TxnStatus.Prepared prepared) {
     Participants division = prepared.division();
     if (prepared.inputs().isEmpty() && division.areInitial()) {

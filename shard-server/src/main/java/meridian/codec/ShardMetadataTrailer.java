@@ -10,10 +10,10 @@ import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
-/// The last field of encoded shard metadata. It has several encodings with different field numbers,
-/// and is written in the oldest one that can represent its content, so that earlier releases can
-/// read it whenever possible. Newer content gets a new encoding rather than an optional field,
-/// because an earlier release must reject that content instead of silently skipping it.
+/// The last field of encoded shard metadata. The origin alone is field 14, or field 15 if the shard
+/// has keys with lifetimes. With any further content, it is the nested message of field 20. These
+/// are cases of a `oneof`, so that a reader rejects a case that it does not know instead of
+/// skipping it.
 record ShardMetadataTrailer(
     Ballot origin,
     boolean hasLifetimes,

@@ -1,6 +1,6 @@
 /// Encodes and decodes the messages of `node.proto` and the stored records of `record.proto`. The
 /// entry classes are [MessageCodec], which dispatches to one codec per message family, and
-/// [RecordCodec], which both stores and messages use. 
+/// [RecordCodec], which both stores and messages use.
 ///
 /// The codecs are handwritten: they convert directly between records and bytes, with the classes of
 /// `meridian.wire`. The protocol works on records, so protobuf's generated classes would add a copy

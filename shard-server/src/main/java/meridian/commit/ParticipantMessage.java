@@ -81,8 +81,7 @@ public sealed interface ParticipantMessage extends Message {
   /// @param asker the requesting shard, or [#COORDINATOR]. It is the receiving shard itself when an
   ///   elector reports a stale tentative vote (rule E5)
   /// @param migrations how many migrations the requester knows, to detect a stale map (rule H7)
-  /// @param lastMigration the last of those, if the requester is a coordinator (rule N11); earlier
-  ///   releases omit it
+  /// @param lastMigration the last of those, if the requester is a coordinator (rule N11)
   record QueryOrFence(
       ShardId shard,
       TxnId txn,
@@ -254,7 +253,7 @@ public sealed interface ParticipantMessage extends Message {
 
     /// Returns the sender's ballot. The target uses it to reject a leader that was elected before
     /// the source shard was rebuilt, and could otherwise complete a migration that the rebuilt
-    /// shard has withdrawn (rule N23). Earlier releases omit the ballot.
+    /// shard has withdrawn (rule N23).
     Optional<Ballot> ballot();
   }
 

@@ -7,9 +7,9 @@ import meridian.model.ShardId;
 /// one transaction among different shards, and votes for different divisions must not be counted
 /// together (rule H8).
 ///
-/// @param shards the participants; empty if a server of an earlier release did not list them
-/// @param areInitial whether every participant is one of the cluster's initial shards. In that
-///   case, earlier releases send and expect only this flag, without the list
+/// @param shards the participants; empty if the vote did not list them
+/// @param areInitial whether every participant is one of the cluster's initial shards. Only then
+///   may the list be missing
 public record Participants(List<ShardId> shards, boolean areInitial) {
   /// An unspecified subset of the cluster's initial shards.
   public static final Participants UNNAMED = new Participants(List.of(), true);

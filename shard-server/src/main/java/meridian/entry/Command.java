@@ -149,7 +149,7 @@ public sealed interface Command {
   /// @param range the tombstone's range
   /// @param unswept the range that is left for later entries
   /// @param isComplete whether a deletion is now stored for every deleted key in the part of the
-  ///   range that this entry sweeps. Earlier releases skip keys that were written again after the
+  ///   range that this entry sweeps. If not, the entry skips keys that were written again after the
   ///   range deletion
   /// @param ordinal the tombstone's ordinal
   record Sweep(

@@ -90,8 +90,8 @@ record DiskConfirmation(
     } else if (clusters.size() > 1) {
       return own;
     } else if (clusters.getFirst() == 0) {
-      // Servers of an earlier release record no disk ids. Wait for all servers of the cluster file,
-      // because a membership change may be known to just one of them.
+      // A cluster without an identity records no disk ids. Wait for all servers of the cluster
+      // file, because a membership change may be known to just one of them.
       return missing().isEmpty() ? withoutIdentity(own) : own;
     }
     return claim(own, known(own));

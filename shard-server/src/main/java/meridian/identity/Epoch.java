@@ -71,7 +71,7 @@ public record Epoch(List<Long> ancestors, List<NodeId> survivors, int directoryS
         isRivalOf(theirs)
             ? "%s and %s were recovered separately, and have different data: stop one side"
                 .formatted(self, peer)
-            : "%s is fenced: it is from before the cluster's last recovery, or runs an earlier release"
+            : "%s is fenced: it is from before the cluster's last recovery"
                 .formatted(descendsFrom(theirs) ? peer : self));
   }
 

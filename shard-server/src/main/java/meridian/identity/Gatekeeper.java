@@ -464,8 +464,7 @@ public final class Gatekeeper {
 
   /// Returns `own` updated with the peer's disk and with the retirements in the peer's roster. Used
   /// before the cluster has an identity. Until then a peer with a different disk is recorded rather
-  /// than rejected, because it may have been downgraded and have replaced its disk while it ran an
-  /// earlier release.
+  /// than rejected, because such a cluster does not track the replacement of disks.
   private static Roster noted(Roster own, NodeId peer, Roster other) {
     Roster noted = own;
     for (var entry : other.disks().entrySet()) {
@@ -597,7 +596,7 @@ public final class Gatekeeper {
 
   // ---- the cluster's map
 
-  /// Records the serial of a rebuild by release 0.4.0, which peers then hear before any later
+  /// Records the serial of a rebuild that began no epoch, which peers then hear before any later
   /// message (rule N33).
   public void noteRebuilds(int serial) {
     rebuilds = Math.max(rebuilds, serial);

@@ -36,9 +36,9 @@ public record GatekeeperState(
   ///
   /// @param kept the content of the `ROSTER` file, if it exists
   /// @param noted the features in the `FORMAT` file
-  /// @param hasTakenPart whether the stores have a log, or had one that was set aside. This release
-  ///   writes no log before the disk is confirmed, so the log of an unconfirmed disk is from an
-  ///   earlier release
+  /// @param hasTakenPart whether the stores have a log, or had one that was set aside. No log is
+  ///   written before the disk is confirmed, so an unconfirmed disk with a log belongs to a cluster
+  ///   without an identity
   /// @param joined the identity in the `JOINED` file, if the server has joined
   /// @param drawn a random non-zero id, used if the disk has none yet
   /// @throws StoreUnusable if `ROSTER` is missing from a directory that needs it
@@ -126,7 +126,7 @@ public record GatekeeperState(
   public static GatekeeperState decode(String text) {
     try {
       GatekeeperState memory = parse(text.lines().map(line -> line.split(" ", -1)).toList());
-      if (memory.encode().equals(text) && !memory.identity().isLegacy()) {
+      if (memory.encode().equals(text) && !memory.identity().isAbsent()) {
         return memory;
       }
     } catch (IllegalArgumentException | IndexOutOfBoundsException unreadable) {

@@ -9,8 +9,8 @@ import meridian.model.NodeId;
 /// @param vote the cluster identity that this server has voted for while founding a cluster, or 0
 /// @param isConfirmed whether the node may exchange messages with its cluster
 public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster roster, Epoch epoch) {
-  /// The placeholder for a node of a release without identities.
-  public static final NodeIdentity LEGACY = new NodeIdentity(0, 0, true, Roster.NONE);
+  /// Stands in a greeting that names no identity, such as that of a request to join.
+  public static final NodeIdentity ABSENT = new NodeIdentity(0, 0, true, Roster.NONE);
 
   public NodeIdentity(long disk, long vote, boolean isConfirmed, Roster roster) {
     this(disk, vote, isConfirmed, roster, Epoch.FIRST);
@@ -21,8 +21,8 @@ public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster ros
     return new NodeIdentity(disk, 0, false, Roster.NONE);
   }
 
-  /// Returns the identity of a server that needs no confirmation: it has joined, or it took part
-  /// under an earlier release.
+  /// Returns the identity of a server that needs no confirmation: it has joined, or it has taken
+  /// part in a cluster without an identity.
   ///
   /// @param cluster 0 if the cluster has no identity yet
   public static NodeIdentity member(NodeId self, long disk, long cluster) {
@@ -31,7 +31,7 @@ public record NodeIdentity(long disk, long vote, boolean isConfirmed, Roster ros
         disk, 0, true, empty.with(self, new Roster.Disk(cluster == 0 ? 0 : 1, true, disk)));
   }
 
-  public boolean isLegacy() {
+  public boolean isAbsent() {
     return disk == 0;
   }
 

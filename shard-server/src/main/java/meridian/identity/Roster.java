@@ -10,7 +10,8 @@ import meridian.model.NodeId;
 /// A cluster's identity, and the disk that each of its servers votes with. Servers exchange their
 /// rosters in greetings and merge them, so the roster is available while the directory is not.
 ///
-/// @param cluster random; 0 in a cluster of an earlier release until its upgrade is finished
+/// @param cluster random; 0 in a cluster that was created without an identity, until `admin upgrade
+///   finish` gives it one
 public record Roster(long cluster, SortedMap<NodeId, Disk> disks) {
   public static final Roster NONE = new Roster(0, new TreeMap<>());
 

@@ -19,14 +19,14 @@ public final class SupportWindow {
   /// coordinator, whose requests it could log beside servers that cannot read them.
   static Optional<String> refusal(NodeId self, NodeId peer, Greeting theirs) {
     return !self.isServer() && peer.isServer() && theirs.identity().isConfirmed()
-        ? earlierRelease(peer, theirs).or(() -> unfinishedUpgrade(peer, theirs))
-        : earlierRelease(peer, theirs);
+        ? unsupportedRelease(peer, theirs).or(() -> unfinishedUpgrade(peer, theirs))
+        : unsupportedRelease(peer, theirs);
   }
 
   /// Returns why a server must not start this release for the first time beside another server. Its
   /// greeting would finish an upgrade that the operator may still want to roll back.
   public static Optional<NodeRejectedException> firstStartRefusal(NodeId server, Greeting theirs) {
-    return earlierRelease(server, theirs)
+    return unsupportedRelease(server, theirs)
         .or(() -> unfinishedUpgrade(server, theirs).filter(_ -> !theirs.isNew()))
         .map(
             why ->
@@ -35,7 +35,7 @@ public final class SupportWindow {
                     why + " This server's data is unchanged."));
   }
 
-  private static Optional<String> earlierRelease(NodeId peer, Greeting theirs) {
+  private static Optional<String> unsupportedRelease(NodeId peer, Greeting theirs) {
     return theirs.knows(Feature.OLDEST_VERSION)
         ? Optional.empty()
         : Optional.of(

@@ -66,8 +66,7 @@ public sealed interface PaxosMessage extends Message {
   ///
   /// @param life an incarnation number, drawn at random when the replica starts. The answer repeats
   ///   it, so that answers from before a restart are ignored
-  /// @param isCensus whether the control plane asks, and wants a `Holding` instead (rule N15). An
-  ///   earlier release ignores this flag, whereas it would refuse a new message
+  /// @param isCensus whether the control plane asks, and wants a `Holding` instead (rule N15)
   record AskStanding(ShardId shard, long life, boolean isCensus) implements PaxosMessage {
     /// Creates a request from a recovering replica, rather than from the control plane.
     public AskStanding(ShardId shard, long life) {
@@ -229,8 +228,7 @@ public sealed interface PaxosMessage extends Message {
   /// Phase 2b: the sender holds this ballot's log durably up to a slot. Slot 0 means that it
   /// follows this leader, but has not reached the barrier.
   ///
-  /// @param room the free space on the follower's disk (rule F1); earlier releases always report
-  ///   enough
+  /// @param room the free space on the follower's disk (rule F1)
   record Accepted(ShardId shard, Ballot ballot, long slotLast, long probe, DiskSpaceLevel room)
       implements PaxosMessage {}
 

@@ -342,7 +342,7 @@ public final class Replica {
 
   /// Called when a server's process has ended. If it was the leader, this replica reports that to
   /// the successor, which need not wait for a timeout (rule B11). The report is a pre-vote reply
-  /// that names the dead leader's ballot, which earlier releases ignore.
+  /// that names the dead leader's ballot.
   public void down(NodeId server, Now now, Effects out) {
     if (!server.equals(ballot().leader()) || isNewcomer() || isDamaged()) {
       return;
@@ -546,8 +546,8 @@ public final class Replica {
   }
 
   /// Handles a follower's request for a new ballot. The leader starts one at once if it has a
-  /// majority without that follower. Otherwise it first sends a pre-vote: a follower of an earlier
-  /// release would not promise, and the shard would be left without a leader.
+  /// majority without that follower. Otherwise it first sends a pre-vote: if the follower did not
+  /// promise, the shard would be left without a leader.
   private void onBallotWanted(PaxosMessage.BallotWanted m, NodeId from, Now now, Effects out) {
     if (!leads(m.ballot(), from)) {
       return;

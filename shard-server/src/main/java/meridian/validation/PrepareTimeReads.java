@@ -67,8 +67,7 @@ public final class PrepareTimeReads {
 
   /// Returns the inputs plus the lifetime (deadline or lease) of each key that the part reads. A
   /// program that adds to a counter must preserve the counter's lifetime (rule X5). The leader
-  /// looks the lifetimes up itself, since a coordinator of an earlier release would not forward
-  /// them.
+  /// looks the lifetimes up itself, since a coordinator does not forward them.
   ///
   /// @throws meridian.storage.CorruptRecord if one of the keys is damaged
   public static Inputs withLifetimes(Inputs inputs, TxnPart part, LogTail tail) {

@@ -23,7 +23,7 @@ class FeaturesTest {
   private static final NodeId N3 = new NodeId(3);
   private static final NodeId COORDINATOR = new NodeId(70_000);
   private static final Greeting KNOWS_NOTHING =
-      new Greeting(new TreeSet<>(), new TreeSet<>(), false, NodeIdentity.LEGACY);
+      new Greeting(new TreeSet<>(), new TreeSet<>(), false, NodeIdentity.ABSENT);
 
   private static final SortedSet<String> PREVIOUS =
       Greeting.labels(EnumSet.complementOf(EnumSet.of(Feature.NEWEST_VERSION)));

@@ -219,10 +219,10 @@ public final class ClusterAdmin {
     try {
       local.change(map -> PendingMemberChanges.with(map, order));
     } catch (MeridianException failure) {
-      // If the directory's disks are full, a leader of an earlier release refuses this write.
-      // Ignore that failure when moving the directory's own replicas, or they could never leave the
-      // full disks. This is safe: the record only prevents retirements, and a full directory cannot
-      // write a retirement either.
+      // If the directory's disks are full, its leader may refuse this write. Ignore that failure
+      // when moving the directory's own replicas, or they could never leave the full disks. This is
+      // safe: the record only prevents retirements, and a full directory cannot write a retirement
+      // either.
       boolean isFull =
           failure.reason().filter(why -> why.kind() == AbortReason.Kind.OVERLOADED).isPresent();
       if (!isFull || !order.shard().equals(ShardId.DIRECTORY)) {

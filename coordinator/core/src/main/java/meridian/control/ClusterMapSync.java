@@ -201,8 +201,8 @@ public final class ClusterMapSync {
   }
 
   /// Cancels a replica copy to a draining or retired server. The requester may be gone, and the
-  /// copy would block the target's retirement (rule N10). Earlier releases do not record membership
-  /// requests, so the target may already be retired.
+  /// copy would block the target's retirement (rule N10). If the map has no record of the request,
+  /// the target may already be retired.
   private void cancelCopyToLeaving(LocalReplica replica) {
     boolean isToLeaving =
         replica.copies().keySet().stream()

@@ -19,7 +19,7 @@ import meridian.state.StateMessage.Holding;
 /// Asks all servers for the state of their replicas of a shard, so that a rebuild does not miss the
 /// newest configuration or log (rule N15). Needs neither a leader nor the directory. Thread-safe.
 public final class ReplicaCensus {
-  /// How long to wait for replies. A server of an earlier release never replies.
+  /// How long to wait for replies. A server that is down or cut off never replies.
   private static final Duration WAIT = Duration.ofSeconds(2);
 
   private static final Duration REPEAT = Duration.ofMillis(100);

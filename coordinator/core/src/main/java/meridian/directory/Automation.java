@@ -11,7 +11,7 @@ import java.time.Duration;
 /// @param mergeAfter how long the halves of such a split must be small and idle before they merge
 public record Automation(
     Duration replaceAfter, boolean balances, long splitBytes, long splitLoad, Duration mergeAfter) {
-  /// No automation: the default for a cluster that an earlier release created.
+  /// No automation: the default for a cluster that lacks `Feature.AUTOMATION`.
   public static final Automation NONE = new Automation(Duration.ZERO, false);
 
   /// The default for a new cluster.

@@ -29,8 +29,8 @@ public final class FeedRows {
     return tx.getEntry(Key.tuple(TAG, name)).map(FeedRows::decode);
   }
 
-  /// Returns the id of a feed's owner, which is an empty text until a user confirms the feed. Feeds
-  /// from before release 0.5.0 have none, since several users may share them.
+  /// Returns the id of a feed's owner, which is an empty text until a user confirms the feed. A
+  /// feed that was stored without this field never gets an owner, since several users may share it.
   public static Optional<String> owner(ReadTransaction tx, String name) {
     return tx.get(Key.tuple(TAG, name)).map(row -> new JsonObject(row.toUtf8()).getString("owner"));
   }

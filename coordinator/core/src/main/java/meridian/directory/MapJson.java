@@ -66,7 +66,6 @@ public final class MapJson {
             "survivesRegion",
             policy.survivesRegion());
     policy.leaderRegion().ifPresent(region -> json.put("leaderRegion", region.name()));
-    // Coordinators of earlier releases ignore this field, and commit through the leaders.
     return policy.isLeaderless() ? json.put("leaderless", true) : json;
   }
 

@@ -122,7 +122,7 @@ public final class MapRecovery {
     if (awaitedServers(map).isEmpty()) {
       return last + 1;
     }
-    // Earlier releases record no unused server number when they rebuild, so fall back to an
+    // The stored map of an unfinished rebuild may lack the unused server number, so fall back to an
     // estimate.
     return Math.max(last + 1, unusedNumber(map).orElse(last + LOST_JOINS_MAX));
   }

@@ -16,7 +16,8 @@ import meridian.model.Timestamp;
 /// What the cluster map records of the rebuilds of data shards, so that coordinators can protect
 /// their clients (rules N33 to N36).
 ///
-/// @param serial counts the rebuilds by release 0.4.0, which begin no epoch
+/// @param serial counts the stored rebuilds that began no epoch. Every new rebuild begins one, but
+///   the count remains part of the epoch that clients know
 /// @param random drawn by the last recovery. All other values only rise
 /// @param invalidated the last serial for which the caches of SQL connections were invalidated
 /// @param doubtsUntilMillis see [#doubtsRequests]
@@ -118,7 +119,7 @@ public record RebuildHistory(
     return raised(map, REPEATS_ACCEPTED, number(map, RECEIPTS_LOST));
   }
 
-  /// Whether a rebuild by release 0.4.0 is unfinished, as far as this map shows (rule N33).
+  /// Whether a rebuild without an epoch is unfinished, as far as this map shows (rule N33).
   ///
   /// @param reported the highest serial that this node has heard of
   public boolean isUnfinished(int reported) {

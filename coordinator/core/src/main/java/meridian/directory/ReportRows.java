@@ -28,7 +28,7 @@ import tools.jackson.databind.ObjectReader;
 public final class ReportRows {
   private static final String REPORT = "report";
 
-  /// The JSON field for free disk space, which earlier releases omit.
+  /// The optional JSON field for free disk space.
   private static final String SPARE = "spareBytes";
 
   /// Shard numbers are field names here, and a default parser would retain every name that it sees.

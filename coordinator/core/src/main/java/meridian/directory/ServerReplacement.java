@@ -88,7 +88,7 @@ public final class ServerReplacement {
   }
 
   /// Returns the server that directly replaces `server`. One that is in service has no replacement,
-  /// even if an earlier release or a directory rebuild has left a record of one.
+  /// even if the map still has a record of one, as it can after a rebuild of the directory.
   private static Optional<NodeId> successor(ClusterMap map, NodeId server) {
     if (map.node(server).filter(node -> node.state() != State.IN).isEmpty()) {
       return Optional.empty();

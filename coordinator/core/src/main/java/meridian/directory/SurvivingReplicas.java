@@ -23,8 +23,7 @@ import meridian.state.StateMessage.Holding;
 /// needlessly (rules N9, N15).
 ///
 /// The directory records a membership change only after it completes, so the replicas' census
-/// replies take precedence. A running member that has not replied, such as one of an earlier
-/// release, counts as intact.
+/// replies take precedence. A running member that has not replied counts as intact.
 public final class SurvivingReplicas {
   private final ClusterMap.Shard recorded;
   private final ShardId id;
@@ -130,8 +129,8 @@ public final class SurvivingReplicas {
             .findFirst();
     if (silent.isPresent()) {
       throw ChangeRefusedException.temporary(
-          ("%1$s is running, but has not reported what it has of %2$s, so a rebuild could erase the"
-                  + " best replica: repeat this command. If %1$s runs an earlier release, upgrade it")
+          ("%1$s is running, but has not reported what it has of %2$s, so a rebuild could"
+                  + " erase the best replica: repeat this command")
               .formatted(silent.get(), id));
     }
   }

@@ -86,7 +86,7 @@ public sealed interface ClusterRequest extends Request {
 
   /// Recovers one shard.
   ///
-  /// @param forced has no effect since release 0.5.0
+  /// @param forced has no effect, but the command of release 0.5.0 sends it
   record Rebuild(
       String shard, @QueryParameters.Flag boolean dry, @QueryParameters.Flag boolean forced)
       implements ClusterRequest {}

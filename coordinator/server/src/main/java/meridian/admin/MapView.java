@@ -47,7 +47,7 @@ public record MapView(
   /// A shard. Leader, bytes, load and copies are absent until its leader reports.
   ///
   /// @param copies for each future member, the log entries that it still lacks
-  /// @param isLed whether this configuration has a leader; absent in 0.1.0
+  /// @param isLed whether this configuration has a leader
   public record Shard(
       String shard,
       String keys,

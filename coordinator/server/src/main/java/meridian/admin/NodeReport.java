@@ -7,8 +7,7 @@ import java.util.Optional;
 ///
 /// @param recent the activity of the last ten seconds; absent just after a start
 /// @param history the requested samples, oldest first
-/// @param failingTasks the background tasks that keep failing; absent in reports from earlier
-///   releases
+/// @param failingTasks the background tasks that keep failing
 public record NodeReport(
     String version,
     HealthReport health,

@@ -57,7 +57,7 @@ final class QueryParameters {
       } else if (field.getType() == List.class) {
         fields.put(name, new JsonArray(query.getAll(name)));
       } else if (query.contains(name)) {
-        Type scalar = 
+        Type scalar =
             field.getGenericType() instanceof ParameterizedType optional
                 ? optional.getActualTypeArguments()[0]
                 : field.getType();

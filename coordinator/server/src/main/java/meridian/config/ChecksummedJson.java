@@ -13,7 +13,7 @@ import meridian.storage.cells.StorageCipher;
 import meridian.storage.lmdb.DataDirectory;
 
 /// The format of a data directory's JSON files: an object whose first member is the CRC-32C of the
-/// remaining text. Release 0.3.0 ignores that member, and writes files without it.
+/// remaining text. A file without that member is accepted unchecked.
 public final class ChecksummedJson {
   private static final String MEMBER = "checksum";
   private static final String START = "{\"" + MEMBER + "\":";

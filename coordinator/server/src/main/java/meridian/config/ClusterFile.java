@@ -123,7 +123,8 @@ public record ClusterFile(
         .orElseThrow(() -> new BadConfig(complaints));
   }
 
-  /// The cluster as release 0.1.0 read it; empty if the file is invalid in that syntax.
+  /// Reads a cluster whose boundaries are [SplitSyntax#TEXT]. Returns empty if the file is invalid
+  /// in that syntax.
   static Optional<ClusterFile> withTextSplits(Yaml.Fields fields) {
     return fields.fields().containsKey(FederationFormat.SECTION)
         ? Optional.empty()
@@ -248,8 +249,8 @@ public record ClusterFile(
             (int) port.getAsLong()));
   }
 
-  /// Returns the shard boundaries. A file must yield the same boundaries as in earlier releases,
-  /// defaults included, because they are part of the identity stored in data directories.
+  /// Returns the shard boundaries. A file must always yield the same boundaries, defaults included,
+  /// because they are part of the identity stored in data directories.
   private static List<Key> splits(ConfigSection shards, SplitSyntax syntax) {
     List<String> texts = shards.texts("split");
     List<String> said = Stream.of("spread", "split", "count").filter(shards::has).toList();

@@ -19,7 +19,7 @@ public record HealthToken(String hash) {
   /// login.
   public static final String HEADER = "meridian-health-token";
 
-  /// The error message for a missing token. Release 0.1.0 commands match this exact text.
+  /// The error message for a missing token.
   public static final String REQUIRED_MESSAGE =
       "this address requires its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
 

@@ -51,7 +51,7 @@ public record JoinRecord(
     return ChecksummedJson.read(data, FILE);
   }
 
-  /// Returns the key with which the server joined; empty if it joined under an earlier release.
+  /// Returns the key with which the server joined; empty if its record has none.
   public static Optional<NodeKey> key(Path data) {
     return readStored(data).map(json -> json.getString(KEY)).map(NodeKey::of);
   }
@@ -63,7 +63,7 @@ public record JoinRecord(
   /// @return the identity of the disk
   public static long prepare(Path data) {
     JsonObject json = readStored(data).orElseGet(JoinRecord::newDisk);
-    // No checksum yet: release 0.3.0 would keep it when it completes the record.
+    // The record gets its checksum when it is complete.
     DataDirectory.writeSecretFile(data, FILE, json.encode());
     return json.getLong(DISK);
   }

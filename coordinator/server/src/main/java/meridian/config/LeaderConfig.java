@@ -96,8 +96,8 @@ public record LeaderConfig(
     return equals(DEFAULT) ? "" : toYaml(isFollowLoadSet);
   }
 
-  /// Returns this section's contribution to the cluster hash. The text must match that of earlier
-  /// releases, where an omitted `follow-load` was false.
+  /// Returns this section's contribution to the cluster hash. The text must never change, so an
+  /// omitted `follow-load` counts as false here, whatever its default.
   String hashInput() {
     return equals(DEFAULT) || equals(STAY) ? "" : toYaml(true);
   }

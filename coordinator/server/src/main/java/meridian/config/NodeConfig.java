@@ -332,7 +332,8 @@ public record NodeConfig(
           fields.flatMap(found -> ClusterFile.read(found, SplitSyntax.TUPLES, complaints));
       if (earlier.isPresent() && !earlierIdentity.equals(current.map(ClusterFile::identity))) {
         String remedy =
-            "shards.split: release 0.1.0 read tuples as text. If it created this cluster, give this process "
+            "shards.split: if this cluster was created before boundaries could be tuples,"
+                + " they were read as text. In that case, give this process "
                 + earlier.get().splitYaml();
         if (current.isEmpty()) {
           complaints.add(remedy);

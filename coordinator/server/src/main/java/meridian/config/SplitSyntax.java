@@ -12,7 +12,8 @@ public enum SplitSyntax {
   /// Tuples, hexadecimal bytes or text.
   TUPLES,
 
-  /// Without tuples, for a cluster that release 0.1.0 created.
+  /// Hexadecimal bytes or text, even if it looks like a tuple. It applies to a cluster whose stored
+  /// identity has such boundaries.
   TEXT;
 
   /// Reads one boundary.

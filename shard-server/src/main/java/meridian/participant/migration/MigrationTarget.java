@@ -86,8 +86,8 @@ final class MigrationTarget {
           voter.append(new Command.ClosedTimestamp(m.floor()), out);
           voter.append(new Command.Remap(m.map()), out);
         } else if (lacksMigration(m.map().migrations())) {
-          // Do not acknowledge a migration that the log lacks: a sender of an earlier release would
-          // stop repeating it (rule N23).
+          // Do not acknowledge a migration that the log lacks: the sender could take that as a
+          // reason to stop repeating it (rule N23).
           return false;
         }
       }

@@ -115,7 +115,8 @@ public final class TurnQueues {
       claimant.advanceTo(renewal.step());
       releaseAllBut(claimant, new TreeSet<>(renewal.held()));
     } else {
-      // An earlier release may have been lost, or overtaken by the current claim.
+      // The message that released a previous claim may have been lost, or overtaken by the current
+      // claim.
       var kept = new TreeSet<>(renewal.held());
       kept.addAll(claimant.newlyHeld);
       handOverAllBut(claimant, kept);

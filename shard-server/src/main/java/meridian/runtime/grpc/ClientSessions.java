@@ -157,9 +157,7 @@ final class ClientSessions {
                     Objects.requireNonNull(waiting.get())
                         .ifPresent(
                             open -> {
-                              Channels.of(open.connection())
-                                  .closeFuture()
-                                  .removeListener(forget);
+                              Channels.of(open.connection()).closeFuture().removeListener(forget);
                               finishLogin(open, known);
                             })));
   }

@@ -195,8 +195,7 @@ final class FrameStream {
     unsentBytes += size;
     framesOffered++;
     try {
-      out.write(Channels.wrap(frame))
-          .onComplete(leftOrLost -> taken(size));
+      out.write(Channels.wrap(frame)).onComplete(leftOrLost -> taken(size));
     } catch (IllegalStateException broken) {
       taken(size);
       over(NetworkErrors.describe(broken));

@@ -69,7 +69,7 @@ public final class JoinCall {
             number,
             0,
             wanted.region(),
-            Greeting.of(Set.of(), true, NodeIdentity.LEGACY),
+            Greeting.of(Set.of(), true, NodeIdentity.ABSENT),
             "",
             0,
             NodeId.NONE,
@@ -82,6 +82,6 @@ public final class JoinCall {
         .admitted()
         .ifPresentOrElse(
             answer::tryComplete,
-            () -> answer.tryFail("it runs a release without --join: upgrade it"));
+            () -> answer.tryFail("it has answered without admitting this server"));
   }
 }

@@ -462,7 +462,8 @@ public final class NodeServer {
   }
 
   public Future<UpgradeState> upgradeState() {
-    return EventLoops.submit(loop, () -> Future.succeededFuture(features().apply(Gatekeeper::upgradeState)));
+    return EventLoops.submit(
+        loop, () -> Future.succeededFuture(features().apply(Gatekeeper::upgradeState)));
   }
 
   /// Returns the releases of the connected clients.
@@ -583,7 +584,6 @@ public final class NodeServer {
   private void deliverFromClient(NodeId from, ClockStamp sent, Message message, int sizeBytes) {
     driver.deliverFromClient(from, message, sizeBytes);
   }
-
 
   /// Routes outgoing messages to nodes and clients.
   private final class Streams implements Outbox {

@@ -76,7 +76,7 @@ record PeerFrame(
   /// @param cluster a hash of the cluster file
   /// @param proof shows that the connection's certificate belongs to the node; see
   ///   `NodeCertificateBinding`
-  /// @param life a random id for each start of the process; 0 from an earlier release
+  /// @param life a random id for each start of the process; 0 in a request to join
   /// @param callee the server that the sender has dialled, or `NodeId.NONE`
   /// @param siblingOf the server that runs the sender if that is a sibling, or `NodeId.NONE`
   record Hello(
@@ -126,8 +126,6 @@ record PeerFrame(
   static byte[] ofJoin(Hello hello, NodeAdmission.Request request) {
     WireWriter frame = new WireWriter();
     frame.message(HELLO, hello, PeerFrame::hello);
-    // A request to replace a server uses its own field, which an earlier release rejects. Given a
-    // JOIN, that release would admit the server without replacing the old one.
     int field = request.replaces() instanceof Replaces.Server ? REPLACE : JOIN;
     frame.message(field, request, PeerFrame::join);
     return frame.toByteArray();
@@ -235,7 +233,7 @@ record PeerFrame(
     out.text(8, hello.proof());
     out.fixed(9, hello.life());
     ModelCodec.node(out, 10, hello.callee());
-    if (!hello.greeting().identity().isLegacy()) {
+    if (!hello.greeting().identity().isAbsent()) {
       out.message(11, hello.greeting().identity(), IdentityCodec::identity);
     }
     ModelCodec.node(out, 12, hello.siblingOf());
@@ -262,7 +260,7 @@ record PeerFrame(
     String proof = in.text(8);
     long life = in.fixed(9);
     NodeId callee = ModelCodec.node(in, 10);
-    NodeIdentity identity = in.optional(11, IdentityCodec::identity).orElse(NodeIdentity.LEGACY);
+    NodeIdentity identity = in.optional(11, IdentityCodec::identity).orElse(NodeIdentity.ABSENT);
     NodeId siblingOf = ModelCodec.node(in, 12);
     if (!Stream.concat(known.stream(), inUse.stream()).allMatch(LABEL.asMatchPredicate())) {
       throw new BadMessage("the label of a feature is not a word");

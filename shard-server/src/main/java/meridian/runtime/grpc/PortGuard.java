@@ -129,8 +129,6 @@ public final class PortGuard {
         .ifPresent(caller -> caller.onNodeProgress = Optional.of(onProgress));
   }
 
-
-
   private Caller callerOf(HttpConnection connection) {
     Channel channel = Channels.of(connection);
     Caller known = channel.attr(CALLER).get();

@@ -14,8 +14,7 @@ import java.util.zip.CRC32C;
 /// `FileChannel.force` flushes that cache, but cannot run between the two writes. The previous
 /// headers are therefore saved until the commit is flushed. A commit never overwrites their pages.
 ///
-/// They are saved in the file of the [UncleanExitCounter], which release 0.3.0 then deletes when it
-/// opens the store. In a file of their own, they could later undo the commits of that release.
+/// They are saved in the file of the [UncleanExitCounter].
 final class CommitBarrier {
   private static final int RECORD_BYTES = LmdbFile.HEADERS_BYTES + Integer.BYTES;
 

@@ -303,8 +303,8 @@ public final class DataDirectory implements AutoCloseable {
     return recorded.contains(feature);
   }
 
-  /// Records that data stored from now on may require a feature. Earlier releases then refuse the
-  /// directory.
+  /// Records that data stored from now on may require a feature. A release that lacks the feature
+  /// then refuses the directory.
   ///
   /// @param release a release that supports the feature
   /// @throws StoreUnusable if the `FORMAT` file cannot be written
@@ -447,9 +447,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /// Moves the remaining damaged stores aside, creates new ones, and records completion. After an
-  /// interruption, the next start calls this again. An older release may have run in between and
-  /// written to the new stores, in which case they are kept. None of them can be missing then,
-  /// because an older release starts only if all stores exist.
+  /// interruption, the next start calls this again. New stores that already hold data are kept.
+  /// None of them can be missing then, because a server starts only if all stores exist.
   private static void replaceStores(Path path) throws IOException {
     Path unfinished = path.resolve(ASIDE_FOLDER + UNFINISHED);
     for (String store : STORES) {

@@ -13,7 +13,6 @@ import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
-import meridian.storage.upgrade.LogUpgrade;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
 import meridian.storage.wal.SegmentLog;
@@ -141,7 +140,8 @@ public final class LmdbStores {
         && !directory.uses(Feature.OLDEST_VERSION)
         && isLogUsed(directory.log(), true)) {
       throw new StoreUnusable(
-          "An earlier release has set these stores aside: use its command to put them back.");
+          "These stores are not converted yet: put them back with the release that has"
+              + " set them aside.");
     }
     // Opening the log would migrate the directory, which only a server may do (rule I11).
     if (directory.uses(Feature.OLDEST_VERSION)) {
@@ -160,8 +160,8 @@ public final class LmdbStores {
     }
   }
 
-  /// Opens the log, and migrates that of an earlier release. From then on, releases outside the
-  /// support window refuse the directory. Only one thread may commit.
+  /// Opens the log, after any [LogFileConversion]. From then on, releases outside the support
+  /// window refuse the directory. Only one thread may commit.
   ///
   /// @throws StoreUnusable if the log is missing, or has damage that peers cannot repair
   public static LogStore openLog(DataDirectory directory, MapLimits limits) {
@@ -179,7 +179,7 @@ public final class LmdbStores {
     var files = new DiskLogFiles(directory.log(), channels);
     try {
       if (Files.notExists(directory.log())
-          || !(SegmentLog.hasFiles(files) || LogUpgrade.hasLegacyLog(files))) {
+          || !(SegmentLog.hasFiles(files) || LogFileConversion.isDue(files))) {
         throw new StoreUnusable(
             "The log in "
                 + directory.log()
@@ -203,7 +203,7 @@ public final class LmdbStores {
     try (var files =
         new DiskLogFiles(Files.createDirectories(folder), DiskLogFiles.Channels.REAL)) {
       files.delete(SegmentLog.HEAD_FILE);
-      LogUpgrade.deleteLegacy(files);
+      LogFileConversion.deleteSource(files);
       SegmentLog.create(files, logOptions(() -> 0, StorageCipher.NONE));
     } catch (LogStore.NoSpace | LogFiles.Failure failure) {
       throw new IOException("cannot create " + folder + ": " + failure.getMessage(), failure);
@@ -214,12 +214,11 @@ public final class LmdbStores {
   ///
   /// @param ifMissing the answer for a log that is missing or incomplete
   static boolean isLogUsed(Path folder, boolean ifMissing) {
-    var legacy = new LmdbFile(folder);
     if (Files.notExists(folder.resolve(SegmentLog.HEAD_FILE))) {
-      return ifMissing ? legacy.mayBeUsed() : legacy.isUsed();
+      return LogFileConversion.isSourceUsed(folder, ifMissing);
     }
     try (var files = new DiskLogFiles(folder, DiskLogFiles.Channels.REAL)) {
-      return !SegmentLog.isUnused(files) || legacy.isUsed();
+      return !SegmentLog.isUnused(files) || LogFileConversion.isSourceUsed(folder, false);
     } catch (LogFiles.Failure | StoreUnusable unreadable) {
       return true;
     }

@@ -15,12 +15,29 @@ import meridian.storage.upgrade.LogUpgrade;
 import meridian.storage.wal.LogOptions;
 import meridian.storage.wal.SegmentLog;
 
-/// Opens a log that may still be the LMDB file of an earlier release, and records that only
-/// releases within the support window may open the directory from then on.
+/// Opens a log that may still be a single LMDB file, and records that only releases within the
+/// support window may open the directory from then on.
 final class LogFileConversion {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
 
   private LogFileConversion() {}
+
+  /// Whether a folder has a log that is yet to be converted.
+  static boolean isDue(DiskLogFiles files) {
+    return LogUpgrade.hasLmdbLog(files);
+  }
+
+  /// Whether a folder has an LMDB log that has had a commit.
+  ///
+  /// @param ifMissing the answer for a file that is missing or incomplete
+  static boolean isSourceUsed(Path folder, boolean ifMissing) {
+    var source = new LmdbFile(folder);
+    return ifMissing ? source.mayBeUsed() : source.isUsed();
+  }
+
+  static void deleteSource(DiskLogFiles files) {
+    LogUpgrade.deleteLmdbLog(files);
+  }
 
   static SegmentLog open(
       DataDirectory directory,
@@ -31,15 +48,15 @@ final class LogFileConversion {
     refuseUnrecordedSegments(directory);
     SegmentLog log =
         LogUpgrade.open(
-            files, options, () -> readLegacyLog(directory, limits, storedSlot), storedSlot);
+            files, options, () -> readLmdbLog(directory, limits, storedSlot), storedSlot);
     recordVersion(directory);
     return log;
   }
 
   /// Refuses a directory that has log segments although `FORMAT` does not list the segment log. No
   /// crash can cause this, because the label is added to `FORMAT` before the segments receive any
-  /// data. An earlier release accepts such a directory, and may have written to the LMDB log.
-  /// Opening the segments would delete that log, and lose those writes.
+  /// data. A release without segments accepts such a directory, and may have written to the LMDB
+  /// log. Opening the segments would delete that log, and lose those writes.
   private static void refuseUnrecordedSegments(DataDirectory directory) {
     if (!directory.lists(LogUpgrade.SEGMENTS_LABEL)
         && Files.exists(directory.log().resolve(SegmentLog.HEAD_FILE))
@@ -54,7 +71,7 @@ final class LogFileConversion {
     }
   }
 
-  private static LogUpgrade readLegacyLog(
+  private static LogUpgrade readLmdbLog(
       DataDirectory directory, MapLimits limits, ToLongFunction<ShardId> storedSlot) {
     LmdbCells cells = LmdbCells.open(directory.log(), limits);
     LogUpgrade upgrade =

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import meridian.client.Version;
@@ -15,8 +16,8 @@ import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
 import meridian.storage.upgrade.Conversion;
 
-/// Converts the single LMDB file in which release 0.4.0 and earlier kept a state, or a federated
-/// server's records, to the tables of a [StateFolder].
+/// Converts a state, or a federated server's records, from a single LMDB file to the tables of a
+/// [StateFolder].
 ///
 /// While that file exists, it is the state, and any tables are an unfinished copy. Deleting it
 /// commits the conversion (rule M30).
@@ -29,28 +30,41 @@ final class StateFileConversion {
   private final Path folder;
   private final StateFolder tables;
   private final Conversion conversion;
-  private final LmdbFile legacy;
+  private final LmdbFile file;
 
-  /// Names the commit of the earlier format that the tables are a copy of.
+  /// Names the commit of the LMDB file that the tables are a copy of.
   private final Path converting;
 
   StateFileConversion(Path folder, StateFolder tables, Conversion conversion) {
     this.folder = folder;
     this.tables = tables;
     this.conversion = conversion;
-    this.legacy = new LmdbFile(folder);
+    this.file = new LmdbFile(folder);
     this.converting = folder.resolve("CONVERTING");
+  }
+
+  /// Returns the LMDB file, as long as it holds the state.
+  Optional<LmdbFile> source() {
+    return Optional.of(file).filter(LmdbFile::exists);
+  }
+
+  long sourceBytes() throws IOException {
+    return file.bytesUsed();
+  }
+
+  void deleteSource() throws IOException {
+    file.delete();
   }
 
   /// Converts the file, if it exists.
   void run(DataDirectory directory, MapLimits limits) throws IOException {
-    if (!legacy.exists()) {
+    if (!file.exists()) {
       return;
     }
-    long bytes = legacy.bytesUsed();
+    long bytes = file.bytesUsed();
     LOG.log(Level.INFO, "Converting the state in {0} ({1} MiB) to tables.", folder, bytes >> 20);
     try (LmdbCells source = LmdbCells.openChecked(folder, limits)) {
-      String commit = legacy.check().txn() + "\n";
+      String commit = file.check().txn() + "\n";
       if (!canResume(commit, limits, directory.cipher())) {
         Files.deleteIfExists(converting);
         DataDirectory.sync(folder);
@@ -74,7 +88,7 @@ final class StateFileConversion {
           failure);
     }
     directory.addLabel(StateFolder.LABEL, Version.CURRENT);
-    legacy.delete();
+    file.delete();
     DataDirectory.sync(folder);
   }
 

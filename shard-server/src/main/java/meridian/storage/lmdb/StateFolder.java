@@ -16,8 +16,8 @@ import meridian.storage.upgrade.Conversion;
 /// Until a [StateFileConversion] has run, the data may be in a single file instead.
 final class StateFolder {
 
-  /// The label in `FORMAT` that makes earlier releases refuse the directory. It describes only this
-  /// node's files, so it is no [Feature].
+  /// The label in `FORMAT` that makes a release without tables refuse the directory. It describes
+  /// only this node's files, so it is no [Feature].
   static final String LABEL = "table-state";
 
   private static final long FIRST_MAP_BYTES = 64 * 1024;
@@ -25,9 +25,7 @@ final class StateFolder {
   private final Path folder;
   private final Path catalog;
   private final Path tables;
-  private final LmdbFile legacy;
-
-  private final Conversion conversion;
+  private final StateFileConversion conversion;
 
   StateFolder(Path folder) {
     this(folder, Conversion.ofState(new WireRecordFormat(), StateFileConversion.BATCH_BYTES));
@@ -38,16 +36,15 @@ final class StateFolder {
   }
 
   StateFolder(Path folder, Conversion conversion) {
-    this.conversion = conversion;
     this.folder = folder;
     this.catalog = folder.resolve("catalog");
     this.tables = folder.resolve("tables");
-    this.legacy = new LmdbFile(folder);
+    this.conversion = new StateFileConversion(folder, this, conversion);
   }
 
   /// Creates an empty store, in place of what an interrupted attempt has left.
   void create() throws IOException {
-    legacy.delete();
+    conversion.deleteSource();
     createTables();
   }
 
@@ -64,14 +61,14 @@ final class StateFolder {
   ///
   /// @param ifUnreadable the answer for a store that is missing or unreadable
   boolean isUsed(boolean ifUnreadable) {
-    LmdbFile root = legacy.exists() ? legacy : new LmdbFile(catalog);
+    LmdbFile root = conversion.source().orElseGet(() -> new LmdbFile(catalog));
     return ifUnreadable ? root.mayBeUsed() : root.isUsed();
   }
 
   /// Returns the size of the data on the disk.
   long bytesUsed() throws IOException {
-    if (legacy.exists() || Files.notExists(tables)) {
-      return legacy.bytesUsed();
+    if (conversion.source().isPresent() || Files.notExists(tables)) {
+      return conversion.sourceBytes();
     }
     try (var files = new DiskTableFiles(tables)) {
       return files.sizeBytes();
@@ -82,17 +79,16 @@ final class StateFolder {
     return new StateFolder(directory.state()).openIn(directory, limits, cacheBytes);
   }
 
-  /// Opens the store, after converting that of an earlier release. The caller starts it.
+  /// Opens the store, after any [StateFileConversion]. The caller starts it.
   ///
   /// @throws StoreUnusable if it is missing or damaged, or cannot be converted
   DiskTableStore openIn(DataDirectory directory, MapLimits limits, long cacheBytes) {
     try {
-      var earlier = new StateFileConversion(folder, this, conversion);
-      earlier.run(directory, limits);
+      conversion.run(directory, limits);
       DiskTableStore store = openTables(limits, directory.cipher(), cacheBytes);
       try {
         directory.addLabel(LABEL, Version.CURRENT);
-        earlier.deleteLeftovers();
+        conversion.deleteLeftovers();
         return store;
       } catch (IOException | RuntimeException failure) {
         store.close();

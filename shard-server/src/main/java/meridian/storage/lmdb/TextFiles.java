@@ -23,7 +23,9 @@ import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 
 /// Reads and writes the text files of a data directory, whose last line is a checksum (rule M26).
-/// Release 0.3.0 cannot read that line, so it is added only once `FORMAT` excludes that release.
+/// The files get that line all at once: when a server first opens its log, or when its federation
+/// leaves `rules: 1`. It must not be added sooner, because release 0.5.0 follows the same rule, and
+/// after a rollback would write a file without the checksum that it then requires.
 public final class TextFiles {
   static final String FORMAT_FILE = "FORMAT";
   static final String IDENTITY_FILE = "IDENTITY";
@@ -161,7 +163,7 @@ public final class TextFiles {
     }
   }
 
-  /// Whether `FORMAT` lists a feature with which a cluster or a federation leaves release 0.3.0.
+  /// Whether `FORMAT` lists a label that implies checksums.
   private static boolean allowsChecksums(Path folder) throws IOException {
     String format = storedOrEmpty(folder.resolve(FORMAT_FILE));
     return Stream.of("sorted-runs", Feature.RECORD_JOURNAL.label())

@@ -6,6 +6,9 @@
 /// - `IDENTITY`: the owning cluster and node
 /// - `LOCK`: locked while a process uses the directory
 /// - `log/HEAD` and `log/*.seg`: the log; see `meridian.storage.wal`
-/// - `log/data.mdb`: the log until the cluster enables segments
 /// - `state/tables` and `state/catalog`: the state, with one durable commit per flush
+///
+/// A log or a state that is still a single LMDB file, `data.mdb`, is converted when it is opened.
+/// [LogFileConversion] and [StateFileConversion] run `meridian.storage.upgrade` on those files, and
+/// no other class here knows them.
 package meridian.storage.lmdb;

@@ -41,7 +41,7 @@ public final class LogUpgrade {
         storedSlot);
   }
 
-  public static boolean hasLegacyLog(LogFiles files) {
+  public static boolean hasLmdbLog(LogFiles files) {
     return files.list().contains(LEGACY_FILES.getFirst());
   }
 
@@ -61,18 +61,18 @@ public final class LogUpgrade {
       LogOptions options,
       Supplier<LogUpgrade> reader,
       ToLongFunction<ShardId> storedSlot) {
-    if (hasLegacyLog(files) && !files.list().contains(SegmentLog.HEAD_FILE)) {
+    if (hasLmdbLog(files) && !files.list().contains(SegmentLog.HEAD_FILE)) {
       LogUpgrade found = reader.get();
       LogImport.write(found.legacy.clockBound, found.logs, files, options);
     }
     SegmentLog log = SegmentLog.open(files, options, storedSlot);
-    deleteLegacy(files);
+    deleteLmdbLog(files);
     return log;
   }
 
   /// Deletes the legacy log durably, after the segments have been opened and before their first
   /// commit. Otherwise the loss of HEAD could bring that outdated log back.
-  public static void deleteLegacy(LogFiles files) {
+  public static void deleteLmdbLog(LogFiles files) {
     LEGACY_FILES.forEach(files::delete);
     files.syncDirectory();
   }

@@ -31,7 +31,7 @@ public final class JournaledRecords implements RecordStore {
   private static final int WRITE_OVERHEAD_BYTES = 512;
 
   /// @param unmergedBytesMax the size of changes that causes a merge
-  /// @param isEnabled whether the directory is durably marked, so that earlier releases refuse it
+  /// @param isEnabled whether the directory is durably marked as having a journal
   /// @param maps creates maps that one thread may read while another writes
   public record Options(
       LogOptions log,

@@ -26,7 +26,7 @@ final class SegmentReader {
   }
 
   /// Returns the body of a record, or empty if it is damaged. A zero-length body marks a record
-  /// that was already damaged in the legacy log.
+  /// that was already damaged when the log was converted to segments.
   Optional<byte[]> record(long address) {
     Segment segment =
         Invariant.present(

@@ -25,6 +25,7 @@ import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.files.FileTrees;
+import meridian.identity.SupportWindow;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.storage.LogStore;
@@ -83,6 +84,15 @@ class ReleasedStoresTest {
       }
     }
     assertTrue(crashes > 10, crashes + " crashes");
+  }
+
+  /// A changed `FORMAT` could make the previous release refuse the directory after a rollback.
+  @Test
+  void thePreviousReleasesDirectoryOpensWithoutAMigration() throws Exception {
+    Path data = unpack(SupportWindow.PREVIOUS_RELEASE);
+    String format = Files.readString(data.resolve("FORMAT"));
+    assertTrue(contents(data).keySet().stream().anyMatch(name -> name.startsWith("rows of")));
+    assertEquals(format, Files.readString(data.resolve("FORMAT")));
   }
 
   @Test

@@ -91,7 +91,7 @@ class LogUpgradeTest {
         }
         assertEquals(expected, start(files).recovered(), "step " + step);
         files.losePower();
-        assertFalse(LogUpgrade.hasLegacyLog(files));
+        assertFalse(LogUpgrade.hasLmdbLog(files));
         assertFalse(SegmentLog.isUnused(files));
         assertEquals(BOUND, start(files).recoveredClockBound());
       }

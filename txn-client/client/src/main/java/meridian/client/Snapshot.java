@@ -80,8 +80,7 @@ public final class Snapshot implements AutoCloseable {
 
   /// Verifies that every shard of a range still has this snapshot, using one small read per shard.
   /// Call this method after the last read, to detect that a rebuild has since lost commits that
-  /// were read. Consistency does not depend on it: every read after a rebuild fails, unless its
-  /// coordinator runs release 0.3.0.
+  /// were read. Consistency does not depend on it: every read after a rebuild fails.
   ///
   /// @throws PermanentException if the snapshot is no longer available
   public void confirm(KeyRange range) {

@@ -7,7 +7,7 @@ import java.util.Properties;
 
 /// The release version of this library, as set by the build.
 public final class Version {
-  /// The version string, for example `0.2.0`.
+  /// The version string, for example `1.2.3`.
   public static final String CURRENT = read();
 
   private Version() {}

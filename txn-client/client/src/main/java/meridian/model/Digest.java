@@ -77,8 +77,8 @@ public final class Digest {
     };
   }
 
-  /// Adds a lifetime. `None` leaves the hash unchanged, so that hashes match those of earlier
-  /// releases.
+  /// Adds a lifetime. `None` leaves the hash unchanged, so that the stored hashes of values without
+  /// a lifetime stay valid.
   public Digest add(Lifetime lifetime) {
     return switch (lifetime) {
       case Lifetime.None none -> this;

@@ -15,8 +15,8 @@ public final class LeaseSpace {
 
   private LeaseSpace() {}
 
-  /// Whether a key is a row of a lease. Checking the prefix is not enough: earlier releases did not
-  /// reserve it, so applications may have stored their own keys under it.
+  /// Whether a key is a row of a lease. Checking the prefix is not enough: a store may hold keys
+  /// that an application wrote under it before it was reserved.
   public static boolean contains(Key key) {
     return key.startsWith(ROOT)
         && (UserSpace.LEASES.matches(key, Long.class)

@@ -12,8 +12,8 @@ import meridian.model.Timestamp;
 /// A timestamp that the leaders of some keys have reported. If it is proven, no commit of those
 /// keys that was acknowledged before the request has a later timestamp (rule S19).
 ///
-/// @param isProven false if a shard is leaderless, is part of a federation, runs an older release,
-///   or has a writer that stays undecided
+/// @param isProven false if a shard is leaderless, is part of a federation, runs release 0.5.0, or
+///   has a writer that stays undecided
 /// @param clock the coordinator's time
 /// @param shards the shards of `ranges`. The ceiling also holds for their other keys
 /// @param mapEpoch the epoch of the map that says which keys those are, if it is known

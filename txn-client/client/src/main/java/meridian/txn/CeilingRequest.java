@@ -21,8 +21,8 @@ final class CeilingRequest implements RetryingRequest.RequestCallbacks {
   private final CausalContext memory;
   private final List<KeyRange> ranges;
 
-  /// The age of the timestamp that the leaders should close while they answer. An earlier release
-  /// reads a row at that timestamp.
+  /// The age of the timestamp that the leaders should close while they answer. Release 0.5.0 reads
+  /// a row at that timestamp.
   private final long ageMillis;
 
   private final Consumer<CallbackResult<Ceiling>> then;

@@ -599,9 +599,8 @@ public sealed interface ClientMessage extends Message {
     }
 
     /// Whether later programs of the batch may have written at the same timestamp; a watch started
-    /// after that timestamp would miss them (rule Q17). Earlier releases and stored outcomes do not
-    /// report `isFinal`, so the shard count is checked too: a single-shard program always runs
-    /// alone.
+    /// after that timestamp would miss them (rule Q17). Stored outcomes do not report `isFinal`, so
+    /// the shard count is checked too: a single-shard program always runs alone.
     boolean isIntermediate(int shards) {
       return !isFinal && batch != 1 && shards != 1;
     }

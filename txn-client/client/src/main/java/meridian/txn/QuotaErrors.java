@@ -3,8 +3,8 @@ package meridian.txn;
 import meridian.model.AbortReason;
 
 /// Tells a federation member's spent quota from overload. It lasts for the rest of the day, so
-/// retries would only delay the error (rule J10). The text identifies it, because clients of
-/// earlier releases reject unknown codes.
+/// retries would only delay the error (rule J10). The text identifies it, because servers and
+/// clients of release 0.5.0 reject unknown codes.
 public final class QuotaErrors {
   /// Ends every such message. Do not reword it.
   public static final String REMEDY = "wait until 00:00 UTC, or approve a higher `quota`";

@@ -21,9 +21,8 @@ public final class LifetimeCodec {
     return in.has(field) ? in.message(field, LifetimeCodec::fields) : Lifetime.none();
   }
 
-  /// Writes a value as `plainField`, or as `expiringField` if it has a lifetime. An earlier release
-  /// rejects that unknown `oneof` case, whereas it would skip a separate lifetime field and keep
-  /// the key forever.
+  /// Writes a value as `plainField`, or as `expiringField` if it has a lifetime. They are cases of
+  /// a `oneof`, so that no reader can skip the lifetime and keep the key forever.
   public static void value(
       WireWriter out, int plainField, int expiringField, Value value, Lifetime lifetime) {
     if (lifetime.isNone()) {

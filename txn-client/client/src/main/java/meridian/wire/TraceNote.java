@@ -3,8 +3,8 @@ package meridian.wire;
 import java.util.List;
 import meridian.model.Span;
 
-/// Trace data that follows a message in a field that earlier releases skip. A note on a request
-/// asks for a timeline, and a note on the reply carries it.
+/// Trace data that follows a message in an optional field. A note on a request asks for a timeline,
+/// and a note on the reply carries it.
 ///
 /// @param context in a client's note, a W3C `traceparent` or an empty string; in a replica's note,
 ///   the transaction or read that the spans belong to

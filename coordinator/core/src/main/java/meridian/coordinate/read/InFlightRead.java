@@ -250,7 +250,7 @@ final class InFlightRead {
   }
 
   /// Returns a page that only names its shard. The client may lack the right to read the shard's
-  /// bounds, or the row that an earlier release has answered with.
+  /// bounds, or a row that the replica has included.
   private Reading.Page withoutKeys(Reading.Page page) {
     KeyRange asked =
         request.ranges().stream()

@@ -233,8 +233,8 @@ public final class Router {
   }
 
   /// Records a ballot and its electorate. A later report may replace an empty electorate, which
-  /// disables the fast path. Replicas of earlier releases wrongly report an empty one if their
-  /// damaged log lacks the ballot's first entry (rule M2).
+  /// disables the fast path. An empty one is thus never final: a replica whose damaged log lacks
+  /// the ballot's first entry does not know the electorate (rule M2).
   public void observeBallot(ShardId shard, Ballot ballot, Electorate electorate) {
     observeBallot(shard, ballot);
     Electors known = electors.get(shard);

@@ -63,7 +63,8 @@ public final class FastVoteRecovery {
           Decoder.decode(
               attachment.unsafeBytes(),
               in -> in.list(BlockContents.ENTRIES_MAX, FastPathCandidate::read));
-      // Release 0.3.0 cannot decode a shared signature, and must derive the same block (rule A7).
+      // Under `rules: 1` a shared signature is invalid, and all servers must derive the same block
+      // (rule A7).
       CodecSupport.require(
           committee.configuration().sharesSignatures()
               || candidates.stream().noneMatch(FastPathCandidate::hasSharedSignature),

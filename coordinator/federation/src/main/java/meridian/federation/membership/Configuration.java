@@ -46,7 +46,8 @@ public record Configuration(
   public static final int MEMBERS_MAX = 16;
   public static final int BYTES_MAX = 1024 * 1024;
 
-  /// The validation rules of release 0.3.0, which apply unless the members agree on later ones.
+  /// The first version of the validation rules, which a federation that was founded with them keeps
+  /// until its members agree on later ones.
   public static final int RULES_FIRST = 1;
 
   public static final int RULES_LATEST = 2;
@@ -207,7 +208,7 @@ public record Configuration(
     return RULES_FIRST < rulesVersion;
   }
 
-  /// Whether servers may use the recovery procedures and messages that release 0.3.0 lacks.
+  /// Whether servers may use the recovery procedures and messages that `rules: 1` lacks.
   public boolean extendsRecovery() {
     return rulesVersion > RULES_FIRST;
   }
@@ -295,7 +296,8 @@ public record Configuration(
         .list(procedures, Procedure::write)
         .list(splits, (key, to) -> to.key(key))
         .flag(dispersed);
-    // Defaults are omitted, so that the configurations of release 0.3.0 keep their hashes.
+    // Defaults are omitted, so that adding a field does not change the hashes of signed
+    // configurations.
     if (!quotas.isEmpty()) {
       quotas.write(fields.i32(Quotas.TAG));
     }

@@ -95,7 +95,7 @@ public final class ConfigurationProposals {
         next.rulesVersion() <= Configuration.RULES_LATEST,
         "this release has the validation rules up to version %d: upgrade all servers first"
             .formatted(Configuration.RULES_LATEST));
-    // A server of release 0.3.0 could not even decode a block with such an approval.
+    // Under `rules: 1`, a block with such an approval is malformed.
     CodecSupport.require(
         next.partBytesMax() == Configuration.PART_BYTES_DEFAULT
             || current.rulesVersion() > Configuration.RULES_FIRST,

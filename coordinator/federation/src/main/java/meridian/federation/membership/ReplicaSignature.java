@@ -18,7 +18,7 @@ public record ReplicaSignature(NodeId server, Value bytes, Optional<RoundPath> p
   private static final int BYTES = 64;
   public static final int ENCODED_BYTES_MAX = Long.BYTES + BYTES + RoundPath.ENCODED_BYTES_MAX;
 
-  /// Marks the server's number if a path follows. Release 0.3.0 rejects such a number.
+  /// Marks the server's number if a path follows. Such a number is valid only under `rules: 2`.
   private static final long HAS_PATH = Long.MIN_VALUE;
 
   public ReplicaSignature {

@@ -197,8 +197,7 @@ public record FederatedDataDirectory(
     return LmdbRecords.openWithJournal(folder, directory);
   }
 
-  /// Starts the journal once the members have left the rules of release 0.3.0, which then refuses
-  /// this directory. Until then the server can return to that release.
+  /// Starts the journal once the members have left `rules: 1`.
   void followRules(int version) {
     if (version > Configuration.RULES_FIRST && !directory.uses(Feature.RECORD_JOURNAL)) {
       directory.use(Feature.RECORD_JOURNAL, Version.CURRENT);

@@ -28,8 +28,8 @@ public final class LockFairnessTracker {
   private static final int BARRED_RANGES_MAX = 256;
   private static final int BARRED_BYTES_MAX = 64 * 1024;
 
-  /// Precedes the encoding if there are claims or debts. Without them, it is that of release 0.3.0,
-  /// whose servers must name the same hash in a state transfer (rule D3).
+  /// Precedes the encoding if there are claims or debts. Without them, the encoding is that of
+  /// `rules: 1`, because all servers must name the same hash in a state transfer (rule D3).
   private static final int SCHEDULED_FORMAT = -1;
 
   /// The keys that one transaction locks, or that its member is temporarily barred from locking.

@@ -103,7 +103,7 @@ public final class ClusterLink implements AutoCloseable {
     }
   }
 
-  /// Earlier releases, learners and federations lack some routes, but serve clients.
+  /// Learners and federations lack some routes, but serve clients.
   private static boolean lacksRoute(AdminException failure) {
     return failure.reason() == ErrorReason.NOT_FOUND
         || failure.reason() == ErrorReason.INVALID_ARGUMENT;

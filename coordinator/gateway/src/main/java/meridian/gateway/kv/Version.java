@@ -12,7 +12,7 @@ import meridian.txn.Entry;
 /// stored. A program whose writes may have been overwritten within its batch gets an *intermediate*
 /// version, so that conditional writes and watches based on it do not miss the batch's later writes
 /// (rule Q17). An intermediate version is sent as the negated timestamp. It thus equals no row's
-/// version, and gateways of earlier releases refuse it.
+/// version.
 record Version(Timestamp timestamp, boolean isIntermediate) {
   static Optional<Version> of(Result<?> result) {
     return result.commitTimestamp().map(at -> new Version(at, result.isIntermediate()));

@@ -76,8 +76,8 @@ record WriteCallHandler(Database db, String user) {
         .complete(db);
   }
 
-  /// Whether a commit with an id may get an intermediate [Version]. Callers of release 0.3.0, which
-  /// lacks `writes`, rely on an exact version that a repeat returns too.
+  /// Whether a commit with an id may get an intermediate [Version]. One without `writes` gets an
+  /// exact version, which a repeat of the request returns too.
   private static boolean mayShareVersion(Message request) {
     return request instanceof CommitRequest commit && commit.getWritesCount() > 0;
   }

@@ -145,7 +145,8 @@ public final class AdminClient implements AutoCloseable {
           address
               + " does not serve "
               + route.path()
-              + ": it may run an earlier release, or be `meridian dev`, which serves only some routes");
+              + ": it may run another release, or be `meridian dev`, which serves only some"
+              + " routes");
     }
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
       throw AdminException.ofResponse(

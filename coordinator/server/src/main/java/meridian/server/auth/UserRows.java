@@ -34,7 +34,7 @@ public final class UserRows implements PolledDirectoryValue.Rows<Users> {
   private static final String ROLE = "role";
 
   /// The tag of the rows that record when a user name was last removed. These separate rows outlast
-  /// the user, and earlier releases do not overwrite them.
+  /// the user.
   public static final String REMOVAL = "removed-user";
 
   @Override
@@ -152,8 +152,7 @@ public final class UserRows implements PolledDirectoryValue.Rows<Users> {
     return new Grants(grants);
   }
 
-  /// Returns the elements of an array field; none if it is missing, as in rows from earlier
-  /// releases.
+  /// Returns the elements of an array field; none if it is missing.
   private static <T> Stream<T> each(JsonObject json, String field, Class<T> type) {
     return json.getJsonArray(field, new JsonArray()).stream().map(type::cast);
   }

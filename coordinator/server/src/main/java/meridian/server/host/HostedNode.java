@@ -396,7 +396,7 @@ public final class HostedNode {
     return controlPlane;
   }
 
-  /// Returns the labels of the features in use that earlier releases do not support.
+  /// Returns the labels of the features in use.
   public SortedSet<String> featuresInUse() {
     return server.features().greeting().inUse();
   }

@@ -20,7 +20,7 @@ import meridian.storage.Feature;
 import meridian.storage.lmdb.DataDirectory;
 
 /// Stops a server whose peers are outside the [SupportWindow] before it migrates its stores, so
-/// that its earlier release can still open them (rule I11).
+/// that the release that wrote them can still open them (rule I11).
 final class SupportWindowCheck {
   private SupportWindowCheck() {}
 

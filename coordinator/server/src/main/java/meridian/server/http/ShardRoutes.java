@@ -77,9 +77,9 @@ final class ShardRoutes {
         migrations.count() + (migrations.plan().isPresent() ? 1 : 0));
   }
 
-  /// Applies a change to the cluster map, enabling the `MIGRATIONS` feature if necessary. Older
-  /// releases lack that feature, so an invalid request must not enable it. While the feature is
-  /// off, the change is therefore first tried on this node's copy of the map.
+  /// Applies a change to the cluster map, enabling the `MIGRATIONS` feature if necessary. A feature
+  /// cannot be disabled again, so an invalid request must not enable it. While the feature is off,
+  /// the change is therefore first tried on this node's copy of the map.
   private ClusterMap change(
       ClusterRequest request,
       PolledDirectoryValue.Change<ClusterMap, ChangeRefusedException> change)

@@ -193,7 +193,7 @@ public final class Diagnosis {
       add(
           server.failed() ? DEGRADED : NOTICE,
           server.node() + " sends no statistics: " + server.error().orElse(""),
-          "Upgrade it if it runs an earlier release. Otherwise, see its log.");
+          "See its log.");
     } else {
       NodeReport report = server.report().get();
       checkHealth(server.node(), report.health());

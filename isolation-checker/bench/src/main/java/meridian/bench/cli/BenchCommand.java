@@ -327,8 +327,9 @@ public final class BenchCommand extends SuiteCommand {
       names = "--peer",
       paramLabel = "PEER",
       description =
-          "Compare with another store: etcd (the newest installed), ignite, or the directory of an etcd or"
-              + " of an earlier Meridian release, which is driven by this release's clients; repeatable")
+          "Compare with another store: etcd (the newest installed), ignite, or the"
+              + " directory of an etcd or of another Meridian release, which is driven by this"
+              + " release's clients; repeatable")
   private List<String> peers = List.of();
 
   @Option(

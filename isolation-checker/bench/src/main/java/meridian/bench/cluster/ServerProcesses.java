@@ -236,7 +236,6 @@ public final class ServerProcesses implements TargetCluster {
             .orElse("");
     return "delays: %s\ntuning: {electorate: %s%s}\n"
             .formatted(variant.delays(), variant.electorate(), retention)
-        // Omit `tls` if unused: earlier releases do not know the setting.
         + (variant.secure() ? "tls: node" + node + "\n" : "")
         + roundTrips();
   }

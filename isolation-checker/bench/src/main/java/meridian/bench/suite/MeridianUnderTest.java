@@ -63,8 +63,8 @@ final class MeridianUnderTest implements StoreUnderTest {
     }
   }
 
-  /// Starts a cluster of an earlier release, which may not know the settings of a [DataOptions].
-  /// Its transaction history is not recorded, to avoid mixing it with this release's.
+  /// Starts a cluster of another release, which may not know the settings of a [DataOptions]. Its
+  /// transaction history is not recorded, to avoid mixing it with this release's.
   static StoreUnderTest start(
       BenchSettings settings, ClusterVariant variant, PeerStore.Release release)
       throws BenchmarkException, IOException, InterruptedException {

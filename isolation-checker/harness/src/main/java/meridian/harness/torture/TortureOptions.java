@@ -331,8 +331,8 @@ final class TortureOptions {
   private boolean runsByDefault(String workload) {
     return switch (workload) {
       case RequestIdClient.NAME -> hasGateways;
-      // Skip these with `--connect`, because an existing cluster may run an earlier release without
-      // watches and locks.
+      // Skip these with `--connect`, because not every existing cluster supports them: a federation
+      // does not.
       case WatchClient.NAME, LockClient.NAME ->
           !isSql && connect.isEmpty() && upgradeFrom.isEmpty() && federation.isEmpty();
       default -> true;

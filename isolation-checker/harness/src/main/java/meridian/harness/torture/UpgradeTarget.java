@@ -29,7 +29,7 @@ import meridian.launch.ClusterLauncher;
 import meridian.launch.ClusterSpec;
 import meridian.tls.TlsFiles;
 
-/// Three server processes of an earlier release, with TLS and users. Its script upgrades them as
+/// Three server processes of the previous release, with TLS and users. Its script upgrades them as
 /// the manual says, rolls them back, upgrades them again, and finishes the upgrade.
 final class UpgradeTarget implements ClusterUnderTest {
   private static final List<Integer> NODES = List.of(1, 2, 3);
@@ -64,7 +64,7 @@ final class UpgradeTarget implements ClusterUnderTest {
     this.processes = new Processes(launcher.processes());
   }
 
-  /// @param libraries the directory of the earlier release's jars
+  /// @param libraries the directory of the previous release's jars
   static UpgradeTarget start(Path folder, Path libraries) throws IOException, InterruptedException {
     var target = new UpgradeTarget(Files.createDirectories(folder), libraries);
     try {

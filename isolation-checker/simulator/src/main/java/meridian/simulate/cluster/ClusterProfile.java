@@ -15,8 +15,8 @@ public enum ClusterProfile {
   UPGRADING,
   /// Created by the previous release, and the upgrade is never finished.
   PREVIOUS,
-  /// Migrated from 0.1.0, and so without a cluster identity. The operator of a control-plane run
-  /// may finish the upgrade.
+  /// Migrated from stores that have no cluster identity. The operator of a control-plane run may
+  /// finish the upgrade.
   WITHOUT_IDENTITY;
 
   /// Draws a profile for a run with fixed servers.

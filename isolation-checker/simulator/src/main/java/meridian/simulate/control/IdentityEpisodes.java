@@ -190,7 +190,7 @@ final class IdentityEpisodes {
   void greetFromLostCluster() {
     operator.finishUpgrade();
     ControlPlan plan = cluster.plan();
-    // A cluster of an earlier release has no identity, and disks of generation 0.
+    // A cluster without an identity has disks of generation 0.
     boolean hasIdentity = chance.percent(70);
     SortedMap<NodeId, Roster.Disk> disks = new TreeMap<>();
     for (int i = 1; i <= plan.founders().size() + 2; i++) {

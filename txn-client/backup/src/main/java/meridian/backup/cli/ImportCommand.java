@@ -74,7 +74,8 @@ public final class ImportCommand extends ImportExportCommand {
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "The encoding of a file that has no byte order mark, such as windows-1252 (default: UTF-8).")
+      description =
+          "The encoding of a file that has no byte order mark, such as windows-1252 (default: UTF-8).")
   private Optional<Charset> encoding = Optional.empty();
 
   @Option(

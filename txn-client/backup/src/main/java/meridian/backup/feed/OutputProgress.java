@@ -143,7 +143,7 @@ public final class OutputProgress {
     try {
       checkpoint.write(file);
     } catch (IOException failure) {
-      // Release 0.3.0 needed no right to create files in the directory.
+      // The output itself needs no right to create files in its directory, so continue.
       if (!hasWarned) {
         warn(
             "cannot write %s (%s): allow that, or restart only with --after and your last token"

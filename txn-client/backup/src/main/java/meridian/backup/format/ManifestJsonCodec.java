@@ -29,9 +29,9 @@ final class ManifestJsonCodec {
   /// not suffice.
   private static final int FORMAT_EXTENDED = 3;
 
-  /// The prefix for the name of a file whose rows have expiry deadlines; it makes earlier releases
-  /// refuse the backup. The format number in the first line cannot do that, because it is written
-  /// before any row is read.
+  /// The prefix for the name of a file whose rows have expiry deadlines; it makes a reader that
+  /// does not know deadlines refuse the backup. The format number in the first line cannot do that,
+  /// because it is written before any row is read.
   private static final String DEADLINES = "format-3:";
 
   private static final ObjectMapper JSON = new ObjectMapper();

@@ -143,8 +143,8 @@ public final class BackupRun {
     }
   }
 
-  /// Backs up the metadata. If the user is not an administrator, or the cluster runs an earlier
-  /// release, it only warns, so that the keys are still backed up.
+  /// Backs up the metadata. If the user is not an administrator, or the cluster does not serve
+  /// metadata, it only warns, so that the keys are still backed up.
   private Optional<Manifest.Checksum> copyMetadata(Timestamp at) throws IOException {
     try {
       return Optional.of(

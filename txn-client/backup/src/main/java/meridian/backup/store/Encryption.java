@@ -24,8 +24,8 @@ public final class Encryption {
   private static final int KEY_FILE_BYTES_MAX = 1024;
   private static final int SEGMENT_BYTES = 4096;
 
-  /// The start of the JSON wrapper of an encrypted manifest line. The wrapper makes an earlier
-  /// release report an unknown format.
+  /// The start of the JSON wrapper of an encrypted manifest line. The wrapper makes a reader
+  /// without encryption report an unknown format.
   private static final String LINE_START = "{\"meridian-backup\":3,\"encrypted\":\"";
 
   private static final String LINE_END = "\"}\n";

@@ -76,6 +76,7 @@ class EtcdctlJsonTest {
 
   @Test
   void entriesAreNotMistakenForText() {
-    Stores.assertExit(ExitCode.DATA, () -> TextFormat.JSONL.parser(stream(FULL), CsvOptions.NONE).next());
+    Stores.assertExit(
+        ExitCode.DATA, () -> TextFormat.JSONL.parser(stream(FULL), CsvOptions.NONE).next());
   }
 }

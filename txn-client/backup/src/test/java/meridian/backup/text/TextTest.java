@@ -192,7 +192,9 @@ class TextTest {
     String text = "{\"key\":\"a\",\"value\":\"1\"}\r\n{\"key\":\"b\",\"value\":\"Zürich\"}\r\n";
     var rows = Map.of(Key.utf8("a"), Value.utf8("1"), Key.utf8("b"), Value.utf8("Zürich"));
     for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
-      assertEquals(rows, read(TextFormat.JSONL, ("\uFEFF" + text).getBytes(Charset.forName(charset)), false));
+      assertEquals(
+          rows,
+          read(TextFormat.JSONL, ("\uFEFF" + text).getBytes(Charset.forName(charset)), false));
     }
 
     byte[] latin1 = text.getBytes(StandardCharsets.ISO_8859_1);

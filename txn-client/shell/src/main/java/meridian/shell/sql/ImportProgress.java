@@ -25,8 +25,8 @@ final class ImportProgress {
 
   private final String options;
 
-  /// The stored progress: row count, options, file size and modification time. Earlier releases
-  /// omit the options.
+  /// The stored progress: row count, options, file size and modification time. The options may be
+  /// missing.
   private Optional<String> storedProgress;
 
   ImportProgress(SqlSession session, TableDefinition table, Path file, ImportOptions options)

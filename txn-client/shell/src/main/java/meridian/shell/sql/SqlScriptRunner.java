@@ -218,11 +218,14 @@ final class SqlScriptRunner {
     if (restored.isPresent()) {
       shell.notice(
           where
-              + "this definition has the form of a dump of release 0.3.0, so EXTRACT and subscripts keep their stored meaning: for the current one, write create in lower case");
+              + "this definition has the form of an old dump, so EXTRACT and subscripts keep"
+              + " their stored meaning: for the current one, write create in lower case");
     } else if (Dialect.hasDumpedExtract(definition)) {
       shell.notice(
           where
-              + "EXTRACT keeps fractions, also in a division: if this is from a dump of release 0.3.0, replace EXTRACT(YEAR FROM d) by YEAR(d), and likewise for other fields, and load it again");
+              + "EXTRACT keeps fractions, also in a division: if this is from an old dump,"
+              + " replace EXTRACT(YEAR FROM d) by YEAR(d), and likewise for other fields, and"
+              + " load it again");
     }
     return restored.orElse(definition);
   }

@@ -148,7 +148,7 @@ record JsonCalls(Binder binder) {
     if (index.kind().isNumber() && isQuoted) {
       throw new SqlError(
           "0A000",
-          "the JSON subscript [%1$s] of a quoted column is ambiguous in a table definition: write ['%1$s'] to count from 0, or [ORDINAL(%1$s)] to count from 1, as dumps of release 0.3.0 do"
+          "the JSON subscript [%1$s] of a quoted column is ambiguous in a table definition: write ['%1$s'] to count from 0, or [ORDINAL(%1$s)] to count from 1, as old dumps do"
               .formatted(step));
     }
     return Typed.of(

@@ -26,9 +26,9 @@ final class DefinitionCodec {
   /// The format in which definitions are written. Those of earlier formats are still read.
   static final long FORMAT_LAST = 4;
 
-  /// The meaning of the SQL text in a table or a view. It follows their other fields, where earlier
-  /// releases ignore it. A definition without one has dialect 1, the meaning of release 0.3.0.
-  /// Dialect 2 only adds functions, so text of dialect 1 may be stored again under it.
+  /// The meaning of the SQL text in a table or a view. It follows their other fields. A definition
+  /// without one has dialect 1. Dialect 2 only adds functions, so text of dialect 1 may be stored
+  /// again under it.
   static final long DIALECT = 2;
 
   private static final int TABLE = 1;

@@ -8,9 +8,8 @@ import meridian.sql.syntax.Token;
 /// Declares that the rows of a table expire at the time in one column. Clients delete them with
 /// ordinary statements, so that indexes and foreign keys do not break (rule X11).
 ///
-/// The policy is stored as a CHECK constraint that always holds, marked by its name and form. So
-/// clients of earlier releases preserve it, and it follows renames, TRUNCATE and dumps like any
-/// constraint.
+/// The policy is stored as a CHECK constraint that always holds, marked by its name and form. So it
+/// follows renames, TRUNCATE and dumps like any constraint.
 public record ExpiryPolicy(TableDefinition table, String constraint, ColumnDefinition column) {
   private static final String NAME_PREFIX = "row_expiry_";
 

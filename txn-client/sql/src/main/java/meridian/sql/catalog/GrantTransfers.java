@@ -82,10 +82,9 @@ public final class GrantTransfers {
     try {
       kv.changeAccess(replacement.name(), List.of());
     } catch (PermanentException refused) {
-      // A cluster without users, or a server of an old release, always refuses the transfer, so
-      // ignore the refusal. After an interrupt or an authentication failure, rethrow, so that the
-      // transfer stays recorded and is retried later. So does that of a user who may change only
-      // one database.
+      // A cluster without users always refuses the transfer, so ignore the refusal. After an
+      // interrupt or an authentication failure, rethrow, so that the transfer stays recorded and is
+      // retried later. So does that of a user who may change only one database.
       if (refused.errorReason() == ErrorReason.UNAUTHENTICATED
           || refused.reason().isPresent()
           || (refused.errorReason() == ErrorReason.PERMISSION_DENIED

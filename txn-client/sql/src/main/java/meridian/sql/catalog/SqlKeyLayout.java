@@ -58,8 +58,8 @@ public final class SqlKeyLayout {
   }
 
   /// Returns the key of the catalog version for which the [CatalogIndex] is complete. The index
-  /// lies beyond [#definitions], where earlier releases do not look, but within the prefix of their
-  /// grants.
+  /// lies beyond [#definitions], so that a scan of those skips it, but within the prefix that
+  /// grants on them cover.
   static Key indexedVersion(DatabaseId database) {
     return Key.wrap(in(database, 0).beyond().nullValue().toBytes());
   }

@@ -48,8 +48,8 @@ public final class Dialect {
     return withFieldFunctions(withOrdinals(stored));
   }
 
-  /// Gives a definition the meaning that it had when release 0.3.0 dumped it. Returns empty unless
-  /// it has exactly the form of such a dump, and needs a change.
+  /// Gives a definition the meaning that it had when it was dumped in dialect 1. Returns empty
+  /// unless it has exactly the form of such a dump, and needs a change.
   public static Optional<String> ofOldDump(String sql) {
     if (!DUMPED_DEFINITION.matcher(sql).lookingAt()) {
       return Optional.empty();
@@ -72,8 +72,8 @@ public final class Dialect {
                 found.group(1) == null ? "$0" : found.group(1).replace("WEEK_YEAR", "YEAR") + "(");
   }
 
-  /// Whether a statement looks like a definition that release 0.3.0 has dumped, with an EXTRACT
-  /// that [#reloadable] would have rewritten.
+  /// Whether a statement looks like a definition that was dumped in dialect 1, with an EXTRACT that
+  /// [#reloadable] would have rewritten.
   public static boolean hasDumpedExtract(String sql) {
     return DUMPED_DEFINITION.matcher(sql).lookingAt()
         && EXTRACT_OR_QUOTED.matcher(sql).results().anyMatch(found -> found.group(1) != null);

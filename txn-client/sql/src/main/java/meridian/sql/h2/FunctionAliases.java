@@ -170,8 +170,8 @@ MERIDIAN_WITH_OFFSET MERIDIAN_WITHOUT_OFFSET MERIDIAN_DOMAIN MERIDIAN_HOME"""
     database.addSchemaObject(session, alias);
   }
 
-  /// Converts a view's query to its stored form, with plain function names. Earlier releases
-  /// resolve those names to H2's functions.
+  /// Converts a view's query to its stored form, with plain function names. Stored text does not
+  /// depend on the aliases.
   static String inView(String sql) {
     return portable(sql, false);
   }

@@ -247,7 +247,7 @@ public final class Sequences {
         (number, taken) -> {
           Key counter = SqlKeyLayout.counter(number);
           if (taken == 0) {
-            tx.delete(counter); // earlier releases may leave a counter after a rollback
+            tx.delete(counter); // a rolled-back sequence may have left a counter
           } else if (catalog.definitions().containsKey(number)) {
             tx.put(counter, Value.number(taken));
           }

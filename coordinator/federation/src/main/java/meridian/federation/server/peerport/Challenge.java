@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import meridian.federation.membership.Configuration;
 
 /// The bytes that a connecting server must sign: random ones, and then the latest version of the
-/// validation rules that the listener has. Release 0.3.0 omits the version, and signs any length.
+/// validation rules that the listener has. A challenge without the version stands for `rules: 1`.
 final class Challenge {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int RANDOM_BYTES = 32;

@@ -150,9 +150,7 @@ final class InboundConnections {
                       countRefusal();
                     }
                   });
-      Channels.handlerOf(connection.socket())
-          .pipeline()
-          .addFirst("ssl", handler);
+      Channels.handlerOf(connection.socket()).pipeline().addFirst("ssl", handler);
     }
 
     private void sendChallenge() {
@@ -195,8 +193,7 @@ final class InboundConnections {
       disconnect(origin);
       handshakes.remove(this);
       sessions.put(origin, this);
-      ConnectionBudget.protect(
-          Channels.handlerOf(connection.socket()).channel(), true);
+      ConnectionBudget.protect(Channels.handlerOf(connection.socket()).channel(), true);
       peer = Optional.of(proven);
       connection.acceptEnvelopes(lane.envelopeBytesMax);
     }

@@ -12,8 +12,8 @@ import meridian.runtime.PeerStatus;
 /// Sends envelopes to one peer, on the connections that a [LinkRouter] chooses.
 final class Link {
   /// For how many ticks after congestion the link tries to open the express connection, on which
-  /// small envelopes overtake large ones. The time is limited because a peer of an earlier release
-  /// refuses that connection, and would otherwise be dialled forever.
+  /// small envelopes overtake large ones. The time is limited so that a peer that refuses that
+  /// connection is not dialled forever.
   private static final int DIAL_TICKS = 100;
 
   private final LinkRouter router = new LinkRouter();

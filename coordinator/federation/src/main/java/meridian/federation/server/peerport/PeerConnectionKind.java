@@ -9,10 +9,9 @@ import meridian.ledger.format.InvalidChain;
 enum PeerConnectionKind {
   MAIN(Kind.HELLO, Connection.ENVELOPE_BYTES_MAX),
 
-  /// Carries small envelopes once the main connection has been congested. Earlier releases refuse
-  /// this kind.
+  /// Carries small envelopes once the main connection has been congested.
   EXPRESS(Kind.EXPRESS_HELLO, LinkRouter.LARGE_BYTES),
-  /// Carries a [ConfigurationLookupCall] and its reply. Earlier releases refuse this kind.
+  /// Carries a [ConfigurationLookupCall] and its reply.
   LOOKUP(Kind.LOOKUP_HELLO, Connection.CONTROL_BYTES_MAX);
 
   final Kind hello;

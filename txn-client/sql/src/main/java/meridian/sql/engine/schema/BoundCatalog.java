@@ -214,7 +214,7 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
   }
 
   static SqlError untranslated(String object, String remedy) {
-    return SqlError.unsupported("the SQL that an earlier release stored for " + object, remedy);
+    return SqlError.unsupported("the SQL that is stored in H2's dialect for " + object, remedy);
   }
 
   @Override

@@ -78,7 +78,7 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
     return BigInteger.valueOf(micros).multiply(THOUSAND).add(UNIX_NANOS);
   }
 
-  /// Reads the stored form. Earlier releases could store nanoseconds, which are dropped.
+  /// Reads the stored form. It may have nanoseconds, which are dropped.
   public static Timestamp ofUnixNanos(BigInteger nanos) {
     if (nanos.bitLength() < Long.SIZE) {
       return new Timestamp(Math.floorDiv(nanos.longValue(), 1000) - UNIX_SECONDS * Micros.SECOND);

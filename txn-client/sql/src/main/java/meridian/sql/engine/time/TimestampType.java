@@ -59,7 +59,7 @@ public final class TimestampType extends FractionalType<Timestamp> {
     return value.round(modifier);
   }
 
-  /// In a row, an instant is followed by an offset, which earlier releases kept for display.
+  /// In a row, an instant is followed by an offset, which does not affect its value.
   @Override
   public void store(TupleWriter out, Timestamp value, int modifier) {
     if (isZoned) {

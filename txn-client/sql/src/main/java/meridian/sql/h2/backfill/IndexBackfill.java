@@ -70,9 +70,8 @@ public record IndexBackfill(
 
   /// Checks in one snapshot that every row has its own entry in a unique index. Once that holds,
   /// writers keep it true. Throws if two rows share an entry, and returns false if an entry is
-  /// missing. An entry can be missing even after a full pass: a client of release 0.1.0 that
-  /// deletes one of two duplicate rows removes their shared entry, even if it points to the other
-  /// row.
+  /// missing. An entry can be missing even after a full pass: if two duplicate rows have shared an
+  /// entry, the deletion of one may have removed it although it pointed to the other.
   private boolean hasAllEntries(KvIndex index) throws SQLException {
     long done = 0;
     try (Snapshot then = kv.snapshotOfSession()) {

@@ -109,7 +109,7 @@ public final class DateFunctions {
     return BigDecimal.valueOf(nanos, 9).multiply(BigDecimal.valueOf(perSecond));
   }
 
-  // --- called only by the stored views of earlier releases ---
+  // --- called only by stored views ---
 
   public static @Nullable Integer extract(Connection connection, String field, Value value) {
     SessionLocal session = session(connection);
@@ -206,7 +206,7 @@ public final class DateFunctions {
   }
 
   /// Returns the nanoseconds to add to H2's sum of a value and an interval to get the result of
-  /// [#shift]. Only the stored views of earlier releases call it.
+  /// [#shift]. Only stored views call it.
   public static long shiftCorrection(Connection connection, Value time, Value interval) {
     OffsetDateTime shifted =
         time instanceof ValueTimestampTimeZone ? shift(connection, time, interval) : null;

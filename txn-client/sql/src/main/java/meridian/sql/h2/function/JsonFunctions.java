@@ -220,7 +220,7 @@ public final class JsonFunctions {
   }
 
   /// Parses a string as JSON. Invalid JSON that does not start like an object, array or string
-  /// becomes a JSON string; applications written for release 0.1.0 rely on this.
+  /// becomes a JSON string.
   public static Value ofText(Value value) {
     if (!DataType.isCharacterStringType(value.getValueType())) {
       return value;

@@ -277,8 +277,8 @@ public final class TableCheck {
     }
   }
 
-  /// Whether a generated value is what its expression gives now. Release 0.3.0 changed the meaning
-  /// of some stored functions, such as `length` and `to_char`. An expression that reads the clock,
+  /// Whether a generated value is what its expression gives now. A row may have been stored before
+  /// a function such as `length` or `to_char` was corrected. An expression that reads the clock,
   /// the time zone or another table has no fixed value, and passes.
   private boolean isCurrent(Column column, Row row) {
     if (!reproducible.computeIfAbsent(column.getName(), any -> isReproducible(column))) {
