@@ -119,6 +119,7 @@ final class ParticipantCodec {
     ts(out, 6, request.at());
     out.flag(7, request.witnessed());
     out.optional(8, request.claim(), TurnCodec::claim);
+    out.flag(9, request.needsProof());
   }
 
   private static ReadRequest readRequest(WireReader in) throws BadMessage {
@@ -130,7 +131,8 @@ final class ParticipantCodec {
         ModelCodec.mode(in, 5),
         ts(in, 6),
         in.flag(7),
-        in.optional(8, TurnCodec::claim));
+        in.optional(8, TurnCodec::claim),
+        in.flag(9));
   }
 
   private static void renewTurns(WireWriter out, ParticipantMessage.RenewTurns renew) {

@@ -6,6 +6,7 @@ import meridian.entry.Ballot;
 import meridian.entry.Electorate;
 import meridian.model.AbortReason;
 import meridian.model.ChangePage;
+import meridian.model.Loops;
 import meridian.model.Message;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
@@ -142,6 +143,26 @@ public sealed interface CoordinatorMessage extends Message {
     /// Creates a reply that needs no confirmation from followers.
     public ReadReply(ShardId shard, long id, List<Reading.Page> pages, boolean strong) {
       this(shard, id, pages, strong, Ballot.ZERO, Timestamp.ZERO);
+    }
+
+    /// Creates the reply to a request of the ceiling, whose pages have no rows (rule S19).
+    public static ReadReply ofCeiling(
+        ParticipantMessage.ReadRequest request,
+        Timestamp ceiling,
+        boolean isProven,
+        Ballot ballot) {
+      List<Reading.Page> pages =
+          Loops.map(
+              request.ranges(),
+              range ->
+                  new Reading.Page(
+                      request.shard(),
+                      request.generation(),
+                      0,
+                      range.keys(),
+                      List.of(),
+                      Optional.empty()));
+      return new ReadReply(request.shard(), request.id(), pages, isProven, ballot, ceiling);
     }
   }
 

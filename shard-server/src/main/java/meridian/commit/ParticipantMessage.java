@@ -117,6 +117,7 @@ public sealed interface ParticipantMessage extends Message {
   /// @param at the snapshot timestamp; zero for the newest applied state
   /// @param witnessed for strict reads: whether the coordinator itself asks the followers if they
   ///   have promised a later ballot, so that the leader need not confirm its leadership
+  /// @param needsProof for a request of the ceiling: whether only a proven one will do (rule S24)
   record ReadRequest(
       ShardId shard,
       int generation,
@@ -125,10 +126,24 @@ public sealed interface ParticipantMessage extends Message {
       Reading.Mode mode,
       Timestamp at,
       boolean witnessed,
-      Optional<Turns.Claim> claim)
+      Optional<Turns.Claim> claim,
+      boolean needsProof)
       implements ParticipantMessage {
     public ReadRequest {
       ranges = List.copyOf(ranges);
+    }
+
+    /// Creates a request that needs no proof of a ceiling.
+    public ReadRequest(
+        ShardId shard,
+        int generation,
+        long id,
+        List<Reading.Range> ranges,
+        Reading.Mode mode,
+        Timestamp at,
+        boolean witnessed,
+        Optional<Turns.Claim> claim) {
+      this(shard, generation, id, ranges, mode, at, witnessed, claim, false);
     }
 
     /// Creates a request without a claim.
@@ -163,6 +178,10 @@ public sealed interface ParticipantMessage extends Message {
     /// then also closes `at`.
     public boolean asksForCeiling() {
       return mode == Reading.Mode.STRICT && isSnapshot();
+    }
+
+    public boolean asksForProvenCeiling() {
+      return needsProof && asksForCeiling();
     }
   }
 

@@ -353,8 +353,6 @@ class ChangeCaptureTest {
   void anExportHasACommitThatIsAheadOfTheClock() throws Exception {
     Path file = folder.resolve("ahead.jsonl");
     try (Database other = Meridian.connect(at)) {
-      assertEquals(Optional.empty(), other.learnShardTime(KeyRange.from(Key.utf8("zz"))));
-      assertTrue(other.seen().isAfter(Timestamp.ZERO), "the shard has voted");
       other.saw(other.now().plusMillis(1_950));
       other.put(Key.utf8("ahead/1"), ONE);
     }

@@ -17,17 +17,16 @@ import meridian.participant.vote.LeaderlessClaims;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
 
-/// Holds back the requests that would make the leader of a leaderless shard vote, until a majority
-/// has reported any conflicting leaderless votes (rule O6). The requests then take the leader-based
-/// path. A request may be dropped, since its sender repeats it.
+/// Holds back the requests that would make the leader of a leaderless shard vote or prove a
+/// ceiling, until a majority has reported any conflicting leaderless votes (rules O6, S24). The
+/// requests then take the leader-based path. A request may be dropped, since its sender repeats it.
 final class DeferredRequests {
   private static final long REQUEST_BYTES = 256;
 
   /// A deferred message, and the `ClaimTxn` entry that stops leaderless votes in conflict with it.
   /// The message waits until the replicas have reported any such votes.
   record Request(ParticipantMessage message, NodeId from, Command.ClaimTxn claim) {
-    /// Pairs a message with the claim that it needs. Returns empty if the message cannot cause a
-    /// vote.
+    /// Pairs a message with the claim that it needs. Returns empty if it needs none.
     static Optional<Request> of(ParticipantMessage message, NodeId from) {
       Optional<Command.ClaimTxn> claim = Optional.empty();
       if (message instanceof ParticipantMessage.PrepareTxn m) {
@@ -36,6 +35,8 @@ final class DeferredRequests {
         claim = Optional.of(Command.ClaimTxn.ofId(m.txn()));
       } else if (message instanceof ParticipantMessage.Decided m) {
         claim = Optional.of(Command.ClaimTxn.ofId(m.txn()));
+      } else if (message instanceof ParticipantMessage.ReadRequest m && m.asksForProvenCeiling()) {
+        claim = Optional.of(LeaderlessClaims.of(m, from));
       }
       return claim.map(needed -> new Request(message, from, needed));
     }
@@ -77,6 +78,9 @@ final class DeferredRequests {
   ///
   /// @throws meridian.storage.CorruptRecord if the transaction's outcome is damaged
   boolean isReady(Request request) {
+    if (request.message() instanceof ParticipantMessage.ReadRequest) {
+      return claims.isSettled(request.claim());
+    }
     TxnId txn = request.claim().txn();
     return claims.isSettled(request.claim())
         || claims.isKnown(txn)

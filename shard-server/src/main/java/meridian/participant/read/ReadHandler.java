@@ -19,6 +19,7 @@ import meridian.participant.group.Group;
 import meridian.participant.group.RebuiltShardReadGuard;
 import meridian.participant.group.Settings;
 import meridian.participant.turn.TurnQueues;
+import meridian.participant.vote.LeaderlessClaims;
 import meridian.participant.vote.Leadership;
 import meridian.participant.vote.Voter;
 import meridian.state.RangeMaxima;
@@ -49,6 +50,7 @@ public final class ReadHandler {
   private static final long MAJORITY_WAIT_MICROS = 5_000_000;
 
   private static final String NOT_WHOLE = "this replica is being brought up to date";
+  private static final String UNDECIDED = "an earlier transaction is still undecided";
 
   /// A read that waits for a majority to confirm this leader, or for a conflicting transaction to
   /// be decided.
@@ -117,7 +119,8 @@ public final class ReadHandler {
     }
 
     boolean isStrong() {
-      return request.mode() == Reading.Mode.STRICT && !isLeaderless;
+      return request.asksForProvenCeiling()
+          || (request.mode() == Reading.Mode.STRICT && !isLeaderless);
     }
 
     /// Returns whether this is a strict read of several keys, which must show a single point in
@@ -205,6 +208,11 @@ public final class ReadHandler {
       leadership.voter().orElseThrow().turns().claim(request, from, now);
       return;
     }
+    LeaderlessClaims claims = leadership.voter().orElseThrow().claims();
+    if (request.asksForProvenCeiling() && !claims.isSettled(LeaderlessClaims.of(request, from))) {
+      refuse(request, from, "the leader may not know of all leaderless commits yet", out);
+      return;
+    }
     boolean asksMajority = request.mode() == Reading.Mode.STRICT && !request.witnessed();
     long probe = asksMajority ? group.probe() : 0;
     Timestamp begin = begin(request, sentAt, clock, now);
@@ -212,9 +220,12 @@ public final class ReadHandler {
     // is not in the future, so one start time from a fast clock would delay other reads too.
     beginMax = Timestamp.max(beginMax, Timestamp.min(begin, clock));
     waiting.add(new Waiting(request, from, probe, group.log().slotLast(), begin, clock, now));
-    waiting.getLast().isLeaderless = leadership.voter().orElseThrow().claims().areRequired();
+    waiting.getLast().isLeaderless = claims.areRequired();
     if (request.asksForCeiling()) {
       noteCeiling(waiting.getLast(), leadership.voter().orElseThrow().tail(), clock);
+    }
+    if (request.asksForProvenCeiling()) {
+      claims.release(LeaderlessClaims.of(request, from), out);
     }
     dirty = true;
   }
@@ -348,7 +359,7 @@ public final class ReadHandler {
     boolean confirmed = !read.isStrong() || read.probe <= probeConfirmed;
     boolean isClear = isUnblocked(read, voter) && !read.begin.isAfter(shardState.closedTimestamp());
     long waitedMicros = now.monotonicMicros() - read.sinceMicros;
-    boolean isTired = waitedMicros > read.waitMicrosMax();
+    boolean isTired = waitedMicros > read.waitMicrosMax() && !read.request.asksForProvenCeiling();
     // Recheck that the state is complete: since the read arrived, a repair may have installed data
     // from later slots (rule M5).
     if (confirmed && (isClear || isTired) && shardState.isComplete()) {
@@ -362,8 +373,8 @@ public final class ReadHandler {
       return read.limit.equals(Timestamp.ZERO);
     }
     if (waitedMicros > MAJORITY_WAIT_MICROS) {
-      String why = shardState.isComplete() ? "no majority confirms the shard's leader" : NOT_WHOLE;
-      refuse(read.request, read.from, why, out);
+      String why = confirmed ? UNDECIDED : "no majority confirms the shard's leader";
+      refuse(read.request, read.from, shardState.isComplete() ? why : NOT_WHOLE, out);
       return true;
     }
     return false;
@@ -408,25 +419,17 @@ public final class ReadHandler {
     return request.ranges().size() == 1 && request.ranges().getFirst().keys().isPoint();
   }
 
-  /// Reports the ceiling, with pages that have no rows (rule S19). It is at least the closed
-  /// timestamp, so that its snapshot is still retained.
+  /// Reports the ceiling (rule S19). It is at least the closed timestamp, so that its snapshot is
+  /// still retained.
   ///
   /// @param isProven whether it covers every commit that was acknowledged before the request
   private void sendCeiling(Waiting read, boolean isProven, Effects out) {
     ParticipantMessage.ReadRequest request = read.request;
-    List<Reading.Page> pages =
-        Loops.map(
-            request.ranges(),
-            range ->
-                new Reading.Page(
-                    shard, request.generation(), 0, range.keys(), List.of(), Optional.empty()));
     Ballot unconfirmed =
         isProven && request.witnessed() ? group.leading().orElseThrow() : Ballot.ZERO;
     Timestamp ceiling = Timestamp.max(read.ceiling, shardState.ctsMax());
     out.send(
-        read.from,
-        new CoordinatorMessage.ReadReply(
-            shard, request.id(), pages, isProven, unconfirmed, ceiling));
+        read.from, CoordinatorMessage.ReadReply.ofCeiling(request, ceiling, isProven, unconfirmed));
   }
 
   /// Answers a read from the applied state.

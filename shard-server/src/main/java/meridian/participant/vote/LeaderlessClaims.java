@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.commit.LeaderlessMessage;
+import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.entry.LeaderlessState;
 import meridian.entry.LeaderlessVote;
@@ -23,6 +24,7 @@ import meridian.node.Effects;
 import meridian.participant.group.ReplicatedLog;
 import meridian.state.ShardState;
 import meridian.storage.CorruptRecord;
+import meridian.txn.Reading;
 
 /// Manages a leader's claims for one ballot. A claim is a log entry that stops leaderless votes on
 /// the parts that it covers. The leader may not know of every vote that has reached a majority, so
@@ -65,6 +67,15 @@ public final class LeaderlessClaims {
     if (isEnding()) {
       awaitEnd();
     }
+  }
+
+  /// Returns the claim that makes replicas report every write to the keys of a read. Its id is the
+  /// request's own, since an earlier claim may have ended before a later commit.
+  public static Command.ClaimTxn of(ParticipantMessage.ReadRequest read, NodeId from) {
+    return new Command.ClaimTxn(
+        new TxnId(read.at(), from.number(), read.id(), 0),
+        Loops.map(read.ranges(), Reading.Range::keys),
+        List.of());
   }
 
   /// Begins to end a period that a rebuild has interrupted, if there is one (rule O17).
@@ -134,6 +145,13 @@ public final class LeaderlessClaims {
     }
     unsettled.put(voter.log(wanted, out), new Unsettled(wanted, Optional.empty()));
     return true;
+  }
+
+  /// Lets leaderless voting resume on the keys of a claim, if it is open.
+  public void release(Command.ClaimTxn claim, Effects out) {
+    if (group.mayPropose() && including(claim).findAny().isPresent()) {
+      voter.log(new Command.ReleaseClaims(claim.txn()), out);
+    }
   }
 
   /// Logs one of the leader's own commands during a leaderless period. A `ClosedTimestamp` or

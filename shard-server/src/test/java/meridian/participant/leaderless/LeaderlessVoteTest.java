@@ -23,6 +23,7 @@ import meridian.commit.LeaderlessMessage.QuorumReadReply;
 import meridian.commit.ParticipantMessage;
 import meridian.entry.Command;
 import meridian.model.Key;
+import meridian.model.Timestamp;
 import meridian.model.TxnPart;
 import meridian.model.Value;
 import meridian.model.Write;
@@ -207,5 +208,45 @@ class LeaderlessVoteTest {
             SHARD, 0, 1, List.of(Reading.Range.point(KEY)), Reading.Mode.STRICT),
         fixture.all);
     assertFalse(fixture.delivered(CoordinatorMessage.ReadReply.class).getFirst().strong());
+  }
+
+  private static List<CoordinatorMessage.ReadReply> demandCeiling(LeaderlessFixture fixture) {
+    fixture.send(
+        new ParticipantMessage.ReadRequest(
+            SHARD,
+            0,
+            1,
+            List.of(Reading.Range.point(KEY)),
+            Reading.Mode.STRICT,
+            Timestamp.ZERO.next(),
+            false,
+            Optional.empty(),
+            true),
+        fixture.all);
+    return fixture.delivered(CoordinatorMessage.ReadReply.class);
+  }
+
+  @Test
+  void aDemandedCeilingCoversACommitThatTheLeaderHasNotHeardOf() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart ahead = fixture.at(fixture.clock().plusMillis(1_500), fixture.write(put("1")));
+    fixture.prove(ahead, B, C);
+    CoordinatorMessage.ReadReply reply = demandCeiling(fixture).getFirst();
+    assertTrue(reply.strong());
+    assertEquals(ahead.ts(), reply.deletion());
+    TxnPart next = fixture.at(ahead.ts().next(), fixture.write(put("2")));
+    assertTrue(fixture.votesFor(next, B), "the claim has ended");
+  }
+
+  @Test
+  void aDemandedCeilingAwaitsEveryEarlierDecision() {
+    var fixture = LeaderlessFixture.inPeriod(3);
+    TxnPart part = fixture.prove(fixture.ofTwoShards(put("1")), B, C);
+    assertEquals(List.of(), demandCeiling(fixture));
+    fixture.run(1_500, fixture.all);
+    assertEquals(List.of(), fixture.delivered(CoordinatorMessage.ReadReply.class));
+    fixture.commit(part, fixture.all);
+    fixture.run(200, fixture.all);
+    assertTrue(fixture.delivered(CoordinatorMessage.ReadReply.class).getFirst().strong());
   }
 }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import meridian.model.AbortReason;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ClusterEpoch;
@@ -28,7 +27,6 @@ import meridian.program.Program;
 import meridian.program.Syntax;
 import meridian.txn.CausalContext;
 import meridian.txn.ClientMessage;
-import meridian.txn.Entry;
 import meridian.txn.InvalidRequest;
 import meridian.txn.Moment;
 import meridian.txn.NoEffectDetector;
@@ -527,8 +525,8 @@ public final class Database implements AutoCloseable {
   /// before this call, and everything that this session has seen. The leaders of the range's shards
   /// supply it, so it does not depend on this client's estimate of the time.
   ///
-  /// The call takes about three seconds in a federation, or if one of the shards is leaderless. A
-  /// learner returns its newest snapshot, which may be stale.
+  /// The call takes about three seconds while a server of release 0.5.0 answers it. A learner
+  /// returns its newest snapshot, which may be stale.
   ///
   /// @throws RetriableException if a shard does not answer within the timeout
   public Timestamp afterAllCommits(KeyRange range) {
@@ -764,36 +762,6 @@ public final class Database implements AutoCloseable {
   /// unknown.
   public boolean isServerQuiet() {
     return driver.query(Session::isServerQuiet);
-  }
-
-  /// Internal: advances [#seen] beyond the closed timestamp of the first shard of a range that has
-  /// rows, by committing a read there (rule K2). That follows the clock of the shard's leader, even
-  /// if this client's coordinator is behind.
-  ///
-  /// @return the first key after that shard, if any
-  public Optional<Key> learnShardTime(KeyRange range) {
-    record Sample(List<Entry> rows, Optional<Key> end) {}
-    Sample shard =
-        read(
-            ReadOptions.NEAREST,
-            tx ->
-                new Sample(
-                    tx.firstPage(range, 1, false).rows(),
-                    driver.query(session -> tx.attempt().lastShardEnd())));
-    Key first = shard.rows().isEmpty() ? range.start() : shard.rows().getFirst().key();
-    // The next key hardly ever exists, so no writer contends for it.
-    Key quiet =
-        first.size() < Limits.KEY_BYTES_MAX && range.contains(first.next()) ? first.next() : first;
-    try {
-      transact(
-          tx -> {
-            var _ = tx.get(quiet);
-          });
-    } catch (UnknownOutcomeException harmless) {
-      String why = "the shard of " + quiet + " has not answered";
-      throw new RetriableException(why, AbortReason.of(AbortReason.Kind.DEADLINE, why));
-    }
-    return shard.end();
   }
 
   /// Returns the highest timestamp that this session has read or committed.

@@ -1,6 +1,7 @@
 package meridian.txn;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import meridian.model.AbortReason;
@@ -21,9 +22,7 @@ final class CeilingRequest implements RetryingRequest.RequestCallbacks {
   private final CausalContext memory;
   private final List<KeyRange> ranges;
 
-  /// The age of the timestamp that the leaders should close while they answer. Release 0.5.0 reads
-  /// a row at that timestamp.
-  private final long ageMillis;
+  private final boolean needsProof;
 
   private final Consumer<CallbackResult<Ceiling>> then;
   private Timestamp asked = Timestamp.ZERO;
@@ -32,12 +31,12 @@ final class CeilingRequest implements RetryingRequest.RequestCallbacks {
       Session session,
       CausalContext memory,
       List<KeyRange> ranges,
-      long ageMillis,
+      boolean needsProof,
       Consumer<CallbackResult<Ceiling>> then) {
     this.session = session;
     this.memory = memory;
     this.ranges = ranges;
-    this.ageMillis = ageMillis;
+    this.needsProof = needsProof;
     this.then = then;
   }
 
@@ -48,8 +47,7 @@ final class CeilingRequest implements RetryingRequest.RequestCallbacks {
       List<KeyRange> ranges,
       long dueMicros,
       Consumer<CallbackResult<Ceiling>> then) {
-    new CeilingRequest(session, memory, ranges, Moment.SETTLED_MICROS / 1_000, then)
-        .send(dueMicros);
+    new CeilingRequest(session, memory, ranges, false, then).send(dueMicros);
   }
 
   private void send(long dueMicros) {
@@ -59,8 +57,8 @@ final class CeilingRequest implements RetryingRequest.RequestCallbacks {
         () -> onExpired(false));
   }
 
-  /// Asks for a ceiling that is always proven. If the leaders cannot prove their ceiling, this
-  /// waits until a timestamp has passed that no shard can have accepted before.
+  /// Asks for a proven ceiling (rule S24). Servers of release 0.5.0 prove none, so while one of
+  /// them answers, this waits until a timestamp has passed that no shard can have accepted before.
   static void sendOrWait(
       Session session,
       CausalContext memory,
@@ -80,20 +78,24 @@ final class CeilingRequest implements RetryingRequest.RequestCallbacks {
             then.accept(answer);
           }
         };
-    // All shards close the present, so that none lags behind the highest ceiling.
-    new CeilingRequest(session, memory, List.of(range), 0, proven).send(dueMicros);
+    new CeilingRequest(session, memory, List.of(range), true, proven).send(dueMicros);
   }
 
   @Override
   public ClientMessage.Request request(long number, long timeoutMicros) {
-    Timestamp wanted = session.now().minusMillis(ageMillis);
+    // The leaders close this timestamp while they answer. For a reader of many shards it is the
+    // present, so that no shard lags behind the highest ceiling.
+    Timestamp wanted = session.now().minusMillis(needsProof ? 0 : Moment.SETTLED_MICROS / 1_000);
     asked = Timestamp.max(wanted, Timestamp.max(memory.seen(), Timestamp.ZERO.next()));
     return new ClientMessage.Read(
         number,
         Loops.map(ranges, range -> new Reading.Range(range, 1, false)),
         Reading.Mode.STRICT,
         timeoutMicros,
-        asked);
+        asked,
+        false,
+        Optional.empty(),
+        needsProof);
   }
 
   @Override

@@ -58,6 +58,7 @@ public sealed interface ClientMessage extends Message {
   /// @param at the read timestamp on every shard, or zero for the latest versions; in mode NOW, a
   ///   lower bound
   /// @param allowsStale whether a learner may answer mode NOW from its newest snapshot
+  /// @param needsProof for a request of a ceiling: whether only a proven one will do (rule S24)
   record Read(
       long id,
       List<Reading.Range> ranges,
@@ -65,10 +66,22 @@ public sealed interface ClientMessage extends Message {
       long timeoutMicros,
       Timestamp at,
       boolean allowsStale,
-      Optional<Turns.Claim> claim)
+      Optional<Turns.Claim> claim,
+      boolean needsProof)
       implements Request {
     public Read {
       ranges = List.copyOf(ranges);
+    }
+
+    public Read(
+        long id,
+        List<Reading.Range> ranges,
+        Reading.Mode mode,
+        long timeoutMicros,
+        Timestamp at,
+        boolean allowsStale,
+        Optional<Turns.Claim> claim) {
+      this(id, ranges, mode, timeoutMicros, at, allowsStale, claim, false);
     }
 
     public Read(

@@ -269,7 +269,7 @@ final class CurrentSnapshot {
     return AbortReason.at(
         AbortReason.Kind.READ_CONFLICT,
         reads.getFirst().observed().range().start(),
-        "it has changed since the transaction's snapshot, and so has something that the transaction read before");
+        "it has changed since the transaction's snapshot, and so has something that the transaction read before: retry the whole transaction");
   }
 
   /// Moves the snapshot to a timestamp if the reads so far are the same there (rule S22), and

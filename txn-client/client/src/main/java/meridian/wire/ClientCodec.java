@@ -139,6 +139,7 @@ public final class ClientCodec {
     ModelCodec.ts(out, 5, read.at());
     out.flag(6, read.allowsStale());
     out.optional(7, read.claim(), TurnCodec::claim);
+    out.flag(8, read.needsProof());
   }
 
   private static Read readRequest(WireReader in) throws BadMessage {
@@ -149,7 +150,8 @@ public final class ClientCodec {
         in.number(4),
         ModelCodec.ts(in, 5),
         in.flag(6),
-        in.optional(7, TurnCodec::claim));
+        in.optional(7, TurnCodec::claim),
+        in.flag(8));
   }
 
   private static void keepTurns(WireWriter out, ClientMessage.KeepTurns keep) {

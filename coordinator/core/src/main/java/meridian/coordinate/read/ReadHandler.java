@@ -359,7 +359,8 @@ public final class ReadHandler {
             ask.fetch.request.mode(),
             ask.fetch.request.at(),
             !ask.witnesses.isEmpty(),
-            ask.fetch.request.claim().map(claim -> claim.withKeys(q.claimed()))));
+            ask.fetch.request.claim().map(claim -> claim.withKeys(q.claimed())),
+            ask.fetch.request.needsProof()));
   }
 
   /// Returns when an unanswered request is resent. A leader reports a queued claim only

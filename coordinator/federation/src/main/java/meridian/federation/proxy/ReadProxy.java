@@ -136,10 +136,11 @@ final class ReadProxy implements SnapshotReads.Host {
   void on(ReadRequest request, NodeId from, Now now, Effects out) {
     // Ignore duplicates: a coordinator retries a slow read, and has no other replica to ask.
     var id = new ReadId(from, request.id());
-    if (request.isSnapshot() ? snapshots.isWaiting(request, from) : waiting.containsKey(id)) {
+    boolean isOfSnapshot = request.isSnapshot() && !request.asksForProvenCeiling();
+    if (isOfSnapshot ? snapshots.isWaiting(request, from) : waiting.containsKey(id)) {
       return;
     }
-    if (request.isSnapshot()) {
+    if (isOfSnapshot) {
       snapshots.on(request, from, now, out);
       return;
     }
@@ -203,6 +204,7 @@ final class ReadProxy implements SnapshotReads.Host {
     }
     if (read.round > 0
         && !read.isOfOneKey()
+        && !read.request.asksForProvenCeiling()
         && read.vote.isEmpty()
         && quorum.hasConfirmed(read.round)
         && hasRoom()
@@ -233,6 +235,9 @@ final class ReadProxy implements SnapshotReads.Host {
       return isLate;
     }
     read.slot = Math.min(read.slot, state.slot());
+    if (read.request.asksForProvenCeiling()) {
+      return answerWithCeiling(read, waitedMicros > QUORUM_WAIT_MICROS, out);
+    }
     if (!hasRoom()) {
       return false;
     }
@@ -252,6 +257,23 @@ final class ReadProxy implements SnapshotReads.Host {
       refuse(read, "a stored version is damaged", out);
       return true;
     }
+  }
+
+  /// Reports the ceiling once all earlier writers are decided, since another shard's vote may have
+  /// raised the timestamp of an acknowledged commit (rule S24).
+  private boolean answerWithCeiling(WaitingRead read, boolean isLate, Effects out) {
+    if (state.prepared().values().stream()
+        .anyMatch(vote -> vote.slot() <= read.slot && !vote.part().writes().isEmpty())) {
+      if (isLate) {
+        refuse(read, "an earlier transaction is still undecided", out);
+      }
+      return isLate;
+    }
+    Timestamp ceiling = Timestamp.max(state.ctsMax(), state.closedTimestamp());
+    out.send(
+        read.from,
+        CoordinatorMessage.ReadReply.ofCeiling(read.request, ceiling, true, Ballot.ZERO));
+    return true;
   }
 
   private boolean serve(WaitingRead read, boolean isStrict, boolean isLate, Effects out) {

@@ -1,6 +1,7 @@
 package meridian.federation.fast;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,7 @@ import meridian.model.Outcome;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.model.Write;
 import meridian.node.Envelope;
 import meridian.program.ProgramCall;
 import meridian.txn.ClientMessage;
@@ -92,6 +94,47 @@ class FastCommitTest {
     putWithoutBlock();
     assertTrue(millisOf(() -> federation.get(1, "b")) < 50, "other keys do not wait");
     assertEquals(List.of("fast"), federation.get(1, "a"));
+  }
+
+  private Timestamp demandCeiling(int server) {
+    var done =
+        (ClientMessage.ReadDone)
+            federation.ask(
+                server,
+                id ->
+                    new ClientMessage.Read(
+                        id,
+                        List.of(Reading.Range.point(Key.utf8("a"))),
+                        Reading.Mode.STRICT,
+                        9_000_000,
+                        Timestamp.ZERO.next(),
+                        false,
+                        Optional.empty(),
+                        true));
+    assertTrue(done.strong());
+    return done.revealed();
+  }
+
+  @Test
+  void aDemandedCeilingCoversAFastCommitElsewhere() {
+    putWithoutBlock();
+    assertEquals(
+        List.of("fast"),
+        SimulatedFederation.values(
+            federation.read(1, Reading.Mode.NEAREST, demandCeiling(1), "a")));
+  }
+
+  @Test
+  void aDemandedCeilingCoversATimestampThatAnotherShardHasRaised() {
+    Timestamp ahead = federation.now().plusMillis(1_200);
+    List<Write> writes = List.of(new Write.Put(Key.utf8("z"), Value.EMPTY));
+    federation.ask(
+        3,
+        id ->
+            new ClientMessage.Commit(id, federation.newTxn(), List.of(), writes, ahead, 9_000_000));
+    var commit = (Outcome.Committed) federation.put(2, "both", "a", "z").outcome();
+    assertTrue(commit.ts().isAfter(ahead));
+    assertFalse(commit.ts().isAfter(demandCeiling(2)));
   }
 
   @Test

@@ -401,10 +401,7 @@ public final class ChangesCommand implements Callable<Integer> {
       EventOutput out,
       PrintWriter err)
       throws IOException {
-    Timestamp end =
-        follows
-            ? Timestamp.MAX
-            : Timestamp.max(PinnedSnapshot.next(database), database.afterAllCommits(keys));
+    Timestamp end = follows ? Timestamp.MAX : PinnedSnapshot.afterAllCommits(database, keys);
     boolean isFirst = synced.last().isEmpty();
     boolean writesSnapshot = hasSnapshot && isFirst;
     if (progress.isPresent()) {

@@ -132,7 +132,10 @@ public final class ExportCommand extends ImportExportCommand {
     try (Database database = open();
         PinnedSnapshot moment =
             PinnedSnapshot.pin(
-                database, () -> PinnedSnapshot.afterAllCommits(database), keys, Ticker.SYSTEM);
+                database,
+                () -> PinnedSnapshot.afterAllCommits(database, keys),
+                keys,
+                Ticker.SYSTEM);
         var rows =
             new ClusterRowScanner(
                 database,

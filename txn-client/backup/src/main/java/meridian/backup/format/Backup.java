@@ -284,6 +284,11 @@ public final class Backup {
         : Optional.empty();
   }
 
+  /// Whether the cluster had users when a layer without them was written.
+  public boolean omitsUsers() {
+    return newestFirst.stream().anyMatch(layer -> layer.manifest().head().omitsUsers());
+  }
+
   /// Returns the snapshot's rows, starting at a key.
   public RowIterator rows(Key from) throws IOException {
     var all = new ArrayList<RowIterator>();

@@ -25,12 +25,23 @@ public record Manifest(Head head, List<Part> parts, Optional<String> seal) {
   /// @param base the base of an incremental backup
   /// @param metadata the checksum of the file of users, settings and procedures, if the backup has
   ///   one
+  /// @param omitsUsers whether the cluster had users, and the backup lacks them
   public record Head(
       Timestamp moment,
       KeyRange keys,
       Optional<Base> base,
       Optional<Checksum> metadata,
-      CompressionCodec codec) {}
+      CompressionCodec codec,
+      boolean omitsUsers) {
+    public Head(
+        Timestamp moment,
+        KeyRange keys,
+        Optional<Base> base,
+        Optional<Checksum> metadata,
+        CompressionCodec codec) {
+      this(moment, keys, base, metadata, codec, false);
+    }
+  }
 
   /// The name, the size and the hash of a file.
   public record Checksum(String file, long bytes, String sha256) {}

@@ -71,6 +71,9 @@ final class ManifestJsonCodec {
                     .put("file", file.file())
                     .put("bytes", file.bytes())
                     .put("sha256", file.sha256()));
+    if (head.omitsUsers()) {
+      json.put("omitsUsers", true);
+    }
     return line(json);
   }
 
@@ -172,7 +175,8 @@ final class ManifestJsonCodec {
         metadata,
         format == FORMAT_ZSTD || json.path("codec").asString("").equals("zstd")
             ? CompressionCodec.zstd
-            : CompressionCodec.gzip);
+            : CompressionCodec.gzip,
+        json.has("omitsUsers"));
   }
 
   private static String metadataName(JsonNode json) throws Malformed {

@@ -116,13 +116,16 @@ public final class BackupRun {
           refuseDamaged(before.get());
           copy(before.get(), moment, file);
         } else {
+          Optional<Manifest.Checksum> metadata =
+              wantsMetadata ? copyMetadata(moment.at()) : Optional.empty();
           var head =
               new Head(
                   moment.at(),
                   keys,
                   link,
-                  wantsMetadata ? copyMetadata(moment.at()) : Optional.empty(),
-                  effort.codec());
+                  metadata,
+                  effort.codec(),
+                  metadata.isEmpty() && hasUsers());
           copy(file.begin(head), moment, file);
         }
         lastStep.run(moment.at());
@@ -160,6 +163,15 @@ public final class BackupRun {
     }
   }
 
+  /// Only a cluster with users denies anybody its metadata.
+  private boolean hasUsers() {
+    try {
+      return MetadataRestore.hasUser(new RequestRetrier().retry(() -> database.metadata().read()));
+    } catch (PermanentException refused) {
+      return refused.errorReason() == ErrorReason.PERMISSION_DENIED;
+    }
+  }
+
   /// Verifies the files of an interrupted run. Damage would otherwise go unnoticed until a restore.
   private void refuseDamaged(Manifest begun) throws IOException {
     try {
@@ -174,7 +186,7 @@ public final class BackupRun {
   }
 
   private Timestamp nextTimestamp() {
-    Timestamp moment = PinnedSnapshot.afterAllCommits(database);
+    Timestamp moment = PinnedSnapshot.afterAllCommits(database, keys);
     if (base.filter(before -> !before.timestamp().isBefore(moment)).isPresent()) {
       throw new BackupException(
           ExitCode.DATA,

@@ -1,7 +1,6 @@
 package meridian.backup.job;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.backup.BackupException;
 import meridian.backup.ClusterRowScanner;
@@ -14,7 +13,6 @@ import meridian.client.ReadOptions;
 import meridian.client.Snapshot;
 import meridian.model.Key;
 import meridian.model.KeyRange;
-import meridian.model.Limits;
 import meridian.model.Timestamp;
 
 /// A snapshot of all shards, which the cluster retains until this is closed.
@@ -39,11 +37,11 @@ public final class PinnedSnapshot implements AutoCloseable {
     this.witness = witness;
   }
 
-  /// Returns a timestamp for [#pin] that follows every acknowledged commit. A fast clock can put a
-  /// commit ahead of its leader's clock, but only up to a limit (rule K6).
-  public static Timestamp afterAllCommits(Database database) {
-    return Timestamp.max(database.now(), database.seen())
-        .plusMillis(CLOCK_SKEW_MILLIS + Limits.AHEAD_MILLIS_MAX);
+  /// Returns a timestamp for [#pin] that follows the present, and every acknowledged commit of a
+  /// range (rule S24). It waits for absent leaders.
+  public static Timestamp afterAllCommits(Database database, KeyRange keys) {
+    Timestamp ceiling = new RequestRetrier().retry(() -> database.afterAllCommits(keys));
+    return Timestamp.max(ceiling, next(database));
   }
 
   /// Returns the present, slightly in the future to allow for clock skew.
@@ -67,9 +65,6 @@ public final class PinnedSnapshot implements AutoCloseable {
         database.snapshotAt(database.now().minusMillis(Math.max(0, ageMillis + CLOCK_SKEW_MILLIS)));
     try {
       var witness = ClusterIdentityCheck.take(database, keys, earliest);
-      if (ageMillis < 0) { // a resumed backup already has its timestamp
-        learnLeadersTime(database, keys);
-      }
       Timestamp at = choice.get();
       while (!database.now().isAfter(at)) {
         ticker.pause(Duration.ofMillis(Math.max(1, at.millis() - database.now().millis())));
@@ -78,19 +73,6 @@ public final class PinnedSnapshot implements AutoCloseable {
     } catch (RuntimeException failure) {
       kept.close();
       throw failure;
-    }
-  }
-
-  private static void learnLeadersTime(Database database, KeyRange keys) {
-    // A learner cannot commit. In a federation, whose procedures have their own rights, replicas
-    // check the time of blocks (rule J5).
-    if (database.isOnLearner() || database.procedures().haveOwnRights()) {
-      return;
-    }
-    Optional<Key> next = Optional.of(keys.start());
-    while (next.filter(keys::contains).isPresent()) {
-      var rest = new KeyRange(next.get(), keys.end());
-      next = new RequestRetrier().retry(() -> database.learnShardTime(rest));
     }
   }
 
