@@ -9,9 +9,9 @@ public record Grant(Right right, Key prefix) implements Comparable<Grant> {
   private static final Comparator<Grant> ORDER =
       Comparator.comparing(Grant::prefix).thenComparing(Grant::right);
 
-  /// Whether this grant covers a whole range, given that it covers the range's start.
+  /// Whether this grant reaches the end of a range, given that it covers one of its keys.
   boolean reachesEndOf(KeyRange keys) {
-    return keys.isPoint() || keys.intersect(KeyRange.prefix(prefix)).equals(keys);
+    return keys.isPoint() || keys.intersect(KeyRange.prefix(prefix)).end().equals(keys.end());
   }
 
   @Override

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import meridian.model.Key;
@@ -60,25 +61,33 @@ public record Grants(NavigableSet<Grant> all) {
     return all.stream().anyMatch(grant -> grant.prefix().equals(prefix));
   }
 
-  /// Whether a single grant covers a range. Skips grants that cannot be prefixes of the range's
-  /// start, since this runs on the event loop for every key of every request.
+  /// Whether one grant, or several adjacent ones, cover a range.
   boolean cover(Right wanted, KeyRange keys) {
     if (keys.isEmpty()) {
       return all.stream().anyMatch(grant -> grant.right().includes(wanted));
     }
-    Key start = keys.start();
+    Optional<Grant> grant = widest(wanted, keys.start());
+    while (grant.isPresent() && !grant.get().reachesEndOf(keys)) {
+      grant = KeyRange.prefix(grant.get().prefix()).end().flatMap(end -> widest(wanted, end));
+    }
+    return grant.isPresent();
+  }
+
+  /// Returns the grant with the shortest prefix of a key. Skips grants that cannot be prefixes of
+  /// it, since this runs on the event loop for every key of every request.
+  private Optional<Grant> widest(Right wanted, Key start) {
+    Optional<Grant> widest = Optional.empty();
     Grant next = all.floor(new Grant(Right.ADMIN, start));
     while (next != null) {
       if (!start.startsWith(next.prefix())) {
         int shared = Arrays.mismatch(start.unsafeBytes(), next.prefix().unsafeBytes());
         Key common = Key.wrap(Arrays.copyOf(start.unsafeBytes(), shared));
         next = all.floor(new Grant(Right.ADMIN, common));
-      } else if (next.right().includes(wanted) && next.reachesEndOf(keys)) {
-        return true;
       } else {
+        widest = next.right().includes(wanted) ? Optional.of(next) : widest;
         next = all.lower(next);
       }
     }
-    return false;
+    return widest;
   }
 }

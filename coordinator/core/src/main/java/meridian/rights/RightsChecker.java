@@ -120,7 +120,7 @@ public final class RightsChecker {
       // This request moves a SQL table's grants. It needs only write access to all SQL definitions.
       // That gives the user no new power, since by editing a definition the user can already place
       // any table's rows under any prefix.
-      return user.may(Right.WRITE, KeyRange.prefix(SqlSpace.ROOT))
+      return user.may(Right.WRITE, SqlSpace.KEYS)
           ? Optional.empty()
           : denied(
               "user %s may not move the grants of a table: that needs the right to write sql"

@@ -50,11 +50,18 @@ class GrantsTest {
               KeyRange.prefix(key()),
               KeyRange.from(key()),
               KeyRange.of(key(), key()))) {
-        boolean isCovered =
+        List<KeyRange> given =
             all.stream()
                 .filter(grant -> grant.right().includes(wanted))
                 .map(grant -> KeyRange.prefix(grant.prefix()))
-                .anyMatch(given -> keys.isEmpty() || keys.intersect(given).equals(keys));
+                .toList();
+        // A gap begins at the range's start, or at the end of a grant.
+        boolean isCovered =
+            !given.isEmpty()
+                && Stream.concat(
+                        Stream.of(keys.start()), given.stream().flatMap(one -> one.end().stream()))
+                    .filter(keys::contains)
+                    .allMatch(key -> given.stream().anyMatch(one -> one.contains(key)));
         assertEquals(isCovered, Grants.of(all).cover(wanted, keys), () -> all + " " + keys);
       }
     }

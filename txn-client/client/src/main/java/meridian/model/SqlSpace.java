@@ -1,7 +1,9 @@
 package meridian.model;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// Internal: constants shared by SQL clients and the servers' access checks.
 public final class SqlSpace {
@@ -11,6 +13,10 @@ public final class SqlSpace {
   /// All keys that SQL stores: the prefix, followed by the type code of an integer. A key such as
   /// `sqlite` is not among them.
   public static final KeyRange KEYS = KeyRange.of(Key.utf8("sql\014"), Key.utf8("sql\035"));
+
+  /// The prefixes that together cover exactly [#KEYS], in ascending order.
+  public static final List<Key> PREFIXES =
+      IntStream.range(014, 035).mapToObj(code -> Key.utf8("sql" + (char) code)).toList();
 
   /// The prefix of a pseudo user name, which marks an access-change request as one that moves a
   /// table's grants. No real user or role can have such a name, because it contains spaces.

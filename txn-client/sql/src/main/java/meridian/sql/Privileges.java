@@ -14,6 +14,7 @@ import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
+import meridian.model.SqlSpace;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
@@ -75,11 +76,12 @@ record Privileges(Database kv, SearchPath path) {
   /// Returns an H2 query that lists the effective privileges of a user or role.
   String show(String name) throws SQLException {
     var objects = new LinkedHashMap<Key, String>();
-    objects.put(SqlKeyLayout.root(), "ALL DATABASES");
+    objects.put(SqlSpace.PREFIXES.getFirst(), "ALL DATABASES");
     kv.read(ReadOptions.STRICT, Databases::all)
         .forEach(
             (database, id) ->
-                objects.putIfAbsent(SqlKeyLayout.root(id), "ALL OBJECTS IN DATABASE " + database));
+                objects.putIfAbsent(
+                    SqlKeyLayout.prefixesOf(id).getFirst(), "ALL OBJECTS IN DATABASE " + database));
     for (Definition.Named one : catalog().all(Definition.Named.class)) {
       if (!(one instanceof Definition.Sequence sequence && sequence.isOfColumn())) {
         prefixes(one).stream().findFirst().ifPresent(prefix -> objects.put(prefix, one.name()));
@@ -111,8 +113,8 @@ record Privileges(Database kv, SearchPath path) {
 
   private List<Key> prefixes(Grant grant) throws SQLException {
     return switch (grant.target()) {
-      case Grant.Target.AllDatabases() -> List.of(SqlKeyLayout.root());
-      case Grant.Target.CurrentDatabase() -> List.of(SqlKeyLayout.root(catalog().database()));
+      case Grant.Target.AllDatabases() -> prefixes(DatabaseId.DEFAULT, grant);
+      case Grant.Target.CurrentDatabase() -> prefixes(catalog().database(), grant);
       case Grant.Target.WholeDatabase(String name) -> {
         DatabaseId database =
             kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name))
@@ -122,7 +124,7 @@ record Privileges(Database kv, SearchPath path) {
               "a right on the whole default database would cover all other databases too: name ALL TABLES or ALL DATABASES, or create a database for this user",
               "0A000");
         }
-        yield List.of(SqlKeyLayout.root(database));
+        yield prefixes(database, grant);
       }
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();
@@ -145,6 +147,19 @@ record Privileges(Database kv, SearchPath path) {
         yield all;
       }
     };
+  }
+
+  /// The prefix `sql` also covers ordinary keys, such as `sqlite/`. A REVOKE needs it only if the
+  /// grantee has such a right, as release 0.5.0 or `meridian admin` grant it.
+  private List<Key> prefixes(DatabaseId database, Grant grant) throws SQLException {
+    Key root = SqlKeyLayout.root(database);
+    boolean revokesRoot =
+        grant.isRevoke()
+            && database.isDefault()
+            && !grant
+                .access()
+                .includes(send(grant.grantee(), List.of(AccessChange.none(root))).getFirst());
+    return revokesRoot ? List.of(root) : SqlKeyLayout.prefixesOf(database);
   }
 
   private Stream<TableDefinition> tablesIn(Optional<String> written) throws SQLException {
@@ -188,6 +203,14 @@ record Privileges(Database kv, SearchPath path) {
           + user
           + " may not use advisory locks or notifications: an administrator can GRANT ALL ON any table";
     }
+    String ofDefinitions =
+        catalog.database().isDefault()
+            ? "ALL DATABASES"
+            : "ALL OBJECTS IN DATABASE and this database's name";
+    if (key.equals(SqlKeyLayout.truncationGuard(catalog.database()))) {
+      return "user %s may not truncate a table whose DELETE triggers would not fire: use DELETE, or an administrator can GRANT ALL ON %s"
+          .formatted(user, ofDefinitions);
+    }
     return reads
             && (key.startsWith(SqlKeyLayout.catalog(catalog.database()))
                 || key.startsWith(SqlKeyLayout.databases()))
@@ -195,9 +218,7 @@ record Privileges(Database kv, SearchPath path) {
         : "user "
             + user
             + " may not change definitions: an administrator can GRANT ALL ON "
-            + (catalog.database().isDefault()
-                ? "ALL DATABASES"
-                : "ALL OBJECTS IN DATABASE and this database's name");
+            + ofDefinitions;
   }
 
   /// Returns the error message for a federation's member that may not write a key.

@@ -4,7 +4,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import meridian.client.Database;
 import meridian.client.MeridianException;
@@ -28,10 +27,8 @@ public final class UserRights {
 
   /// Only administrators may ask about other users.
   public static UserRights read(Database kv, Catalog catalog, String user) throws SQLException {
-    var prefixes =
-        new ArrayList<>(
-            List.of(
-                SqlKeyLayout.root(catalog.database()), SqlKeyLayout.catalog(catalog.database())));
+    var prefixes = new ArrayList<>(SqlKeyLayout.prefixesOf(catalog.database()));
+    prefixes.add(SqlKeyLayout.catalog(catalog.database()));
     catalog.all(Definition.Named.class).forEach(one -> prefixes.addAll(Privileges.prefixes(one)));
     var rights = new UserRights(catalog);
     try {
@@ -48,7 +45,8 @@ public final class UserRights {
   }
 
   public boolean mayDefine() {
-    return held.get(SqlKeyLayout.root(catalog.database())) == Access.WRITE;
+    return SqlKeyLayout.prefixesOf(catalog.database()).stream()
+        .allMatch(prefix -> held.get(prefix) == Access.WRITE);
   }
 
   public boolean mayReadDefinitions() {

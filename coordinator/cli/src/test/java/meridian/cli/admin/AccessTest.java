@@ -51,6 +51,7 @@ import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.Key;
 import meridian.model.Lifetime;
+import meridian.model.SqlSpace;
 import meridian.model.UserSpace;
 import meridian.model.Value;
 import meridian.net.HostPort;
@@ -64,6 +65,7 @@ import meridian.server.host.HostedNode;
 import meridian.server.http.HttpApi;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableReplacement;
@@ -510,6 +512,59 @@ class AccessTest {
       assertEquals("", sql(root, "show grants for till"));
       sql(root, "drop table salary");
       sql(root, "drop database shop");
+    }
+  }
+
+  @Test
+  void aGrantOnAllDatabasesAndItsRevocationLeaveOrdinaryKeysAlone() throws Exception {
+    addUser("dba", "--write sqlite/");
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "grant all on all databases to dba");
+      assertTrue(sql(root, "show grants for dba").startsWith("ALL DATABASES ALL;"));
+      try (Database own = connect("dba", "");
+          Connection dba = MeridianDriver.connect(own)) {
+        sql(dba, "create database sandbox");
+        sql(dba, "drop database sandbox");
+        var _ = own.scan(SqlSpace.KEYS).list();
+        refused("may not write", () -> put(own, "sqlserver/password"));
+        refused("may not read", () -> own.get(Key.utf8("sql")));
+        sql(root, "revoke all on all databases from dba");
+        assertEquals("", sql(root, "show grants for dba"));
+        put(own, "sqlite/path");
+      }
+    }
+  }
+
+  @Test
+  void onlyAUserWhoCouldDropATriggerMayBypassItWithTruncate() throws Exception {
+    addUser("teller", "");
+    try (Database db = connect("root", "");
+        Connection root = MeridianDriver.connect(db)) {
+      sql(root, "create database bank");
+      DatabaseId bank = Databases.open(db, "bank");
+      try (Connection owner = MeridianDriver.connect(db, bank)) {
+        sql(owner, "create table audited(n int); create table plain(n int)");
+        sql(owner, "insert into audited values (1); insert into plain values (1)");
+        sql(
+            owner,
+            "create function keep() returns trigger language plpgsql as 'begin return null; end'");
+        sql(
+            owner,
+            "create trigger keep before delete on audited for each row execute function keep()");
+        sql(owner, "grant select, insert, update, delete on all tables to teller");
+        try (Database own = connect("teller", "");
+            Connection teller = MeridianDriver.connect(own, bank)) {
+          sql(teller, "truncate plain");
+          for (String text : List.of("truncate audited", "begin; truncate audited; commit")) {
+            refusedSql("42501 user teller may not truncate", teller, text);
+          }
+        }
+        assertEquals("1;", sql(owner, "table audited"));
+        sql(owner, "truncate audited");
+        assertEquals("", sql(owner, "table audited"));
+      }
+      sql(root, "drop database bank");
     }
   }
 

@@ -21,6 +21,7 @@ import meridian.client.Snapshot;
 import meridian.exit.ExitCode;
 import meridian.model.Change;
 import meridian.model.KeyRange;
+import meridian.model.SqlSpace;
 import meridian.model.Timestamp;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.Definition;
@@ -41,7 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class TableEventWriter implements EventFormat {
   /// The range to watch: all SQL keys, which includes the table definitions and any keys that a
   /// table may move to.
-  public static final KeyRange KEYS = KeyRange.prefix(SqlKeyLayout.root());
+  public static final KeyRange KEYS = SqlSpace.KEYS;
 
   /// The lag below which the reader counts as caught up. It then needs no pinned snapshot, because
   /// servers retain more history than that anyway.

@@ -36,9 +36,19 @@ public final class SqlKeyLayout {
     return Key.wrap(start(database).toBytes());
   }
 
-  /// Returns the keys under a database's [#root].
+  /// Returns the keys of SQL under a database's [#root].
   public static KeyRange keysOf(DatabaseId database) {
-    return KeyRange.prefix(root(database));
+    return database.isDefault() ? SqlSpace.KEYS : KeyRange.prefix(root(database));
+  }
+
+  /// Returns the prefixes that together cover exactly [#keysOf] a database.
+  public static List<Key> prefixesOf(DatabaseId database) {
+    return database.isDefault() ? SqlSpace.PREFIXES : List.of(root(database));
+  }
+
+  /// Returns a key that only users who may change definitions can write. It never has a value.
+  public static Key truncationGuard(DatabaseId database) {
+    return note(database, "truncation");
   }
 
   /// Returns the prefix of the list of [Databases]. It lies within [#catalog] of the default

@@ -11,6 +11,7 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.h2.correct.TextCoercion;
 import meridian.sql.stats.TableStatistics;
@@ -398,6 +399,10 @@ public final class KvTable extends TableBase {
   public long truncate(SessionLocal session) {
     footprint().ifPresent(run -> run.isIncomplete = true);
     ReferencingRowChecks.checkEmpty(this);
+    if (ownTriggers.existFor(Event.DELETE)) {
+      // Without such triggers, TRUNCATE does no more than the DELETE that its user may run.
+      run().delete(SqlKeyLayout.truncationGuard(engine.databaseId()));
+    }
     return writer.removeAll();
   }
 

@@ -73,6 +73,10 @@ final class TableTriggers {
     return !enabled().isEmpty();
   }
 
+  boolean existFor(Event event) {
+    return !of(event, true).isEmpty() || !of(event, false).isEmpty();
+  }
+
   private List<Definition.Trigger> of(Event event, boolean isBefore) {
     return enabled().isEmpty()
         ? List.of()
