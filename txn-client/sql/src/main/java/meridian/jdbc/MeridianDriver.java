@@ -76,9 +76,9 @@ public final class MeridianDriver implements Driver {
     String shown = LOGIN.matcher(plain).replaceFirst(""); // hide the login: tools print the URL
     String address = plain.substring("jdbc:".length());
     Matcher path = PATH.matcher(address).region(0, (address + "?").indexOf('?'));
-    String name = Databases.DEFAULT_NAME;
+    String name = "";
     if (path.find()) {
-      name = path.group(1).isEmpty() ? name : path.group(1);
+      name = path.group(1);
       address = address.substring(0, path.start()) + address.substring(path.end());
     }
     if (info != null && shown.equals(plain)) {

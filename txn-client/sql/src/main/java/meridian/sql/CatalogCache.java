@@ -216,7 +216,7 @@ final class CatalogCache {
   }
 
   void setOpenedAs(String name) throws SQLException {
-    if (catalog().database().isDefault() && !name.equals(Databases.DEFAULT_NAME)) {
+    if (catalog().database().isDefault()) {
       openedAs = Optional.of(name);
       try {
         kv.read(ReadOptions.STRICT, this::checkName);

@@ -155,10 +155,10 @@ class DatabasesTest {
     run(admin, "create table t(a int)", "insert into t values (1)");
     run(admin, "alter database postgres rename to blog");
     try (Connection blog = open("blog")) {
-      run(admin, "alter database postgres rename to shop");
+      run(admin, "alter database blog rename to shop");
       try (Connection shop = open("shop");
           Connection writing = open("shop")) {
-        run(admin, "alter database postgres rename to archive", "create database other");
+        run(admin, "alter database shop rename to archive", "create database other");
         assertEquals("1", ask(shop, "table t"));
         run(writing, "begin", "insert into t values (2)");
         run(admin, "create database shop");
@@ -171,6 +171,32 @@ class DatabasesTest {
       assertEquals("57P01", ask(blog, "drop table t"));
     }
     assertEquals("1", ask(admin, "table t"));
+  }
+
+  @Test
+  void aRenamedDefaultDatabaseHasOnlyItsNewName() throws Exception {
+    run(admin, "create table t(a int)", "insert into t values (1)");
+    run(admin, "alter database postgres rename to shop");
+    assertEquals("shop", ask(admin, "select datname from pg_database"));
+    for (String old : List.of("postgres", "template1", "meridian")) {
+      assertTrue(refusalOf(old).contains("the default database, shop"), old);
+    }
+    try (Connection shop = open("shop");
+        Connection unnamed = DriverManager.getConnection("jdbc:" + server.uri())) {
+      assertEquals("1", ask(unnamed, "table t"));
+      assertEquals("0A000", ask(unnamed, "drop table postgres.public.t"));
+      run(shop, "create database postgres");
+      assertEquals("57P01", ask(admin, "drop table t"));
+      try (Connection empty = open("postgres")) {
+        assertEquals("42P01", ask(empty, "table t"));
+      }
+      refusalOf("template1");
+      run(shop, "drop database postgres", "alter database shop rename to postgres");
+    }
+    try (Connection again = open("postgres")) {
+      assertEquals("1", ask(again, "table t"));
+    }
+    refusalOf("shop");
   }
 
   @Test

@@ -103,7 +103,7 @@ public final class SqlCommand implements Callable<Integer> {
       names = {"-d", "--database"},
       paramLabel = "NAME",
       description = "The SQL database, if not the default one.")
-  private String databaseName = Databases.DEFAULT_NAME;
+  private String databaseName = "";
 
   @Option(
       names = "--data",

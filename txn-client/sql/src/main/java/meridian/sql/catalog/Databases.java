@@ -22,10 +22,11 @@ import meridian.txn.Entry;
 
 /// The stored list of a cluster's SQL databases.
 public final class Databases {
-  /// The name of the default database unless it is given another, which it keeps answering to.
+  /// The name of the default database until it is given another.
   public static final String DEFAULT_NAME = "postgres";
 
-  /// The names with which tools connect when they manage other databases.
+  /// The names of the default database until it is renamed. Tools connect with them when they
+  /// manage other databases.
   private static final Set<String> BUILT_IN = Set.of(DEFAULT_NAME, "template1", "meridian");
 
   /// The highest number assigned to a database. It exists once one has been created.
@@ -38,9 +39,9 @@ public final class Databases {
 
   private Databases() {}
 
-  /// Returns the database that has a name.
+  /// Returns the database that has a name, or the default one if the name is empty.
   public static DatabaseId open(Database kv, String name) throws SQLException {
-    if (BUILT_IN.contains(name)) {
+    if (name.isEmpty()) {
       return DatabaseId.DEFAULT;
     }
     return kv.<DatabaseId, SQLException>read(
@@ -52,11 +53,12 @@ public final class Databases {
   /// created. Renaming is advised only if that can have happened: otherwise it would hand the
   /// tables of one application to another.
   private static String remedy(ReadTransaction tx, String name) {
+    String ofDefault = nameOfDefault(tx);
     String remedy =
-        ": connect to the default database, " + DEFAULT_NAME + ", or create this one there";
+        ": connect to the default database, " + ofDefault + ", or create this one there";
     boolean mayBeDefault =
         tx.get(LAST).isEmpty()
-            && all(tx).containsKey(DEFAULT_NAME)
+            && ofDefault.equals(DEFAULT_NAME)
             && DatabaseId.DEFAULT.version(tx) > 0;
     return mayBeDefault
         ? remedy
@@ -76,9 +78,20 @@ public final class Databases {
   }
 
   public static Optional<DatabaseId> find(ReadTransaction tx, String name) {
-    return BUILT_IN.contains(name)
-        ? Optional.of(DatabaseId.DEFAULT)
-        : tx.get(key(name)).map(Databases::id);
+    if (!BUILT_IN.contains(name)) {
+      return tx.get(key(name)).map(Databases::id);
+    }
+    SortedMap<String, DatabaseId> all = all(tx);
+    return Optional.ofNullable(all.get(name))
+        .or(() -> Optional.ofNullable(all.get(DEFAULT_NAME)).filter(DatabaseId::isDefault));
+  }
+
+  private static String nameOfDefault(ReadTransaction tx) {
+    return all(tx).entrySet().stream()
+        .filter(entry -> entry.getValue().isDefault())
+        .findFirst()
+        .orElseThrow()
+        .getKey();
   }
 
   /// Returns all databases by name, each once.
@@ -112,7 +125,9 @@ public final class Databases {
     all(tx).entrySet().stream()
         .filter(entry -> entry.getValue().equals(database))
         .forEach(entry -> tx.delete(key(entry.getKey())));
-    tx.put(key(to), Value.number(database.number()));
+    if (!(database.isDefault() && to.equals(DEFAULT_NAME))) {
+      tx.put(key(to), Value.number(database.number()));
+    }
   }
 
   /// Drops a created database, and leaves its keys to [#sweep]. Without the stamps, every session

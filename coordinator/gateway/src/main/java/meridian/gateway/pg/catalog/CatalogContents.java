@@ -46,9 +46,12 @@ final class CatalogContents {
         throw SqlErrorTranslator.translated(failed);
       }
     }
-    // The default database has several names, and is listed under the one that opened it.
-    databases.values().remove(session.databaseId());
-    databases.put(values.database(), session.databaseId());
+    // Until it is renamed, the default database has several names. It is then listed under the one
+    // that opened it.
+    databases.remove(Databases.DEFAULT_NAME, session.databaseId());
+    if (!databases.containsValue(session.databaseId())) {
+      databases.put(values.database(), session.databaseId());
+    }
     var key = new Key(VisibleNames.of(session, values), databases, values.database());
     synchronized (CACHE) {
       CatalogContents cached = CACHE.get(key);
