@@ -189,6 +189,11 @@ final class MessageChannel implements AutoCloseable {
     write(message.encode(encoding));
   }
 
+  /// Refuses a text that [#send] would alter, because the client's encoding lacks a character.
+  void requireEncodable(String text) throws SQLException {
+    encoding.check(text);
+  }
+
   void warn(String message, String state) {
     send(new BackendMessage.Report(BackendMessage.Severity.WARNING, state, message, Map.of()));
   }

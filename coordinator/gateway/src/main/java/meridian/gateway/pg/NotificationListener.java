@@ -107,7 +107,7 @@ final class NotificationListener implements AutoCloseable {
       throw new FatalError(
           "terminating connection because it has missed notifications: "
               + failure.get().getMessage(),
-          "08006");
+          failure.get() instanceof SQLException cause ? cause.getSQLState() : "08006");
     }
     isIdle = on;
     deliver();
@@ -140,16 +140,23 @@ final class NotificationListener implements AutoCloseable {
 
   private void deliver() {
     if (isIdle && !queued.isEmpty()) {
-      queued.stream()
-          .filter(one -> committed.contains(one.channel()))
-          .forEach(
-              one ->
-                  client.send(
-                      new BackendMessage.NotificationResponse(
-                          one.sender(), one.channel(), one.payload())));
+      queued.stream().filter(one -> committed.contains(one.channel())).forEach(this::send);
       queued.clear();
       notifyAll();
       client.flush();
+    }
+  }
+
+  /// As in PostgreSQL, a notification that cannot be converted ends the session.
+  private void send(Notification one) {
+    try {
+      client.requireEncodable(one.channel() + one.payload());
+    } catch (SQLException unconvertible) {
+      fail(unconvertible);
+    }
+    if (failure.isEmpty()) {
+      client.send(
+          new BackendMessage.NotificationResponse(one.sender(), one.channel(), one.payload()));
     }
   }
 

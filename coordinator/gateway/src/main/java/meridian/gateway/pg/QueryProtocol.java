@@ -338,6 +338,9 @@ final class QueryProtocol {
 
   private void sendColumns(boolean hasRows, List<Column> columns, List<Format> formats)
       throws SQLException {
+    for (Column column : columns) {
+      channel.requireEncodable(column.name());
+    }
     channel.send(
         !hasRows && columns.isEmpty()
             ? Signal.NO_DATA

@@ -59,6 +59,17 @@ class ClientEncodingTest {
   }
 
   @Test
+  void aLabelIsRefusedInsteadOfAltered() throws Exception {
+    try (var gateway = new TestGateway();
+        Connection unicode = gateway.connect();
+        var client = WireClient.login(gateway)) {
+      Local.each(unicode, "create table price(\"€\" int)");
+      client.ask("set client_encoding = LATIN1");
+      assertEquals("E 22P05, Z I", client.ask("select * from price"));
+    }
+  }
+
+  @Test
   @Tag("slow")
   void everyByteIsTheSameCharacterAsInPostgres() throws Exception {
     assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");

@@ -84,6 +84,15 @@ class SessionCoordinationTest {
   }
 
   @Test
+  void aNotificationThatTheClientEncodingLacksEndsTheSession() throws Exception {
+    try (var client = WireClient.login(gateway)) {
+      client.ask("set client_encoding = LATIN1; listen prices");
+      each(first, "notify prices, '5 €'");
+      assertEquals(List.of("E 22P05", "closed"), client.answers());
+    }
+  }
+
+  @Test
   void sessionLocksAreCountedAndSurviveARollback() throws SQLException {
     each(
         first, "begin", "select pg_advisory_lock(1), pg_catalog.pg_advisory_lock('1')", "rollback");

@@ -92,11 +92,16 @@ public enum ClientEncoding {
 
   /// @throws SQLException if this encoding lacks one of the characters
   public byte[] encode(String text) throws SQLException {
+    check(text);
+    return text.getBytes(charset());
+  }
+
+  /// @throws SQLException if this encoding lacks one of the characters
+  public void check(String text) throws SQLException {
     if (!isUtf8() && !charset().newEncoder().canEncode(text)) {
       throw new SQLException(
           "a character has no equivalent in encoding \"" + this + "\": use UTF8", "22P05");
     }
-    return text.getBytes(charset());
   }
 
   /// Converts a chunk of data in this encoding to UTF-8.
