@@ -119,9 +119,20 @@ class LargeChangesTest {
         "create table child(n int references t on delete cascade); insert into child select id from t";
     String raise = "update t set n = n + 1";
     String note = "insert into log values (1)";
+    String move = "if old.id = 75 then new.id := 750; end if";
     return Stream.of(
         arguments(least.formatted("t"), "update t set n = n - least_n() + 2"),
         arguments("create view v as select * from t", "update t set n = (select max(n) from v)"),
+        arguments(trigger("move", "before update on t for each row", move), raise),
+        arguments(
+            trigger("move", "before update on t for each row", "select -old.id into new.id"),
+            raise),
+        arguments(
+            trigger(
+                "move",
+                "before update on t for each row",
+                "declare r t%rowtype; begin r := new; r.id := -r.id; return r; end"),
+            raise),
         arguments(
             "create view v as select * from t;" + least.formatted("v"),
             "update t set n = least_n() + 1"),
@@ -203,6 +214,7 @@ class LargeChangesTest {
         "create table log(n int)",
         "create table child(n int references t on delete cascade)",
         "create function most() returns int language sql stable as 'select max(n) from keyless'",
+        trigger("label", "before update on t for each row", "new.note := 'row ' || new.id"),
         trigger(
             "audit", "after update or delete on t for each row", "insert into log values (old.n)"));
     assertTrue(runsInPieces("update t set n = n + most()"));

@@ -15,6 +15,7 @@ import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableReach;
 import meridian.sql.h2.internals.PlanTree;
+import meridian.sql.routine.TriggerResult;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.Token;
 import meridian.sql.syntax.TriggerSource.Event;
@@ -89,13 +90,26 @@ public final class PieceObstacles {
       if (!update.from().isEmpty()) {
         return Optional.of("it has FROM");
       }
-      if (table.primary().stream()
-          .flatMap(key -> Stream.of(key.getColumns()))
-          .anyMatch(column -> changes(update, column))) {
+      if (keyColumns().anyMatch(column -> changes(update, column))) {
         return Optional.of("it changes the primary key");
       }
+      return firedTriggers(target).stream()
+          .filter(this::mayChangeKey)
+          .findFirst()
+          .map(_ -> "a BEFORE trigger may change the primary key");
     }
     return Optional.empty();
+  }
+
+  private boolean mayChangeKey(Definition.Trigger trigger) {
+    var function = (Definition.Routine) catalog.get(trigger.function());
+    return trigger.source().isBefore()
+        && keyColumns()
+            .anyMatch(column -> TriggerResult.mayChange(function.source(), column.getName()));
+  }
+
+  private Stream<Column> keyColumns() {
+    return table.primary().stream().flatMap(key -> Stream.of(key.getColumns()));
   }
 
   private static boolean changes(Statement.Update update, Column column) {

@@ -19,7 +19,8 @@ import meridian.sql.syntax.Token;
 /// The compiled body of a function or of DO.
 ///
 /// @param fragments all its statements and expressions
-public record Program(Step body, List<Fragment> fragments) {
+/// @param targets the names of the variables and fields that it assigns
+public record Program(Step body, List<Fragment> fragments, List<List<String>> targets) {
   static final String MANUAL = "see docs/sql/triggers.md";
   private static final Set<String> WRITES =
       Token.words("INSERT UPDATE DELETE MERGE TRUNCATE EXECUTE NOTIFY PG_NOTIFY");
@@ -55,7 +56,7 @@ public record Program(Step body, List<Fragment> fragments) {
       }
       steps.set(steps.size() - 1, frame -> frame.end(frame.first(frame.run(statements.getLast()))));
     }
-    return new Program(Step.scope(steps), statements);
+    return new Program(Step.scope(steps), statements, List.of());
   }
 
   private static Program ofBlock(ProgramText text, boolean hasResult) {
@@ -64,7 +65,8 @@ public record Program(Step body, List<Fragment> fragments) {
     Step block = new ProgramParser(text, text.in, hasResult, false).block();
     text.in.take(";");
     text.in.expectEnd();
-    return new Program(Step.scope(List.of(frame -> frame.line = line, block)), text.fragments);
+    return new Program(
+        Step.scope(List.of(frame -> frame.line = line, block)), text.fragments, text.targets);
   }
 
   /// Refuses a function that could not run. Its names are resolved only when it does.

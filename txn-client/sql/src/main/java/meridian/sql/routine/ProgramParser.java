@@ -68,7 +68,7 @@ record ProgramParser(ProgramText text, Tokens in, boolean hasResult, boolean isI
   /// Reads a type, for its NULL. It is resolved each time, since tables may change.
   private Step.Term<Datum> type() {
     int start = in.index();
-    List<String> name = text.target();
+    List<String> name = text.variable();
     if (in.take("%", "ROWTYPE")) {
       return frame -> frame.blankRow("*", name);
     }

@@ -15,6 +15,7 @@ final class ProgramText {
   final String body;
   final Tokens in;
   final List<Fragment> fragments = new ArrayList<>();
+  final List<List<String>> targets = new ArrayList<>();
   private int line = 1;
 
   /// The offset up to which `line` counts the line breaks.
@@ -59,8 +60,14 @@ final class ProgramText {
     return body.substring(start, in.peek(-1).end());
   }
 
-  /// Reads the name of a variable or of its field.
+  /// Reads the name of a variable or of its field that a statement assigns.
   List<String> target() {
+    targets.add(variable());
+    return targets.getLast();
+  }
+
+  /// Reads the name of a variable or of its field.
+  List<String> variable() {
     return in.is(Token.Category.PARAMETER) ? List.of(in.next().sql()) : in.qualifiedName();
   }
 }
