@@ -74,6 +74,7 @@ class ConfigurationPageTest {
       gateway-tls | the gateway's certificates, written like `tls`
       gateway-heap | heap of the gateway process
       gateway-health | address of the gateway's probes and metrics
+      gateway-health-token-file | file with the token of the gateway's metrics; by default, `health-token-file`
       slow-statement | SQL statements that take this long are logged
       read-committed | the default of the SQL setting `meridian.read_committed`
       insecure | allow remote connections without TLS

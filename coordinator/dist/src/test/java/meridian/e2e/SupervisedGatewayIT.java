@@ -33,6 +33,35 @@ class SupervisedGatewayIT {
   private int http;
 
   @Test
+  void theMetricsOfTheGatewayRequireTheServersToken(@TempDir Path folder) throws Exception {
+    List<Integer> ports = Processes.freePorts(3);
+    Files.writeString(folder.resolve("token"), "sixteen-characters");
+    Path config =
+        Files.writeString(
+            folder.resolve("node.yaml"),
+            """
+    cluster: {cluster: shop, nodes: [{id: 1, region: oregon, host: 127.0.0.1, port: %d}]}
+    node: 1
+    data: data
+    health-token-file: token
+    http: 127.0.0.1:%d
+    gateway-health: 127.0.0.1:%d
+    """
+                .formatted(ports.toArray()));
+    try (var processes = new Processes(folder)) {
+      processes.start("n1", "server", "--config", config.toString());
+      processes.createCluster("n1", "127.0.0.1:" + ports.getFirst());
+      processes.awaitSaid("n1", "gateway listens on", 120);
+      HttpRequest.Builder metrics = request(ports.getLast(), "/metrics");
+      assertEquals(
+          401, client.send(metrics.build(), HttpResponse.BodyHandlers.discarding()).statusCode());
+      metrics.header("authorization", "Bearer sixteen-characters");
+      assertEquals(
+          200, client.send(metrics.build(), HttpResponse.BodyHandlers.discarding()).statusCode());
+    }
+  }
+
+  @Test
   void theGatewayIsRestartedAndEndsWithItsServer(@TempDir Path folder) throws Exception {
     List<Integer> ports = Processes.freePorts(4);
     health = ports.get(1);

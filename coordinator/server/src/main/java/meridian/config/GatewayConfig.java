@@ -1,5 +1,6 @@
 package meridian.config;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +34,7 @@ public record GatewayConfig(
   public static final String READ_COMMITTED = "read-committed";
   public static final String HEALTH = "health";
   public static final String CHILD_HEALTH = "gateway-health";
+  public static final String CHILD_HEALTH_TOKEN = "gateway-health-token-file";
   public static final String SLOW_STATEMENT = "slow-statement";
   public static final String SHUTDOWN_DELAY = "shutdown-delay";
   public static final String POSTGRES = "postgres";
@@ -52,6 +54,7 @@ public record GatewayConfig(
           CHILD_TLS,
           CHILD_HEAP,
           CHILD_HEALTH,
+          CHILD_HEALTH_TOKEN,
           SLOW_STATEMENT,
           READ_COMMITTED);
   private static final List<String> STANDALONE_KEYS =
@@ -95,7 +98,9 @@ public record GatewayConfig(
   }
 
   /// A gateway that a node runs as its child process.
-  public record Child(GatewayConfig ports, long heapBytes) {}
+  ///
+  /// @param healthTokenFile has the token that `/metrics` requires
+  public record Child(GatewayConfig ports, long heapBytes, Optional<Path> healthTokenFile) {}
 
   /// The configuration of `meridian gateway`.
   ///
@@ -119,6 +124,9 @@ public record GatewayConfig(
       top.addError(
           CHILD_HEAP, "expected " + ConfigSection.formatBytes(HEAP_BYTES_MIN) + " or more");
     }
+    boolean hasOwnToken = HealthToken.read(top, CHILD_HEALTH_TOKEN).isPresent();
+    Optional<Path> token =
+        HealthToken.file(top, hasOwnToken ? CHILD_HEALTH_TOKEN : HealthToken.KEY);
     if (!ports.isEnabled()) {
       return Optional.empty();
     }
@@ -127,7 +135,7 @@ public record GatewayConfig(
           CHILD_TLS,
           "a node and its gateway must both use TLS, or neither: specify tls, and gateway-tls with the files of `meridian cert gateway`");
     }
-    return Optional.of(new Child(ports, heapBytes));
+    return Optional.of(new Child(ports, heapBytes, token));
   }
 
   /// @throws BadConfig with everything that is wrong

@@ -25,9 +25,18 @@ public record HealthToken(String hash) {
 
   private static final String BEARER = "Bearer ";
 
+  /// Returns the file that a key of the configuration names, if it is set.
+  static Optional<Path> file(ConfigSection top, String key) {
+    return top.has(key) ? top.path(key, "expected a file") : Optional.empty();
+  }
+
   /// Reads the token from the configured file, if there is one.
   static Optional<HealthToken> read(ConfigSection top) {
-    Optional<Path> file = top.has(KEY) ? top.path(KEY, "expected a file") : Optional.empty();
+    return read(top, KEY);
+  }
+
+  static Optional<HealthToken> read(ConfigSection top, String key) {
+    Optional<Path> file = file(top, key);
     if (file.isEmpty()) {
       return Optional.empty();
     }
@@ -37,10 +46,10 @@ public record HealthToken(String hash) {
         return Optional.of(new HealthToken(Secrets.hash(token)));
       }
       top.addError(
-          KEY,
+          key,
           "expected 16 to 1024 ASCII characters without spaces in the first line of " + file.get());
     } catch (IOException unreadable) {
-      top.addError(KEY, file.get() + " cannot be read: " + ClusterFile.explain(unreadable));
+      top.addError(key, file.get() + " cannot be read: " + ClusterFile.explain(unreadable));
     }
     return Optional.empty();
   }

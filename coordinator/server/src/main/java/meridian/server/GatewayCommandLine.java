@@ -60,6 +60,7 @@ public final class GatewayCommandLine {
     ports.origins().forEach(origin -> command.add("--http-origin=" + origin));
     command.add("--postgres-connections=" + ports.connections());
     ports.health().ifPresent(address -> command.add("--health=" + address));
+    child.healthTokenFile().ifPresent(file -> command.add("--health-token-file=" + file));
     command.add("--slow-statement=" + ports.slowStatementMicros() + "us");
     if (ports.isReadCommitted()) {
       command.add("--read-committed");
