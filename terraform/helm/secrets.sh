@@ -57,6 +57,8 @@ print_secrets() { # zones
   begin_secret health
   entry server <"$directory/server.token"
   entry gateway <"$directory/gateway.token"
+  begin_secret init
+  tr -d '\r\n' <"$directory/init-until" | entry until
   begin_secret backup-key
   entry key <"$directory/backup.secret"
   begin_secret storage-keys
@@ -78,6 +80,13 @@ if [ -e "$directory/ca.crt" ] && [ "$(cat "$directory/release.yaml" 2>/dev/null)
 fi
 mkdir -p "$directory"
 echo "$owner" >"$directory/release.yaml"
+
+# Only a new directory permits a new cluster, and only for a day. Later, empty volumes mean that data is lost.
+if [ ! -e "$directory/init-until" ]; then
+  [ -e "$directory/ca.crt" ] && seconds=0 || seconds=$(($(date +%s) + 86400))
+  # BSD's date has -r instead of -d.
+  { date -u -d "@$seconds" +%FT%TZ 2>/dev/null || date -u -r "$seconds" +%FT%TZ; } >"$directory/init-until"
+fi
 
 issue ca ca --cluster "$directory/release.yaml"
 issue client client client

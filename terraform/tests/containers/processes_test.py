@@ -46,6 +46,7 @@ class ChartTest(unittest.TestCase):
             self.lose_volume(FOUNDERS[2], "n3")
             self.lose_volume(JOINER, "n4")
             self.read_from_the_replacements()
+            self.lose_everything()
 
     def create_secrets(self):
         self.certs.mkdir()
@@ -54,6 +55,8 @@ class ChartTest(unittest.TestCase):
         secrets = subprocess.check_output(script, env=self.engine.environment)
         self.assertEqual(secrets, subprocess.check_output(script, env=self.engine.environment))
         self.pods.apply(parse(secrets))
+        (self.certs / "init-until").write_text("2020-01-01T00:00:00Z\n")
+        self.later_secrets = parse(subprocess.check_output(script, env=self.engine.environment))
         (self.certs / "ca.key").unlink()  # no later step may need it
 
     def install(self):
@@ -118,6 +121,20 @@ class ChartTest(unittest.TestCase):
             self.pods.start(pod)
         self.pods.await_probe("readiness", FOUNDERS[2], JOINER)
         self.engine.wait_until("app has read its value", lambda: '"tea"' in self.call("get", keys=["cart/1"])[1])
+
+    def lose_everything(self):
+        """Runs the Job of the first revision again, as a rollback does, when its deadline has passed."""
+        for pod in FOUNDERS[0], FOUNDERS[2], JOINER:
+            self.engine.kill(pod)
+        for pod in FOUNDERS:
+            shutil.rmtree(self.engine.volume(f"data-{pod}"))
+            self.pods.start(pod)
+        self.pods.await_probe("startup", *FOUNDERS)
+        self.pods.apply(self.later_secrets)
+        job = render(**VALUES)["Job/shop-init"]["spec"]["template"]["spec"]
+        arguments, _ = self.pods.command("shop-init-0", job["initContainers"][0])
+        self.assertIn("no cluster is created", self.meridian(*arguments).stdout)
+        self.assertEqual([503] * 3, [self.pods.probe(pod, "readiness") for pod in FOUNDERS])
 
     def await_node(self, **fields):
         def is_listed():

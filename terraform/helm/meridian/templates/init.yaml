@@ -1,5 +1,5 @@
 {{- if and .Values.init .Release.IsInstall }}
-{{- $init := list "init" "--ignore-unreachable" "--timeout=30m" }}
+{{- $init := list "init" "--ignore-unreachable" "--timeout=30m" "--until=$(INIT_UNTIL)" }}
 {{- /* A further server may hold the last copy of a cluster. */}}
 {{- range $i, $zone := .Values.zones }}
   {{- range untilStep 1 (int (include "meridian.zoneSize" (list $ $i))) 1 }}
@@ -47,6 +47,12 @@ spec:
             - name: MERIDIAN_HEALTH_TOKEN
               valueFrom:
                 secretKeyRef: {name: {{ $.Release.Name }}-health, key: server}
+            {{- if eq .name "cluster" }}
+            # A rollback, or a tool that applies `helm template`, can run this Job after all volumes are lost.
+            - name: INIT_UNTIL
+              valueFrom:
+                secretKeyRef: {name: {{ $.Release.Name }}-init, key: until}
+            {{- end }}
             {{- if .logsIn }}{{ include "meridian.login" (list $ "root") | nindent 12 }}{{ end }}
         {{- end }}
       {{- end }}

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -92,8 +93,24 @@ public final class InitClusterCommand implements Callable<Integer> {
               + " run at every start: keep the file apart from the servers' data.")
   private Optional<Path> record = Optional.empty();
 
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description =
+          "Do nothing after this time, such as 2030-01-31T12:00:00Z. For jobs that can run again"
+              + " after a loss, and have no place for the file of --once.")
+  private Optional<Instant> deadline = Optional.empty();
+
   @Override
   public Integer call() throws InterruptedException {
+    if (deadline.filter(Instant.now()::isAfter).isPresent()) {
+      spec.commandLine()
+          .getOut()
+          .printf(
+              "no cluster is created after %s: to create one, run `meridian init` without --until%n",
+              deadline.get());
+      return ExitCode.OK;
+    }
     if (record.filter(Files::exists).isPresent()) {
       spec.commandLine()
           .getOut()

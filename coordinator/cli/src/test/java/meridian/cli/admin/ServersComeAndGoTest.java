@@ -15,6 +15,7 @@ import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -368,6 +369,8 @@ class ServersComeAndGoTest {
       founder(id);
     }
     assertTrue(run(new InitClusterCommand(), once).contains("was created earlier"));
+    String late = "--until " + Instant.now().minusSeconds(1);
+    assertTrue(run(new InitClusterCommand(), late).contains("no cluster is created after"));
     for (HostedNode node : running.values()) {
       await(
           () -> HealthRoutes.report(node).toString().contains("new cluster with `meridian init`"));
