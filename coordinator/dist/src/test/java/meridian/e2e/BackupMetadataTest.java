@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.admin.Routes;
 import meridian.admin.UserRequest;
@@ -119,6 +121,26 @@ class BackupMetadataTest {
         assertEquals(rows, withoutRemovals(root.metadata().read()));
       }
       assertSays("0 keys written", restore(0, ROOT + at));
+    }
+  }
+
+  @Test
+  void aResumedRestoreRemovesTheTemporaryUserOfAKilledOne() throws Exception {
+    String temporary;
+    try (LocalCluster target = LocalCluster.start(folder.resolve("complete"), 1)) {
+      Matcher named =
+          Pattern.compile("user (restore-\\w+)").matcher(restore(0, target.endpoints()));
+      assertTrue(named.find());
+      temporary = named.group(1);
+    }
+    try (LocalCluster target = LocalCluster.start(folder.resolve("killed"), 1)) {
+      String at = target.endpoints();
+      restore(0, at, "--no-keys", "--with", "users");
+      target.control().nodes().getFirst().addUser(temporary, "unknown-secret", true, List.of());
+      restore(0, ROOT + at);
+      try (Database root = Meridian.connect(ROOT + at)) {
+        assertEquals(rows, withoutRemovals(root.metadata().read()));
+      }
     }
   }
 
@@ -292,6 +314,25 @@ class BackupMetadataTest {
     assertSays(
         "error: user ada may not read",
         run(77, new BackupCommand(), "-c", ADA + source.endpoints(), "--to", keys + "2"));
+  }
+
+  @Test
+  void aBackupThatLacksItsClustersUsersIsNotRestoredIntoAnOpenCluster() throws Exception {
+    String from = source.endpoints();
+    String unprivileged = folder.resolve("unprivileged").toString();
+    String part = folder.resolve("cart").toString();
+    run(0, new BackupCommand(), "-c", READER + from, "--to", unprivileged);
+    run(0, new BackupCommand(), "-c", ROOT + from, "--to", part, "--prefix=cart/");
+    try (LocalCluster target = LocalCluster.start(folder.resolve("unprotected"), 1);
+        Database db = Meridian.connect(target.endpoints())) {
+      String at = target.endpoints();
+      for (String files : List.of(unprivileged, part)) {
+        assertSays("--without users", run(73, new RestoreCommand(), "-c", at, "--from", files));
+      }
+      assertEquals(Optional.empty(), db.get(CART));
+      run(0, new RestoreCommand(), "-c", at, "--from", part, "--without=users");
+      assertEquals(Optional.of(Value.utf8("tea")), db.get(CART));
+    }
   }
 
   @Test

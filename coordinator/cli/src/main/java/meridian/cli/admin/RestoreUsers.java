@@ -25,9 +25,9 @@ public final class RestoreUsers implements RestoreLogins {
   }
 
   @Override
-  public void remove(Address cluster) {
+  public void remove(String user, Address cluster) {
     try (var admin = RestoreSplitter.connect(cluster)) {
-      admin.send(Routes.REMOVE_USER, new UserRequest.Remove(cluster.login().orElseThrow().user()));
+      admin.send(Routes.REMOVE_USER, new UserRequest.Remove(user));
     } catch (AdminException failure) {
       throw new BackupException(
           ExitCode.UNAVAILABLE, "cannot remove the temporary user (" + failure.getMessage() + ")");

@@ -46,6 +46,9 @@ record ClusterRestore(
     List<MetadataRow> all = chosen(_ -> true);
     List<MetadataRow> users = chosen(Extra.USERS::equals);
     requireMetadataAccess(database, all);
+    if (!MetadataRestore.hasUser(users)) {
+      refuseOpenCluster(database, backup, omitted);
+    }
     var placement = new PlacementRestore(backup, mapping, chosen(Extra.POLICIES::equals));
     placement.check(database.metadata());
     var _ = new MetadataRestore(database.metadata(), chosen(kind -> !kind.protectsKeys()));
@@ -55,7 +58,7 @@ record ClusterRestore(
     var epoch = EpochCheck.begin(database);
     placement.run(database.metadata(), out());
     if (MetadataRestore.hasUser(users) && isOpen(database)) {
-      var administrator = new TemporaryAdministrator(address, err());
+      var administrator = new TemporaryAdministrator(backup, address, err());
       accounts.run(List.of(administrator.row()), out());
       try (administrator;
           Database secured = ClusterConnectionOptions.open(administrator.address(), err())) {
@@ -64,6 +67,9 @@ record ClusterRestore(
     } else {
       accounts.run(out());
       finishWhole(database, address, epoch);
+      if (!users.isEmpty()) {
+        TemporaryAdministrator.removeLeftOver(backup, database.metadata().read(), address);
+      }
     }
   }
 
@@ -97,17 +103,17 @@ record ClusterRestore(
     report(keys);
   }
 
-  /// Refuses to copy part of a backup with users into a cluster without any. Such a restore brings
-  /// no users, because their rights would cover other data.
+  /// Refuses a restore that brings no users, if it would copy the data of a cluster with users into
+  /// one without any. A partial restore never brings them, because their rights cover other data.
   static void refuseOpenCluster(Database database, Backup backup, Set<Extra> omitted)
       throws IOException {
     if (!omitted.contains(Extra.USERS)
-        && MetadataRestore.hasUser(backup.metadata().orElse(List.of()))
+        && (backup.omitsUsers() || MetadataRestore.hasUser(backup.metadata().orElse(List.of())))
         && !FederationChecks.isFederation(database)
         && isOpen(database)) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
-          "the backup has users, but this cluster has none, so anybody could read the restored data: run `meridian init-users` first, or add --without users");
+          "the backup is of a cluster with users, but this one has none, so anybody could read the restored data: run `meridian init-users` first, or add --without users");
     }
   }
 

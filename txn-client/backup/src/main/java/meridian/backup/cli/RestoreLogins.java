@@ -13,8 +13,8 @@ public interface RestoreLogins {
   /// Returns the row of an administrator, as a backup would have it.
   MetadataRow administrator(Login login);
 
-  /// Removes the user of an address's login.
+  /// Removes a user, as the administrator whose login the address has.
   ///
   /// @throws meridian.backup.BackupException if the user may still exist
-  void remove(Address cluster);
+  void remove(String user, Address cluster);
 }
