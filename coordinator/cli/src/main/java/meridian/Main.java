@@ -172,15 +172,14 @@ public final class Main implements Runnable {
     return USAGE;
   }
 
-  /// Gives the upgrade step for each option that has been removed.
+  /// Gives the upgrade step for each option or command that has been removed.
   private static List<String> upgradeSteps(ParameterException wrong) {
     return wrong instanceof CommandLine.UnmatchedArgumentException unknown
         ? unknown.getUnmatched().stream()
-            .filter(argument -> argument.startsWith("--"))
             .map(argument -> argument.split("=", 2)[0])
             .flatMap(
                 option ->
-                    RemovedKeys.upgradeStep(option.substring(2))
+                    RemovedKeys.upgradeStepOfArgument(option)
                         .map(step -> option + ": " + step)
                         .stream())
             .toList()

@@ -69,6 +69,15 @@ class CommandTreeTest {
   }
 
   @Test
+  void aRemovedCommandNamesItsUpgradeStep() {
+    var err = new StringWriter();
+    String[] words = {"offline", "downgrade", "--data", "n1"};
+    assertEquals(
+        ExitCode.USAGE, Main.commandLine(words).setErr(new PrintWriter(err, true)).execute(words));
+    assertTrue(err.toString().contains("remove this command"), err::toString);
+  }
+
+  @Test
   void everyDurationOptionAcceptsAUnit() throws Exception {
     List<OptionSpec> durations = options(ROOT).filter(CommandTreeTest::isDuration).toList();
     assertTrue(durations.size() > 40, "found only " + durations.size());
