@@ -50,7 +50,6 @@ class SupervisedGatewayIT {
                 .formatted(ports.toArray()));
     try (var processes = new Processes(folder)) {
       processes.start("n1", "server", "--config", config.toString());
-      processes.createCluster("n1", "127.0.0.1:" + ports.getFirst());
       processes.awaitSaid("n1", "gateway listens on", 120);
       HttpRequest.Builder metrics = request(ports.getLast(), "/metrics");
       assertEquals(

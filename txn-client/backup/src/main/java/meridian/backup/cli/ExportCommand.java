@@ -131,11 +131,7 @@ public final class ExportCommand extends ImportExportCommand {
     KeyRange keys = KeyRange.prefix(start);
     try (Database database = open();
         PinnedSnapshot moment =
-            PinnedSnapshot.pin(
-                database,
-                () -> PinnedSnapshot.afterAllCommits(database, keys),
-                keys,
-                Ticker.SYSTEM);
+            PinnedSnapshot.pin(database, Optional.empty(), keys, Ticker.SYSTEM);
         var rows =
             new ClusterRowScanner(
                 database,

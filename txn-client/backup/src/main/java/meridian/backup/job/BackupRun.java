@@ -3,7 +3,6 @@ package meridian.backup.job;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.Optional;
-import java.util.function.Supplier;
 import meridian.backup.BackupException;
 import meridian.backup.ClusterRowScanner;
 import meridian.backup.ParallelWorkers;
@@ -108,14 +107,14 @@ public final class BackupRun {
     try (ManifestFile file = ManifestFile.open(folder)) {
       Optional<Manifest> before = file.begun();
       before.ifPresent(this::refuseAnother);
-      Supplier<Timestamp> choice =
-          () -> before.map(begun -> begun.head().moment()).orElseGet(this::nextTimestamp);
-      try (PinnedSnapshot moment = PinnedSnapshot.pin(database, choice, keys, ticker)) {
+      Optional<Timestamp> resumed = before.map(begun -> begun.head().moment());
+      try (PinnedSnapshot moment = PinnedSnapshot.pin(database, resumed, keys, ticker)) {
         if (before.isPresent()) {
           ClusterIdentityCheck.refuseAnotherCluster(database, folder, before.get());
           refuseDamaged(before.get());
           copy(before.get(), moment, file);
         } else {
+          requireAfterBase(moment.at());
           Optional<Manifest.Checksum> metadata =
               wantsMetadata ? copyMetadata(moment.at()) : Optional.empty();
           var head =
@@ -185,15 +184,13 @@ public final class BackupRun {
     }
   }
 
-  private Timestamp nextTimestamp() {
-    Timestamp moment = PinnedSnapshot.afterAllCommits(database, keys);
+  private void requireAfterBase(Timestamp moment) {
     if (base.filter(before -> !before.timestamp().isBefore(moment)).isPresent()) {
       throw new BackupException(
           ExitCode.DATA,
           "the backup in %s shows %s, and the cluster's time is before that: make a full backup"
               .formatted(base.get().folder(), TimestampText.text(base.get().timestamp())));
     }
-    return moment;
   }
 
   private Optional<Base> link() {

@@ -1,7 +1,7 @@
 package meridian.backup.job;
 
 import java.time.Duration;
-import java.util.function.Supplier;
+import java.util.Optional;
 import meridian.backup.BackupException;
 import meridian.backup.ClusterRowScanner;
 import meridian.backup.RequestRetrier;
@@ -37,8 +37,8 @@ public final class PinnedSnapshot implements AutoCloseable {
     this.witness = witness;
   }
 
-  /// Returns a timestamp for [#pin] that follows the present, and every acknowledged commit of a
-  /// range (rule S24). It waits for absent leaders.
+  /// Returns a timestamp that follows the present, and every acknowledged commit of a range (rule
+  /// S24). It waits for absent leaders.
   public static Timestamp afterAllCommits(Database database, KeyRange keys) {
     Timestamp ceiling = new RequestRetrier().retry(() -> database.afterAllCommits(keys));
     return Timestamp.max(ceiling, next(database));
@@ -51,13 +51,12 @@ public final class PinnedSnapshot implements AutoCloseable {
 
   /// Pins a snapshot, and waits until its timestamp has passed.
   ///
-  /// @param choice supplies the snapshot's timestamp. It is called before the first read from the
-  ///   cluster, and again afterwards for the final value. If a new cluster has taken over the
-  ///   addresses in between, that cluster has no rows at the first timestamp
+  /// @param resumed the timestamp of an interrupted run. Otherwise it is chosen after the first
+  ///   read from the cluster, which detects a new cluster that takes over the addresses later
   /// @param keys the range that will be read
   public static PinnedSnapshot pin(
-      Database database, Supplier<Timestamp> choice, KeyRange keys, Ticker ticker) {
-    Timestamp earliest = choice.get();
+      Database database, Optional<Timestamp> resumed, KeyRange keys, Ticker ticker) {
+    Timestamp earliest = resumed.orElseGet(() -> next(database));
     long ageMillis = database.now().millis() - earliest.millis();
     // The chosen timestamp may be in the future, but the client can pin only a past snapshot. Pin
     // an earlier one, which makes the cluster retain all later snapshots too.
@@ -65,7 +64,7 @@ public final class PinnedSnapshot implements AutoCloseable {
         database.snapshotAt(database.now().minusMillis(Math.max(0, ageMillis + CLOCK_SKEW_MILLIS)));
     try {
       var witness = ClusterIdentityCheck.take(database, keys, earliest);
-      Timestamp at = choice.get();
+      Timestamp at = resumed.orElseGet(() -> afterAllCommits(database, keys));
       while (!database.now().isAfter(at)) {
         ticker.pause(Duration.ofMillis(Math.max(1, at.millis() - database.now().millis())));
       }
