@@ -3,6 +3,7 @@ package meridian.shell.sql;
 import java.math.BigDecimal;
 import java.text.DecimalFormat;
 import java.text.DecimalFormatSymbols;
+import java.text.Normalizer;
 import java.text.ParsePosition;
 import java.util.EnumMap;
 import java.util.List;
@@ -23,7 +24,9 @@ final class NumberParser {
   private static final Pattern CURRENCY =
       Pattern.compile("(?<=^[-+(]?)[\\p{Sc}&&[^¢￠]] ?| ?[\\p{Sc}&&[^¢￠]](?=[-)]?$)");
 
-  private static final Pattern SPACE = Pattern.compile("\\p{Zs}");
+  /// Matches the spaces and full-width forms that stand for ASCII characters. Normalizing other
+  /// characters too would turn `2²` into 22.
+  private static final Pattern VARIANT = Pattern.compile("[\\p{Zs}！-～]");
 
   /// Separates the sign and the exponent, which are copied, from the digits and their marks.
   private static final Pattern PARTS = Pattern.compile("(?:\\+|(-))?([^-+]+?)([eE][+-]?\\d+)?");
@@ -89,8 +92,14 @@ final class NumberParser {
   /// Removes a leading or trailing currency symbol, and rewrites `(12)`, `12-` and `−12` as `-12`.
   /// A cent sign stays, because 50¢ may mean 0.50.
   private static String withSignFirst(String text) {
-    String spaced = SPACE.matcher(text.replace('−', '-')).replaceAll(" ").strip();
-    String number = CURRENCY.matcher(spaced).replaceFirst("").strip();
+    String ascii =
+        VARIANT
+            .matcher(text.replace('−', '-'))
+            .replaceAll(
+                found ->
+                    Matcher.quoteReplacement(
+                        Normalizer.normalize(found.group(), Normalizer.Form.NFKC)));
+    String number = CURRENCY.matcher(ascii.strip()).replaceFirst("").strip();
     if (number.startsWith("(") && number.endsWith(")")) {
       return "-" + number.substring(1, number.length() - 1).strip();
     }
