@@ -560,7 +560,7 @@ class AccessTest {
             refusedSql("42501 user teller may not truncate", teller, text);
           }
         }
-        assertEquals("1;", sql(owner, "table audited"));
+        assertEquals("1 1;", sql(owner, "select n, n from audited"));
         sql(owner, "truncate audited");
         assertEquals("", sql(owner, "table audited"));
       }
