@@ -4,7 +4,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
-import java.io.EOFException;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -48,7 +47,12 @@ final class DiskTableFiles implements TableFiles {
   /// Slow reads count as cache misses only while more than one in this many reads is slow.
   private static final int SLOW_READ_WEIGHT = 8;
 
+  /// How many files must fail before the whole disk counts as unreadable.
+  private static final int PROBED_FILES_MAX = 4;
+
   private final Path folder;
+  private final int alignment;
+  private final ReadRetryPause retryPause;
   private final ReserveFile reserve;
   private final LoadingCache<Long, FileChannel> channels =
       Caffeine.newBuilder()
@@ -64,8 +68,15 @@ final class DiskTableFiles implements TableFiles {
   private final AtomicInteger slowness = new AtomicInteger();
   private volatile boolean isClosed;
 
-  DiskTableFiles(Path folder) {
+  DiskTableFiles(Path folder) throws IOException {
     this.folder = folder;
+    this.alignment = DeviceReader.alignmentIn(folder);
+    this.retryPause =
+        new ReadRetryPause(
+            folder.toString(),
+            this::isDiskReadable,
+            () -> System.nanoTime() / 1_000_000,
+            Thread::sleep);
     this.reserve = new ReserveFile(folder);
     list().forEach(file -> sizeBytes.addAndGet(path(file).toFile().length()));
   }
@@ -181,7 +192,7 @@ final class DiskTableFiles implements TableFiles {
       }
     } catch (IOException failure) {
       channels.invalidate(file);
-      throw new Unreadable(String.valueOf(failure.getMessage()));
+      throw new ReadError(String.valueOf(failure.getMessage()));
     } finally {
       if (wasInterrupted) {
         Thread.currentThread().interrupt();
@@ -196,12 +207,46 @@ final class DiskTableFiles implements TableFiles {
       // The JDK retains a direct buffer of the largest read for each thread.
       ByteBuffer part = buffer.slice(buffer.position(), Math.min(BUFFER_BYTES, buffer.remaining()));
       if (channel.read(part, position + buffer.position()) < 0) {
-        throw new EOFException("the file is truncated");
+        throw new Unreadable("the file is truncated");
       }
       buffer.position(buffer.position() + part.position());
     }
     timed(System.nanoTime() - startNanos - length);
+    retryPause.succeeded();
     return buffer.array();
+  }
+
+  @Override
+  public Source device() {
+    return new DeviceReader(this::path, alignment);
+  }
+
+  @Override
+  public void awaitRetry() {
+    retryPause.await();
+  }
+
+  /// Whether the start or the end of some table can be read from the device.
+  private boolean isDiskReadable() {
+    var device = new DeviceReader(this::path, alignment);
+    try {
+      return list().stream().limit(PROBED_FILES_MAX).anyMatch(file -> probe(device, file));
+    } catch (UncheckedIOException unlisted) {
+      channels.invalidateAll(); // The process may lack descriptors.
+      return false;
+    }
+  }
+
+  private boolean probe(DeviceReader device, long file) {
+    for (long position : List.of(0L, Math.max(0, path(file).toFile().length() - 1))) {
+      try {
+        var _ = device.readExactly(file, position, 1);
+        return true;
+      } catch (ReadError | Unreadable failure) {
+        // Another place may be readable.
+      }
+    }
+    return false;
   }
 
   private void timed(long nanos) {
@@ -221,7 +266,7 @@ final class DiskTableFiles implements TableFiles {
     } catch (NoSuchFileException missing) {
       throw new Unreadable("the file is missing");
     } catch (IOException failure) {
-      throw new Unreadable(failure.toString());
+      throw new ReadError(failure.toString());
     }
   }
 

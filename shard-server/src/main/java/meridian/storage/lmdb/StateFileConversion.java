@@ -1,5 +1,7 @@
 package meridian.storage.lmdb;
 
+import meridian.storage.tables.Scrub;
+import java.util.Optional;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -75,6 +77,7 @@ final class StateFileConversion {
       try (DiskTableStore target = tables.openTables(limits, directory.cipher(), BATCH_BYTES)) {
         target.deleteUnlistedFiles();
         conversion.upgrade(source, target, progress());
+        checkOnDevice(target);
       }
     } catch (LogStore.NoSpace | IOException failure) {
       if (failure instanceof IOException other && !DiskLogFiles.isOutOfSpace(folder, other)) {
@@ -90,6 +93,22 @@ final class StateFileConversion {
     directory.addLabel(StateFolder.LABEL, Version.CURRENT);
     file.delete();
     DataDirectory.sync(folder);
+  }
+
+  /// The conversion has compared the copy in the page cache. The checksums show whether the disk
+  /// has the same bytes.
+  private void checkOnDevice(DiskTableStore target) throws IOException {
+    Scrub scrub = target.newScrub();
+    do {
+      Optional<Scrub.Finding> damage = scrub.step(Long.MAX_VALUE, _ -> {});
+      if (damage.isPresent()) {
+        Files.delete(converting);
+        DataDirectory.sync(folder);
+        throw new StoreUnusable(
+            "The disk has not stored the converted state in %s correctly: %s. The original is unchanged. Check the disk, and start the server again."
+                .formatted(folder, damage.get().describe()));
+      }
+    } while (!scrub.isBetweenPasses());
   }
 
   void deleteLeftovers() throws IOException {

@@ -165,6 +165,11 @@ public final class MemoryDisk {
     return true;
   }
 
+  /// Makes the next attempts to read a table fail, although nothing is damaged.
+  public void failNextReads(int attempts) {
+    files.failNextReads(attempts);
+  }
+
   /// Returns all that a scrub would find damaged, without changing the disk.
   public List<CorruptRecord> findDamage() {
     TableStore store = scrubbedCopy();

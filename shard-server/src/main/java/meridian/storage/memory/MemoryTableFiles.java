@@ -29,6 +29,7 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
   private long capacityBytes = Long.MAX_VALUE;
   private long reserveBytes;
   private boolean failsSyncs;
+  private int transientErrors;
   private Read lastRead = new Read(0, 0, 0);
 
   record Read(long file, int position, int length) {}
@@ -93,6 +94,11 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
     cached.remove(file);
   }
 
+  void failNextReads(int attempts) {
+    transientErrors = attempts;
+    cached.clear();
+  }
+
   Read lastRead() {
     return lastRead;
   }
@@ -141,12 +147,24 @@ final class MemoryTableFiles implements TableFiles, BlockCache {
 
   @Override
   public byte[] read(long file, long position, int length) {
-    if (unreadable.contains(file) || position + length > content(file).length) {
+    if (transientErrors > 0 || unreadable.contains(file)) {
+      transientErrors = Math.max(0, transientErrors - 1);
+      throw new ReadError("the simulated disk cannot read it");
+    }
+    if (position + length > content(file).length) {
       throw new Unreadable("the simulated disk cannot read it");
     }
     lastRead = new Read(file, (int) position, length);
     return Arrays.copyOfRange(content(file), (int) position, (int) position + length);
   }
+
+  @Override
+  public Source device() {
+    return this::read;
+  }
+
+  @Override
+  public void awaitRetry() {}
 
   @Override
   public void delete(long file) {

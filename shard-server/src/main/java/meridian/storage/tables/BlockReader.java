@@ -5,10 +5,22 @@ import java.util.function.Supplier;
 import meridian.storage.RowSpan;
 
 /// Reads and verifies the blocks of tables (rule M28). Thread-safe.
-record BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
+record BlockReader(TableFiles files, TableFiles.Source source, BlockCodec codec, BlockCache cache) {
+  /// A block counts as damaged once this many attempts to read it have failed (rule M35).
+  private static final int ATTEMPTS_MAX = 5;
+
+  BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
+    this(files, files::read, codec, cache);
+  }
+
   /// Returns a reader for background work, which must neither evict nor trust cached blocks.
   BlockReader uncached() {
-    return new BlockReader(files, codec, BlockCache.NONE);
+    return new BlockReader(files, source, codec, BlockCache.NONE);
+  }
+
+  /// Returns a reader that checks the disk itself, for one thread and one pass (rule M27).
+  BlockReader onDevice() {
+    return new BlockReader(files, files.device(), codec, BlockCache.NONE);
   }
 
   /// Returns a block of a slice's table.
@@ -32,7 +44,7 @@ record BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
     if (ref.position() < 0 || ref.length() <= 0 || ref.length() > BlockRef.LENGTH_MAX) {
       throw new IllegalArgumentException("a reference is malformed");
     }
-    byte[] stored = files.read(file, ref.position(), ref.length());
+    byte[] stored = readStored(file, ref);
     if (!BlockRef.of(ref.position(), ByteBuffer.wrap(stored)).equals(ref)) {
       throw new IllegalArgumentException("a block fails its checksum");
     }
@@ -42,5 +54,18 @@ record BlockReader(TableFiles files, BlockCodec codec, BlockCache cache) {
       throw new IllegalArgumentException("a block is out of order");
     }
     return block;
+  }
+
+  private byte[] readStored(long file, BlockRef ref) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return source.read(file, ref.position(), ref.length());
+      } catch (TableFiles.ReadError error) {
+        if (attempt == ATTEMPTS_MAX) {
+          throw new TableFiles.Unreadable(String.valueOf(error.getMessage()));
+        }
+        files.awaitRetry();
+      }
+    }
   }
 }

@@ -185,16 +185,23 @@ final class FlushWriter {
   private RowSet write(Space space, RowSet before) {
     List<Row> rows =
         switch (space) {
-          case VERSIONS -> versions(before);
+          case VERSIONS -> versions();
           case OUTCOMES -> outcomes();
           case JOURNAL -> journal();
           case ARCHIVE -> archive();
         };
     rows.sort(Row.ORDER);
+    Optional<Slice> doubtful =
+        replaced(flush, space)
+            .map(RowSpan::from)
+            .filter(from -> space == Space.VERSIONS && from.isWithinKey())
+            .filter(from -> !rows.isEmpty() && rows.getFirst().key().equals(from.key()))
+            .flatMap(from -> dropIfCollectedAbove(from, rows, before));
     RowSet kept = before;
     for (RowSpan span : discarded(flush, space)) {
       kept = kept.without(span, runs::clip);
     }
+    kept = doubtful.map(kept::withDamaged).orElse(kept);
     if (rows.isEmpty()) {
       return kept;
     }
@@ -228,7 +235,7 @@ final class FlushWriter {
     return table.end(-1);
   }
 
-  private List<Row> versions(RowSet stored) {
+  private List<Row> versions() {
     List<Row> rows =
         new ArrayList<>(
             flush.rows().size() + (int) Loops.sum(flush.bulkRows(), block -> block.puts().size()));
@@ -243,21 +250,25 @@ final class FlushWriter {
     if (flush.effect() instanceof Effect.Settles settles) {
       settles.trimmed().forEach(keys -> rows.removeIf(row -> keys.contains(row.key())));
     }
-    replaced(flush, Space.VERSIONS)
-        .map(RowSpan::from)
-        .filter(from -> from.isWithinKey() && isCollectedAbove(from, stored))
-        .ifPresent(from -> rows.removeIf(row -> row.key().equals(from.key())));
     return rows;
   }
 
-  /// Whether a merge has collected the version with which the previous chunk ended. If that was a
-  /// deletion, the older versions must not return without it (rule M5).
-  private boolean isCollectedAbove(RowPosition from, RowSet stored) {
+  /// Handles a chunk that continues a key's versions. If a merge has collected the version with
+  /// which the previous chunk ended, and that was a deletion, the older versions must not return
+  /// without it (rule M5).
+  ///
+  /// @return the stand-in that makes a peer supply the whole key, if that cannot be decided. The
+  ///   unreadable block would not do, since it may become readable again (rule M35)
+  private Optional<Slice> dropIfCollectedAbove(RowPosition from, List<Row> rows, RowSet stored) {
     var above = new RowSpan(new RowPosition(from.key(), from.ts().next()), from);
     try {
-      return runs.allRows(stored.allRuns(), above).next().isEmpty();
+      if (runs.allRows(stored.allRuns(), above).next().isEmpty()) {
+        rows.removeIf(row -> row.key().equals(from.key()));
+      }
+      return Optional.empty();
     } catch (DamagedBlock unknown) {
-      return false; // The repair of that block replaces all versions of the key.
+      return Optional.of(
+          new Slice(Table.lost(Timestamp.MAX), RowSpan.of(KeyRange.point(from.key())), 1));
     }
   }
 

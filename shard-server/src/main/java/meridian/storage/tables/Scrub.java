@@ -11,7 +11,7 @@ import meridian.model.ShardId;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
-/// Reads all tables in steps, to find damage while peers still have a copy (rule M27).
+/// Reads all tables from the device in steps, to find damage while peers still have a copy (rule M27).
 public final class Scrub {
   /// The damage that a step has found, or the damaged slices that it could read again.
   public record Finding(
@@ -28,13 +28,15 @@ public final class Scrub {
   }
 
   private final Catalog catalog;
-  private final RunReader reader;
+  private final BlockReader blocks;
   private final Deque<Map.Entry<ShardId, Space>> unread = new ArrayDeque<>();
   private RowPosition position = RowPosition.START;
+  private RunReader reader;
 
   Scrub(Catalog catalog, RunReader reader) {
     this.catalog = catalog;
-    this.reader = reader.uncached();
+    this.blocks = reader.blocks();
+    this.reader = reader;
   }
 
   /// Whether a pass has ended. The next step begins another.
@@ -47,6 +49,7 @@ public final class Scrub {
   /// @param progress receives the size of the rows that were read
   public Optional<Finding> step(long bytesMax, LongConsumer progress) {
     if (unread.isEmpty()) {
+      reader = new RunReader(blocks.onDevice());
       for (ShardId shard : catalog.views().keySet()) {
         Stream.of(Space.values()).forEach(space -> unread.add(Map.entry(shard, space)));
       }

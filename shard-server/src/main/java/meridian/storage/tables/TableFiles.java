@@ -6,15 +6,28 @@ import java.util.List;
 ///
 /// Writes throw `LogStore.NoSpace` if the disk is full, and `UncheckedIOException` for any other
 /// failure.
-
 public interface TableFiles extends AutoCloseable {
-  /// Thrown if a file is missing, is too short, or cannot be read.
+  /// Thrown if a file is missing, is too short, or has failed all attempts to read it.
   final class Unreadable extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     public Unreadable(String cause) {
       super(cause);
     }
+  }
+
+  /// Thrown if the operating system reports an error, which another attempt may not meet.
+  final class ReadError extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    public ReadError(String cause) {
+      super(cause);
+    }
+  }
+
+  /// A way to read the files, which fails as [TableFiles#read] does.
+  interface Source {
+    byte[] read(long file, long position, int length);
   }
 
   /// A file that is being written.
@@ -35,8 +48,15 @@ public interface TableFiles extends AutoCloseable {
 
   /// Reads part of a file. Thread-safe.
   ///
-  /// @throws Unreadable if the bytes are not available
+  /// @throws Unreadable if the bytes do not exist
+  /// @throws ReadError if this attempt has failed
   byte[] read(long file, long position, int length);
+
+  /// Returns a source that bypasses the page cache, for one thread and one pass over the files.
+  Source device();
+
+  /// Pauses after a [ReadError], for longer if no file at all can be read. Thread-safe.
+  void awaitRetry();
 
   void delete(long file);
 

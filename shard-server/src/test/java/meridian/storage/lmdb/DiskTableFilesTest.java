@@ -1,5 +1,7 @@
 package meridian.storage.lmdb;
 
+import java.util.SplittableRandom;
+import java.util.Arrays;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -23,6 +25,34 @@ class DiskTableFilesTest {
 
       var failure = assertThrows(TableFiles.Unreadable.class, () -> files.read(1, 0, 1));
       assertEquals("the file is missing", failure.getMessage());
+    }
+  }
+
+  @Test
+  void theDeviceGivesTheSameBytesAtAnyAlignment(@TempDir Path folder) throws IOException {
+    var random = new SplittableRandom(1);
+    byte[] content = new byte[300_001];
+    random.nextBytes(content);
+    try (var files = new DiskTableFiles(folder)) {
+      Files.write(Path.of(files.describe(1)), content);
+      TableFiles.Source device = files.device();
+      for (int read = 0; read < 40; read++) {
+        int to = read == 0 ? content.length : random.nextInt(1, content.length);
+        int from = Math.max(0, to - random.nextInt(1, read % 4 == 1 ? 200_000 : 5_000));
+        assertArrayEquals(Arrays.copyOfRange(content, from, to), device.read(1, from, to - from));
+      }
+      assertThrows(TableFiles.Unreadable.class, () -> device.read(1, content.length - 1, 2));
+      assertThrows(TableFiles.Unreadable.class, () -> device.read(1, content.length + 9, 2));
+      assertThrows(TableFiles.Unreadable.class, () -> device.read(2, 0, 1));
+    }
+  }
+
+  /// A directory in place of a table makes the operating system fail each read.
+  @Test
+  void anErrorOfTheOperatingSystemMayBeRetried(@TempDir Path folder) throws IOException {
+    try (var files = new DiskTableFiles(folder)) {
+      Files.createDirectory(Path.of(files.describe(1)));
+      assertThrows(TableFiles.ReadError.class, () -> files.read(1, 0, 1));
     }
   }
 }

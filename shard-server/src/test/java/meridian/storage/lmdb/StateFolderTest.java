@@ -1,5 +1,10 @@
 package meridian.storage.lmdb;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import meridian.storage.upgrade.Conversion;
+import meridian.storage.tables.Scrub;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -143,6 +148,44 @@ class StateFolderTest {
     assertTrue(isLabelled());
     assertFalse(Files.exists(legacyFile()));
 
+    assertEquals(CONTENTS, contents());
+  }
+
+  /// Rule M27. The tables were just written, so the page cache has all of them.
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void theConversionAndEachScrubReadTheDevice() throws IOException {
+    assumeFalse(Files.getFileStore(folder).type().equals("tmpfs"));
+    long before = readFromDevice();
+    try (DiskTableStore store = StateFolder.open(directory, MapLimits.DEFAULT, 1 << 20)) {
+      long bytes = store.statistics().fileBytes();
+      assertTrue(readFromDevice() - before >= bytes, "the conversion");
+      Scrub scrub = store.newScrub();
+      for (int pass = 1; pass <= 2; pass++) {
+        before = readFromDevice();
+        assertEquals(Optional.empty(), scrub.step(Long.MAX_VALUE, _ -> {}));
+        assertTrue(readFromDevice() - before >= bytes, "pass " + pass);
+      }
+    }
+  }
+
+  private static long readFromDevice() throws IOException {
+    String line = Files.readAllLines(Path.of("/proc/thread-self/io")).get(4);
+    return Long.parseLong(line.substring("read_bytes: ".length()));
+  }
+
+  @Test
+  void aCopyThatTheDiskHasDamagedDoesNotReplaceTheOriginal() {
+    Conversion correct = Conversion.ofState(new WireRecordFormat(), 20_000);
+    Conversion damaged =
+        (source, target, progress) -> {
+          correct.upgrade(source, target, progress);
+          Stream.of(directory.state().resolve("tables").toFile().listFiles())
+              .forEach(table -> assertTrue(table.delete()));
+        };
+    var state = new StateFolder(directory.state(), damaged);
+
+    assertThrows(StoreUnusable.class, () -> state.openIn(directory, MapLimits.DEFAULT, 0).close());
     assertEquals(CONTENTS, contents());
   }
 

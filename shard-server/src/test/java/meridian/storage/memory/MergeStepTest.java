@@ -133,6 +133,14 @@ class MergeStepTest {
     }
 
     @Override
+    public Source device() {
+      return stored.device();
+    }
+
+    @Override
+    public void awaitRetry() {}
+
+    @Override
     public void delete(long file) {
       stored.delete(file);
     }

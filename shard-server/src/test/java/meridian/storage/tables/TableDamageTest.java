@@ -82,6 +82,17 @@ class TableDamageTest {
     trials(1_000);
   }
 
+  /// Rule M35.
+  @Test
+  void aTransientReadErrorIsNotDamage() {
+    MemoryDisk disk = intact.copy();
+    TableStore store = disk.openState();
+    disk.failNextReads(4);
+    assertEquals(List.of(), compare(store));
+    disk.failNextReads(4);
+    assertEquals(Optional.empty(), store.newScrub().step(Long.MAX_VALUE, _ -> {}));
+  }
+
   private void trials(int count) {
     int refused = 0;
     for (int seed = 0; seed < count; seed++) {

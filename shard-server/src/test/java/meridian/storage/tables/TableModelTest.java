@@ -1,5 +1,6 @@
 package meridian.storage.tables;
 
+import meridian.storage.CorruptRecord;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -77,6 +78,29 @@ class TableModelTest {
             .replacing(new StateExtent.Versions(new RowSpan(between, RowPosition.END))));
 
     assertEquals(Optional.empty(), store.version(SHARD, key, Timestamp.MAX));
+  }
+
+  /// The table whose span includes the collected deletion is unreadable only during the flush.
+  @Test
+  void aReadErrorDoesNotBringBackWhatACollectedDeletionHid() {
+    Key key = key(1);
+    var deletion = new Version(new Timestamp(20), 2, Optional.empty());
+    var value = List.of(new Version(new Timestamp(10), 1, Optional.of(Value.EMPTY)));
+    RowPosition between = new RowPosition(key, deletion.ts()).next();
+    slot = horizon = 2;
+    store.flush(flush(new TreeMap<>(Map.of(Key.utf8("a"), value, Key.utf8("z"), value))));
+
+    disk.failNextReads(5);
+    var rest = new RowSpan(between, RowPosition.before(key.next()));
+    store.flush(
+        flush(new TreeMap<>(Map.of(key, value))).replacing(new StateExtent.Versions(rest)));
+
+    assertThrows(CorruptRecord.class, () -> store.version(SHARD, key, Timestamp.MAX));
+    var whole = new StateExtent.Versions(RowSpan.of(KeyRange.point(key)));
+    assertEquals(List.of(whole), store.damage(SHARD).stream().map(CorruptRecord::extent).toList());
+    store.flush(flush(new TreeMap<>()).replacing(whole));
+    assertEquals(Optional.empty(), store.version(SHARD, key, Timestamp.MAX));
+    assertEquals(List.of(), store.damage(SHARD));
   }
 
   @Test

@@ -42,6 +42,10 @@ public final class SimStores implements SimDisk.Stores {
       new TableOptions(256, 4_096, TableOptions.DEFAULT.garbageShare());
 
   private static final int DAMAGE_ATTEMPTS = 6;
+
+  /// Some bursts of read errors outlast the retries, so that intact blocks appear damaged.
+  private static final int TRANSIENT_ERRORS_MAX = 12;
+
   private static final long SMALL_ARCHIVE_MICROS = 12_000_000;
 
   private final MemoryDisk disk = new MemoryDisk(FORMAT);
@@ -75,7 +79,8 @@ public final class SimStores implements SimDisk.Stores {
     return disk;
   }
 
-  /// Damages a table, unless that would destroy a second copy of some rows.
+  /// Damages a table, unless that would destroy a second copy of some rows. A burst of transient
+  /// read errors accompanies the damage.
   ///
   /// @param damaged the disks that were damaged before; this one is added
   /// @return the fault, if one was injected
@@ -96,6 +101,7 @@ public final class SimStores implements SimDisk.Stores {
           && trial.findDamage().stream()
               .noneMatch(own -> elsewhere.stream().anyMatch(other -> overlap(own, other)))) {
         disk.damage(fault, new SeededRandom(seed));
+        disk.failNextReads(Math.floorMod(seed, TRANSIENT_ERRORS_MAX + 1));
         return Optional.of(fault);
       }
     }
