@@ -32,6 +32,11 @@ public record RowSpan(RowPosition from, RowPosition to) {
     return new RowSpan(RowPosition.max(from, other.from), RowPosition.min(to, other.to));
   }
 
+  /// Returns the smallest span that includes both.
+  public RowSpan hull(RowSpan other) {
+    return new RowSpan(RowPosition.min(from, other.from), RowPosition.max(to, other.to));
+  }
+
   /// Returns the keys that can have a version in this span.
   public KeyRange keys() {
     Key end = to.isWithinKey() ? to.key().next() : to.key();

@@ -1,5 +1,7 @@
 package meridian.storage.lmdb;
 
+import meridian.storage.tables.GarbageSurvey;
+import meridian.model.KeyRange;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.IOException;
@@ -25,7 +27,7 @@ import meridian.storage.tables.Scrub;
 import meridian.storage.tables.TableOptions;
 import meridian.storage.tables.TableStore;
 
-/// A [TableStore] on a disk, with a thread that merges and scrubs it.
+/// A [TableStore] on a disk, with a thread that merges, surveys and scrubs it.
 public final class DiskTableStore extends TableStore {
   private static final System.Logger LOG = System.getLogger("meridian.storage");
 
@@ -126,10 +128,7 @@ public final class DiskTableStore extends TableStore {
       while (isMerging && isBehind(flush.shard())) {
         changed.awaitUninterruptibly();
       }
-      if (failure.isPresent()) {
-        throw new UncheckedIOException(
-            new IOException("A merge has failed: " + failure.get(), failure.get()));
-      }
+      requireMerges();
       super.flush(flush);
       changed.signalAll();
     } finally {
@@ -137,8 +136,44 @@ public final class DiskTableStore extends TableStore {
     }
   }
 
+  /// Thread-safe.
+  @Override
+  public void compact(KeyRange keys) {
+    lock.lock();
+    try {
+      super.compact(keys);
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Thread-safe.
+  @Override
+  public Compactions compactions() {
+    lock.lock();
+    try {
+      requireMerges();
+      return super.compactions();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void requireMerges() {
+    if (failure.isPresent()) {
+      throw new UncheckedIOException(
+          new IOException("A merge has failed: " + failure.get(), failure.get()));
+    }
+  }
+
+  private static long nowMicros() {
+    return System.nanoTime() / 1_000;
+  }
+
   private void maintain() {
     Scrub scrub = newScrub();
+    GarbageSurvey survey = newSurvey(nowMicros());
     long scrubAtNanos = System.nanoTime() + SCRUB_REST_NANOS;
     long passBegunNanos = scrubAtNanos;
     long reserveAtNanos = System.nanoTime() + RESERVE_INTERVAL_NANOS;
@@ -168,7 +203,10 @@ public final class DiskTableStore extends TableStore {
                       return System.nanoTime() + RESERVE_INTERVAL_NANOS;
                     });
           }
-          if (!merge()) {
+          if (survey.isDue(nowMicros())) {
+            unlocked(() -> survey.step(nowMicros())).forEach(this::reclaim);
+          }
+          if (!merge() && !survey.isDue(nowMicros())) {
             rest(Math.min(scrubAtNanos - System.nanoTime(), RESERVE_INTERVAL_NANOS));
           }
         } catch (LogStore.NoSpace full) {

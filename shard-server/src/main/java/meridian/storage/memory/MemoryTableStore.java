@@ -1,5 +1,6 @@
 package meridian.storage.memory;
 
+import meridian.storage.tables.GarbageSurvey;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -15,9 +16,12 @@ import meridian.storage.tables.Scrub;
 import meridian.storage.tables.TableOptions;
 import meridian.storage.tables.TableStore;
 
-/// A [TableStore] on a simulated disk. It merges after each flush, and scrubs when its replicas ask
-/// for damage.
+/// A [TableStore] on a simulated disk. It surveys and merges after each flush, and scrubs when its
+/// replicas ask for damage.
 final class MemoryTableStore extends TableStore {
+  /// The store has no clock, so each flush counts as this much time.
+  private static final long MICROS_PER_FLUSH = 3_000_000;
+
   /// Decides whether to leave a merge uncommitted until after the next flush.
   private final BooleanSupplier pauses;
 
@@ -25,6 +29,8 @@ final class MemoryTableStore extends TableStore {
   private boolean needsScrub;
   private boolean failsNextMerge;
   private final MemoryTableFiles files;
+  private final GarbageSurvey survey = newSurvey(0);
+  private long nowMicros;
 
   MemoryTableStore(
       Cells catalog,
@@ -41,6 +47,8 @@ final class MemoryTableStore extends TableStore {
   public void flush(StateFlush flush) {
     super.flush(flush);
     replenishReserve();
+    nowMicros += MICROS_PER_FLUSH;
+    survey.step(nowMicros).forEach(this::reclaim);
     do {
       if (isMerging) {
         var _ = endMerge();

@@ -112,8 +112,8 @@ public final class Merge {
       boolean isClean =
           switch (job.purpose()) {
             case COMBINE -> true;
-            case COLLECT, COLLECT_PART ->
-                slice.table().deletions() == 0 && slice.table().historyBytes() == 0;
+            case COLLECT, COLLECT_PART -> hasOnlyValues(slice.table());
+            case COMPACT -> hasOnlyValues(slice.table()) && slice.bytes() == slice.table().bytes();
             case SETTLE -> false;
           };
       if (isAlone && isClean && !policy.isSmall(slice)) {
@@ -122,6 +122,10 @@ public final class Merge {
       covered = RowPosition.max(covered, slice.span().to());
     }
     return movable;
+  }
+
+  private static boolean hasOnlyValues(Table table) {
+    return table.deletions() == 0 && table.historyBytes() == 0;
   }
 
   private Written rewrite(RowSpan span, Runnable pace) {

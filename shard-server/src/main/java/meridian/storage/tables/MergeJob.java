@@ -22,11 +22,14 @@ record MergeJob(Purpose purpose, List<Long> runs, RowSpan rest, long bytes) {
     /// The same without the largest runs, whose rows some deletions must go on hiding.
     COLLECT_PART,
 
+    /// Drops all garbage from all runs, including the rows that trimmed slices have left behind.
+    COMPACT,
+
     /// Drops settled outcomes.
     SETTLE;
 
     boolean collects() {
-      return this == COLLECT || this == COLLECT_PART;
+      return this == COLLECT || this == COLLECT_PART || this == COMPACT;
     }
   }
 

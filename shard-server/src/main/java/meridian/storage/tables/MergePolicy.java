@@ -10,7 +10,8 @@ import java.util.stream.IntStream;
 import meridian.model.Loops;
 import meridian.storage.RowSpan;
 
-/// Decides which runs to merge.
+/// Decides which runs to merge, from the totals of their tables. These are free to read, but only
+/// suggest where garbage is. The [GarbageSurvey] measures it, and bounds what this policy leaves.
 record MergePolicy(TableOptions options) {
   /// This many runs of similar size merge into one.
   private static final int FAN_IN = 4;

@@ -36,6 +36,9 @@ final class MergeQueue {
   /// flushes have repaid it, so that such rows are not rewritten in a loop.
   private long debtBytes;
 
+  /// The span of the compaction that waits for its start.
+  private Optional<RowSpan> requested = Optional.empty();
+
   /// Identifies the outcomes that the last flush has settled.
   private Optional<Settlement> settlement = Optional.empty();
 
@@ -72,10 +75,32 @@ final class MergeQueue {
     return settlement;
   }
 
+  /// Requests a merge of all runs within a span of whole keys.
+  void compact(RowSpan span) {
+    requested = Optional.of(requested.map(span::hull).orElse(span));
+  }
+
+  boolean isCompacting() {
+    return requested.isPresent() || hasBegunCompaction();
+  }
+
+  private boolean hasBegunCompaction() {
+    return jobs.stream().anyMatch(job -> job.purpose() == MergeJob.Purpose.COMPACT);
+  }
+
   /// Starts the merges that are due, and returns the one to advance. That is mostly the smallest,
   /// so that a large one does not let runs accumulate. Were it always, a steady supply of small
   /// ones would starve the others, and their runs could never be collected.
   Optional<MergeJob> next(RowSet rows, long horizonSlot) {
+    boolean hasFewRuns = rows.runs().size() <= FEW_RUNS_MAX;
+    if (requested.isPresent() && hasFewRuns && !hasBegunCompaction()) {
+      // A compaction does the work of all other jobs, so it waits for none (rule M36).
+      jobs.clear();
+      if (!rows.runs().isEmpty()) {
+        jobs.add(MergeJob.of(MergeJob.Purpose.COMPACT, rows.runs(), requested.get()));
+      }
+      requested = Optional.empty();
+    }
     List<Run> idle =
         rows.runs().stream()
             .filter(run -> jobs.stream().noneMatch(job -> job.includes(run)))
@@ -94,7 +119,6 @@ final class MergeQueue {
         mayCollect ? policy.collection(rows.runs(), horizonSlot) : Optional.empty();
     // A collection waits for its busy runs, since it would otherwise keep the deletions that hide
     // their rows. Meanwhile no combination takes the others, or some would always be busy.
-    boolean hasFewRuns = rows.runs().size() <= FEW_RUNS_MAX;
     Optional<MergeJob> reserving = due.filter(_ -> hasFewRuns);
     List<Run> free =
         idle.stream().filter(run -> reserving.filter(job -> job.includes(run)).isEmpty()).toList();
@@ -127,6 +151,7 @@ final class MergeQueue {
   /// ever from the collection of later deletions, which alone can free some (rule M34).
   void abandonJobs() {
     jobs.clear();
+    requested = Optional.empty();
   }
 
   /// Records a committed step of a job.

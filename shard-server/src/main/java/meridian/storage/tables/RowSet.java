@@ -124,10 +124,7 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
     return damaged.stream()
         .filter(slice -> !slice.isGap() && slice.span().overlaps(span))
         .map(slice -> RowSpan.of(slice.span().keys()))
-        .reduce(
-            span,
-            (a, b) ->
-                new RowSpan(RowPosition.min(a.from(), b.from()), RowPosition.max(a.to(), b.to())));
+        .reduce(span, RowSpan::hull);
   }
 
   RowSet withoutGaps() {

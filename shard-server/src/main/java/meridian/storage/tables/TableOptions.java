@@ -11,4 +11,10 @@ public record TableOptions(int blockBytes, long tableBytes, double garbageShare)
   long smallBytes() {
     return tableBytes / 4;
   }
+
+  /// A shard is compacted if a [GarbageSurvey] measures this share. A sixth keeps the size below
+  /// 1.3 times the live data, with a margin of more than three standard errors.
+  double lastingGarbageShare() {
+    return garbageShare / 2;
+  }
 }

@@ -1,5 +1,6 @@
 package meridian.storage.tables;
 
+import meridian.model.Loops;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -24,7 +25,7 @@ import meridian.storage.cells.Cells;
 import meridian.storage.cells.RecordFormat;
 
 /// The state store of a node. Any thread may read. The caller serializes all other calls, and
-/// drives the merges and the scrub, whose slow parts need no lock.
+/// drives the merges, the survey and the scrub, whose slow parts need no lock.
 public class TableStore extends TableReader implements StateStore {
   /// With this many runs in a space, flushes should wait for merges (rule M7).
   private static final int RUNS_MAX = 30;
@@ -53,6 +54,8 @@ public class TableStore extends TableReader implements StateStore {
 
   /// The largest reserve that a failed flush has found. It may never have reached its full size.
   private long reservePeakBytes;
+
+  private long abandonedCompactions;
 
   /// Opens a store.
   ///
@@ -241,6 +244,7 @@ public class TableStore extends TableReader implements StateStore {
     Optional<Merge.Written> written = merge.written.filter(step -> !isOvertaken(merge, step));
     if (merge.lacksSpace) {
       files.shrinkReserve(0);
+      abandonedCompactions += queue(id).isCompacting() ? 1 : 0;
       queue(id).abandonJobs();
     }
     if (written.isEmpty()) {
@@ -274,6 +278,45 @@ public class TableStore extends TableReader implements StateStore {
   private static boolean isOvertaken(Merge merge, Merge.Written step) {
     KeyRange keys = new RowSpan(merge.job.rest().from(), step.end()).keys();
     return merge.discarded.stream().anyMatch(span -> span.keys().overlaps(keys));
+  }
+
+  /// Returns a survey whose results the caller passes to [#reclaim].
+  public GarbageSurvey newSurvey(long nowMicros) {
+    return new GarbageSurvey(catalog, runs, policy.options(), nowMicros);
+  }
+
+  /// Schedules the compaction of a shard, unless one is under way.
+  public void reclaim(ShardId shard) {
+    if (!queue(new QueueId(shard, Space.VERSIONS)).isCompacting()) {
+      compact(shard, RowSpan.ALL);
+    }
+  }
+
+  /// Schedules the compaction of some keys in all shards, however little garbage they have.
+  public void compact(KeyRange keys) {
+    RowSpan span = RowSpan.of(keys);
+    for (ShardId shard : shards()) {
+      if (!span.isEmpty() && Loops.any(versionRuns(shard), run -> !run.overlapping(span).isEmpty())) {
+        compact(shard, span);
+      }
+    }
+  }
+
+  private void compact(ShardId shard, RowSpan span) {
+    var id = new QueueId(shard, Space.VERSIONS);
+    queue(id).compact(span);
+    changed.add(id);
+  }
+
+  /// The progress of compactions.
+  ///
+  /// @param running the number of shards whose compaction has not ended
+  /// @param abandoned how many have ended for lack of space since the store was opened
+  public record Compactions(long running, long abandoned) {}
+
+  public Compactions compactions() {
+    return new Compactions(
+        queues.values().stream().filter(MergeQueue::isCompacting).count(), abandonedCompactions);
   }
 
   /// Returns a scrub whose findings the caller passes to [#record].

@@ -10,6 +10,9 @@ import meridian.storage.RowSpan;
 /// Reads the rows of one tree of a slice within a span. It reads no block outside that span, so
 /// damage elsewhere does not affect it.
 final class TreeCursor implements RowCursor {
+  /// The first row of a data block, and the size of the table's rows before it.
+  record BlockStart(RowPosition position, long offset) {}
+
   private final BlockReader reader;
   private final Slice slice;
   private final Table.Tree tree;
@@ -50,6 +53,26 @@ final class TreeCursor implements RowCursor {
     return advance(tree.height() - 1, _ -> true)
         ? OptionalLong.of(blocks[depth].slot(rows[depth]))
         : OptionalLong.empty();
+  }
+
+  /// Finds the last data block that starts at or before an offset among the table's rows. It uses
+  /// up a new cursor.
+  Optional<BlockStart> seek(long offset) {
+    long start = 0;
+    for (enter(tree.root()); depth < tree.height(); ) {
+      Block index = blocks[depth];
+      int row = index.size() - 1;
+      while (row >= 0 && index.slot(row) > offset) {
+        row--;
+      }
+      if (row < 0) {
+        return Optional.empty();
+      }
+      rows[depth] = row;
+      start = index.slot(row);
+      enter(BlockRef.decode(index.payload(row)));
+    }
+    return Optional.of(new BlockStart(blocks[depth].position(0), start));
   }
 
   /// Returns the next entry of an index level, counted from the root.

@@ -1,5 +1,6 @@
 package meridian.storage.memory;
 
+import meridian.storage.StateStoreContract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,6 +75,34 @@ class MergeStepTest {
     assertTrue(files.list().containsAll(disjoint), files.list() + " lacks " + disjoint);
   }
 
+  /// The large slice ends with the newest version of its last key. Moved alone, it would leave the
+  /// older version to a step that cannot see what hides it.
+  @Test
+  void aSliceIsNotMovedAwayFromTheOlderVersionsOfItsLastKey() {
+    put(49, 51);
+    put(0, 50);
+    store.flush(new StateFlush(SHARD, List.of(), List.of(), List.of(), Samples.tables(slot, slot)));
+    store.compact(KeyRange.ALL);
+    merge();
+
+    assertEquals(Optional.empty(), store.version(SHARD, Key.utf8("k049"), new Timestamp(1)));
+    assertEquals(51, keyCount());
+  }
+
+  /// The large slice starts with an old version. If it counted as movable, the step before it
+  /// would end before that key, and so never advance.
+  @Test
+  void aSliceIsNotMovedAwayFromTheDeletionOfItsFirstKey() {
+    put(0, 50);
+    Key key = Key.utf8("k000");
+    StateStoreContract.flush(store, 2, 2, key, Optional.empty());
+    store.compact(KeyRange.ALL);
+    merge();
+
+    assertEquals(Optional.empty(), store.version(SHARD, key, Timestamp.MAX));
+    assertEquals(49, keyCount());
+  }
+
   private void put(int from, int to) {
     slot++;
     var version = new Version(new Timestamp(slot), slot, Optional.of(Value.number(slot)));
@@ -85,7 +114,9 @@ class MergeStepTest {
   }
 
   private void merge() {
+    int steps = 0;
     for (var step = store.beginMerge(); step.isPresent(); step = store.beginMerge()) {
+      assertTrue(++steps < 100, "the merge does not advance");
       step.get().write(() -> {});
       assertEquals(Optional.empty(), store.endMerge());
     }

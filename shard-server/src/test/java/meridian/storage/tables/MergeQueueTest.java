@@ -78,6 +78,22 @@ class MergeQueueTest {
   }
 
   @Test
+  void aCompactionTakesAllRunsFromOtherJobsButNotFromAnEarlierCompaction() {
+    addFourRuns(LARGE);
+    assertEquals(MergeJob.Purpose.COMBINE, next(0).orElseThrow().purpose());
+    add(1, 1, 0, HORIZON + 1);
+    queue.compact(RowSpan.ALL);
+    MergeJob first = next(0).orElseThrow();
+    assertEquals(5, first.runs().size());
+
+    add(1, 1, 0, HORIZON + 2);
+    queue.compact(RowSpan.ALL);
+    assertEquals(Optional.of(first), next(0));
+    finish(first, 0);
+    assertEquals(6, next(0).orElseThrow().runs().size());
+  }
+
+  @Test
   void withoutDeletionsOldAndYoungRunsAreCombined() {
     add(4 * 4 * LARGE, 1_000, 0, 1);
     for (long slot : List.of(1L, 2L, HORIZON + 1, HORIZON + 2)) {

@@ -34,8 +34,8 @@ import meridian.storage.memory.MemoryDisk;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Compares the store with a model while flushes, replacements, merges and restarts interleave
-/// (rules M5, M29).
+/// Compares the store with a model while flushes, replacements, merges, compactions and restarts
+/// interleave (rules M5, M29).
 class TableModelTest {
   private static final ShardId SHARD = Samples.shard(1);
   private static final int KEYS = 40;
@@ -133,6 +133,9 @@ class TableModelTest {
         case 1, 2 -> transfer(random);
         case 3 -> writeOnFullDisk(random);
         default -> store.flush(write(random));
+      }
+      if (step % 7 == 6) {
+        store.compact(step % 2 == 0 ? KeyRange.from(key(step % KEYS)) : KeyRange.of(Key.EMPTY, key(step % KEYS)));
       }
       check(random, "seed " + seed + ", step " + step);
     }
