@@ -1,5 +1,6 @@
 package meridian.shard;
 
+import meridian.storage.RowSpan;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -182,9 +183,21 @@ final class StateSynchronizer {
     if (!owner.mover().yieldTransfer(receiving, mayDeclare, now, out)
         && mayDeclare
         && flusher.mayFlush()) {
-      pendingGap = Optional.of(damaged);
+      pendingGap = Optional.of(extentToDeclare(damaged));
       flusher.flush(now, out);
     }
+  }
+
+  /// Without a current peer, all further damage would fail its repair too, and stall the transfer
+  /// for seconds each. One declaration then covers all of it (rule M37).
+  private StateExtent extentToDeclare(StateExtent damaged) {
+    StateExtent all =
+        damaged instanceof StateExtent.Versions
+            ? new StateExtent.Versions(RowSpan.ALL)
+            : new StateExtent.Outcomes(Optional.empty(), Optional.empty());
+    return repairer.lacksCurrentPeer() && !sender.hasGapIn(all, shardState().slot())
+        ? all
+        : damaged;
   }
 
   /// Whether to let a member's transfer pass over damage. The shard then continues without the
@@ -194,7 +207,7 @@ final class StateSynchronizer {
     return replica().leader().isPresent()
         && shardState().barrier().configuration() == newest.number()
         && newest.isMember(receiving)
-        && repairer.isUnrepairable(damaged)
+        && (repairer.isUnrepairable(damaged) || repairer.lacksCurrentPeer())
         && !Loops.any(owner.unapplied(), entry -> changesMembersOrKeys(entry.command()));
   }
 

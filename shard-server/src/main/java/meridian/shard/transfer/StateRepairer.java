@@ -39,10 +39,19 @@ public final class StateRepairer {
   /// Failed requests are forgotten once their damage has not been requested for this long.
   private static final long FAILURES_MICROS = 60_000_000;
 
+  /// The silence of all peers is forgotten sooner, since it stands for damage of any extent.
+  private static final long SILENCE_MICROS = 5_000_000;
+
   /// A repair that goes on after this many chunks counts as long.
   private static final int QUICK_CHUNKS_MAX = 4;
 
-  private record Failures(int count, long lastMicros) {}
+  private record Failures(int count, long lastMicros) {
+    static final Failures NONE = new Failures(0, 0);
+
+    Failures plusOne(long micros) {
+      return new Failures(Math.min(FAILURES_MAX, count + 1), micros);
+    }
+  }
 
   /// Damage that is being repaired.
   ///
@@ -72,6 +81,9 @@ public final class StateRepairer {
   private Optional<Request> request = Optional.empty();
   private Optional<Fetch> fetch = Optional.empty();
   private final Map<StateExtent, Failures> failures = new LinkedHashMap<>();
+
+  /// The latest requests, for any extents, that no peer with a current state has answered.
+  private Failures silence = Failures.NONE;
 
   /// Damage that a read or a transfer has met, and whose repair could not start at once. The store
   /// may not know of it.
@@ -189,7 +201,12 @@ public final class StateRepairer {
   /// Whether no reachable peer seems to have an intact and current copy of a damaged extent.
   public boolean isUnrepairable(StateExtent damaged) {
     return peers.get().isEmpty()
-        || failures.getOrDefault(damaged, new Failures(0, 0)).count() >= FAILURES_MAX;
+        || failures.getOrDefault(damaged, Failures.NONE).count() >= FAILURES_MAX;
+  }
+
+  /// Whether all peers seem to be down or behind, so that no damage at all can be repaired.
+  public boolean lacksCurrentPeer() {
+    return silence.count() >= FAILURES_MAX;
   }
 
   /// Whether a repair has taken many chunks, and needs more.
@@ -263,11 +280,11 @@ public final class StateRepairer {
   private void countFailure(Now now) {
     long micros = now.monotonicMicros();
     failures.values().removeIf(old -> micros - old.lastMicros() > FAILURES_MICROS);
+    silence = micros - silence.lastMicros() > SILENCE_MICROS ? Failures.NONE : silence;
     if (request.isPresent()) {
-      failures.merge(
-          repair.orElseThrow().extent(),
-          new Failures(1, micros),
-          (old, _) -> new Failures(Math.min(FAILURES_MAX, old.count() + 1), micros));
+      StateExtent extent = repair.orElseThrow().extent();
+      failures.put(extent, failures.getOrDefault(extent, Failures.NONE).plusOne(micros));
+      silence = silence.plusOne(micros);
     }
   }
 
@@ -284,8 +301,12 @@ public final class StateRepairer {
         && repair.filter(running -> running.from().equals(m.after())).isPresent();
   }
 
-  /// Notes where a peer's own damage ends, if an awaited chunk is a refusal that names it.
+  /// Notes whether an awaited chunk comes from a current state, and where the peer's own damage
+  /// ends if it is a refusal that names it.
   public void noteRefusal(SnapshotChunk m, NodeId from, List<NodeId> otherMembers) {
+    if (hasRows(m) || m.next().isPresent()) {
+      silence = Failures.NONE;
+    }
     if (m.sentAtSlot() != SnapshotSender.UNAVAILABLE_SLOT || m.next().isEmpty()) {
       return;
     }

@@ -1,5 +1,7 @@
 package meridian.storage.lmdb;
 
+import meridian.storage.StateGap;
+import java.util.List;
 import meridian.storage.tables.GarbageSurvey;
 import meridian.model.KeyRange;
 import com.github.benmanes.caffeine.cache.Cache;
@@ -129,7 +131,9 @@ public final class DiskTableStore extends TableStore {
         changed.awaitUninterruptibly();
       }
       requireMerges();
+      int gaps = gaps(flush.shard()).size();
       super.flush(flush);
+      reportGaps(flush, gaps);
       changed.signalAll();
     } finally {
       lock.unlock();
@@ -157,6 +161,20 @@ public final class DiskTableStore extends TableStore {
       return super.compactions();
     } finally {
       lock.unlock();
+    }
+  }
+
+  /// Logs each declaration, but only the first of the gaps that a transfer brings.
+  private void reportGaps(StateFlush flush, int before) {
+    List<StateGap> gaps = gaps(flush.shard());
+    boolean isDeclaration = flush.effect() instanceof StateFlush.Effect.DeclaresGaps;
+    if (gaps.size() > before && (before == 0 || isDeclaration)) {
+      LOG.log(
+          Level.WARNING,
+          "No reachable replica of %s has an intact copy of %s (damaged ranges: %d). The shard continues without that data. Start the servers that are down."
+              .formatted(flush.shard(), gaps.getFirst().extent(), gaps.size()));
+    } else if (gaps.isEmpty() && before > 0 && !flush.erases()) {
+      LOG.log(Level.INFO, "The data that {0} lacked is repaired.", flush.shard());
     }
   }
 

@@ -2,7 +2,8 @@ package meridian.storage.tables;
 
 import meridian.storage.RowSpan;
 
-/// Thrown when a block of a table is unreadable, or does not match its parent's checksum.
+/// Thrown when a block of a table is unreadable, or does not match its parent's checksum. A
+/// [DamageFinder] extends it over the damaged blocks that follow.
 
 final class DamagedBlock extends RuntimeException {
   private static final long serialVersionUID = 1;

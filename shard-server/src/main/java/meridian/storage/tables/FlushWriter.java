@@ -124,20 +124,15 @@ final class FlushWriter {
   private RowSet withGaps(RowSet stored, StateExtent extent) {
     RowSpan span = RowKeys.spanOf(extent);
     RowSet rows = stored;
-    RowSpan searched = span;
-    for (RowSet before = RowSet.EMPTY; !rows.equals(before) || !span.equals(searched); ) {
-      before = rows;
-      try {
-        RowCursor cursor = runs.uncached().allRows(rows.runs(), span);
-        while (cursor.next().isPresent()) {
-          // Reading a row verifies its block.
-        }
-      } catch (DamagedBlock damage) {
+    var finder = new DamageFinder(runs.uncached().blocks());
+    RowSpan searched;
+    do {
+      for (DamagedBlock damage : finder.findAll(rows.runs(), span)) {
         rows = rows.isolating(damage, runs::clip);
       }
       searched = span;
       span = rows.withOverlappingDamage(span);
-    }
+    } while (!span.equals(searched));
     ShardMetadata metadata = flush.tables();
     // The timestamps of other rows than versions differ between replicas.
     Timestamp newest = Space.of(extent) == Space.VERSIONS ? metadata.ctsMax() : Timestamp.MAX;

@@ -7,7 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import meridian.model.Loops;
 import meridian.model.Timestamp;
 import meridian.storage.RowPosition;
@@ -124,7 +123,7 @@ final class GarbageSampler {
   private Sample read(Table table, Place place) {
     var whole = new Slice(table, RowSpan.ALL, table.bytes());
     var nearest = new TreeCursor.BlockStart(RowPosition.START, 0);
-    for (Table.Tree tree : Stream.concat(Stream.of(table.newest()), table.history().stream()).toList()) {
+    for (Table.Tree tree : table.trees()) {
       Optional<TreeCursor.BlockStart> start =
           new TreeCursor(reader.blocks(), whole, tree, RowSpan.ALL, false).seek(place.offset);
       if (start.isPresent() && start.get().offset() >= nearest.offset()) {

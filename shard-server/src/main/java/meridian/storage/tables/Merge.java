@@ -91,7 +91,7 @@ public final class Merge {
       out.finish();
       written = Optional.of(step);
     } catch (DamagedBlock found) {
-      damage = Optional.of(found);
+      damage = Optional.of(new DamageFinder(reader.uncached().blocks()).extend(found, inputs));
     } catch (LogStore.NoSpace full) {
       lacksSpace = true;
       throw full;

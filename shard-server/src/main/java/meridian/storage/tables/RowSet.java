@@ -97,11 +97,23 @@ record RowSet(List<Run> runs, List<Slice> damaged) {
       for (Slice slice : run.overlapping(damage.span())) {
         if (slice.table().equals(damage.table())) {
           RowSpan span = slice.span().intersect(damage.span());
-          return without(span, run::equals, clip).withDamaged(clip.apply(slice, span));
+          return without(span, run::equals, clip)
+              .withDamaged(clip.apply(slice, span))
+              .isolating(damage, clip);
         }
       }
     }
     return this;
+  }
+
+  /// Returns the span of the damaged slice that has a block, or else the block's own.
+  RowSpan extentOf(DamagedBlock damage) {
+    return damaged.stream()
+        .filter(slice -> slice.table().equals(damage.table()))
+        .map(Slice::span)
+        .filter(damage.span()::overlaps)
+        .findFirst()
+        .orElse(damage.span());
   }
 
   /// Turns the damaged slices that overlap a span into gaps. An attachment's rows are stored before

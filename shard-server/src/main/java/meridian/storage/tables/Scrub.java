@@ -75,7 +75,8 @@ public final class Scrub {
                   .filter(found -> !found.readable().isEmpty());
         }
       } catch (DamagedBlock damage) {
-        finding = Optional.of(new Finding(shard, space, Optional.of(damage), List.of()));
+        DamagedBlock extent = new DamageFinder(reader.blocks()).extend(damage, rows.runs());
+        finding = Optional.of(new Finding(shard, space, Optional.of(extent), List.of()));
       }
     }
     progress.accept(bytes);

@@ -1,5 +1,6 @@
 package meridian.storage.tables;
 
+import java.util.List;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import meridian.entry.Ballot;
@@ -69,6 +70,10 @@ record Table(
         isCollected,
         overridesSlots,
         bound);
+  }
+
+  List<Tree> trees() {
+    return history.map(older -> List.of(newest, older)).orElse(List.of(newest));
   }
 
   Row shown(Row row) {

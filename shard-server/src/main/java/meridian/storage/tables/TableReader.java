@@ -66,7 +66,8 @@ public class TableReader implements StateReader {
         return query.apply(view, (ignoresGaps ? rows.withoutGaps() : rows).allRuns());
       } catch (DamagedBlock damage) {
         if (catalog.view(shard).rows(space).equals(view.rows(space))) {
-          throw corrupt(shard, space, damage.span(), String.valueOf(damage.getMessage()));
+          RowSpan extent = view.rows(space).extentOf(damage);
+          throw corrupt(shard, space, extent, String.valueOf(damage.getMessage()));
         }
       }
     }

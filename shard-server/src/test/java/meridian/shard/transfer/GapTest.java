@@ -195,14 +195,36 @@ class GapTest {
     assertThrows(CorruptRecord.class, () -> size(C, 7));
   }
 
-  /// A round of attempts to repair them all takes longer than the failures are remembered.
+  /// B answers, so each range gets its own attempts, and the transfer's range must come first.
   @Test
   void aTransferPassesOverManyDamagedRanges() {
-    for (int key = 0; key < KEYS; key++) {
+    for (int key = 0; key < KEYS; key += 2) {
+      damage(key);
+      assertTrue(fixture.machines.get(B).disk.corruptVersion(SHARD, key(key), new Random(1)));
+    }
+    long slot = fixture.slot(A);
+    fixture.run(KEYS / 2 * 10_000_000L, A, B, C);
+    assertTrue(fixture.slot(C) > slot);
+  }
+
+  /// Rule M37.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 5})
+  void theShardCommitsWithinTenSecondsHoweverMuchIsDamaged(int keysPerDamage) {
+    for (int key = 1; key < KEYS; key += keysPerDamage) {
       damage(key);
     }
-    fixture.run(KEYS * 15_000_000L, A, C);
-    assertTrue(fixture.slot(C) > fixture.slot(B));
+    assertTrue(fixture.machines.get(A).disk.corruptOutcome(new Random(1)));
+    fixture.write(A, "new", 1, A, C);
+
+    fixture.run(10_000_000, A, C);
+
+    var state = fixture.machines.get(C).replica().shardState();
+    assertTrue(state.isComplete() && state.latest(Key.utf8("new")).isPresent(), "it has stalled");
+    assertEquals(Optional.of(2), size(C, 0));
+    assertThrows(CorruptRecord.class, () -> size(C, 11));
+    heal();
+    assertEquals(Optional.of(2), size(C, 11));
   }
 
   @Test

@@ -220,6 +220,40 @@ class TableDamageTest {
         store.gaps(SHARD).stream().map(StateGap::extent).toList());
   }
 
+  /// Rule M37.
+  @Test
+  void adjacentDamagedBlocksAreOneExtent() {
+    MemoryDisk disk = diskWithDamagedKeys();
+    TableStore store = disk.openState();
+    assertEquals(
+        List.of(extent(11, 19), extent(31, 32)),
+        store.damage(SHARD).stream().map(CorruptRecord::extent).toList());
+    assertEquals(
+        extent(11, 19),
+        assertThrows(CorruptRecord.class, () -> store.version(SHARD, key(15), Timestamp.MAX))
+            .extent());
+    assertTrue(store.version(SHARD, key(19), Timestamp.MAX).isPresent());
+  }
+
+  @Test
+  void oneDeclarationFindsAllExtentsBeforeTheScrubDoes() {
+    TableStore store = diskWithDamagedKeys().openState();
+    var declaration = new StateFlush.Effect.DeclaresGaps(new StateExtent.Versions(RowSpan.ALL));
+    store.flush(StateFlush.of(SHARD, Samples.tables(1, 0), declaration));
+    assertEquals(
+        List.of(extent(11, 19), extent(31, 32)),
+        store.gaps(SHARD).stream().map(StateGap::extent).toList());
+  }
+
+  private static MemoryDisk diskWithDamagedKeys() {
+    MemoryDisk disk = new MemoryDisk(new WireRecordFormat());
+    disk.openState().flush(versions(1, 1, Optional.of(Value.EMPTY)));
+    for (int number : List.of(11, 12, 13, 14, 15, 16, 17, 18, 31)) {
+      assertTrue(disk.corruptVersion(SHARD, key(number), new Random(1)));
+    }
+    return disk;
+  }
+
   private static StateExtent extent(int from, int to) {
     return new StateExtent.Versions(RowSpan.of(KeyRange.of(key(from), key(to))));
   }

@@ -35,6 +35,9 @@ final class ShardEventLogger {
     int looksLed;
     long chosen;
     int looksStill;
+
+    /// The replica's count of damage at its last chosen entry.
+    long damagesMet;
   }
 
   private final BiConsumer<Level, String> log;
@@ -52,6 +55,7 @@ final class ShardEventLogger {
   void observe(NodeView view) {
     SortedMap<NodeId, SortedSet<ShardId>> led = new TreeMap<>();
     SortedSet<ShardId> still = new TreeSet<>();
+    SortedSet<ShardId> damaged = new TreeSet<>();
     SortedSet<ShardId> goOn = new TreeSet<>();
     for (NodeView.Replica replica : view.replicas()) {
       Shard shard = shards.computeIfAbsent(replica.shard(), id -> new Shard());
@@ -63,9 +67,10 @@ final class ShardEventLogger {
           goOn.add(replica.shard());
         }
         shard.chosen = replica.chosen();
+        shard.damagesMet = replica.damagesMet();
         shard.looksStill = 0;
       } else if (++shard.looksStill == STALL_SAMPLES) {
-        still.add(replica.shard());
+        (replica.damagesMet() > shard.damagesMet ? damaged : still).add(replica.shard());
       }
     }
     led.forEach((leader, of) -> logEvent(Level.INFO, view, leader + " leads " + formatShards(of)));
@@ -76,6 +81,15 @@ final class ShardEventLogger {
           "commits are stalled on "
               + formatShards(still)
               + ": too few replicas are up, or this server does not reach them");
+    }
+    if (!damaged.isEmpty()) {
+      logEvent(
+          Level.WARNING,
+          view,
+          "commits are stalled on "
+              + formatShards(damaged)
+              + ": this server's copy is damaged, and no replica that is up to date has repaired"
+              + " it; start the servers that are down");
     }
     if (!goOn.isEmpty()) {
       logEvent(Level.INFO, view, "commits have resumed: " + formatShards(goOn));

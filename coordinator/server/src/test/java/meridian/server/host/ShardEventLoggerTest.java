@@ -1,5 +1,6 @@
 package meridian.server.host;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.lang.System.Logger.Level;
@@ -28,6 +29,7 @@ class ShardEventLoggerTest {
   private final ShardEventLogger news =
       new ShardEventLogger((level, line) -> lines.add((level == Level.WARNING ? "! " : "") + line));
   private long chosen;
+  private long damagesOfFirstShard;
 
   /// Shows the logger `looks` views in which `leader` leads two shards, and returns the logged
   /// lines.
@@ -69,7 +71,7 @@ class ShardEventLoggerTest {
         chosen,
         0,
         0,
-        0,
+        shard.number() == 1 ? damagesOfFirstShard : 0,
         0,
         Optional.empty(),
         Configuration.first(List.of(SELF, OTHER)),
@@ -97,5 +99,18 @@ class ShardEventLoggerTest {
                 + " does not reach them"),
         after(1_000, 1, OTHER, false));
     assertEquals(List.of("n1: commits have resumed: s1, s2"), after(60, 1, OTHER, true));
+  }
+
+  @Test
+  void aStallNamesDamageOnlyIfItHasBeenMetSinceTheLastCommit() {
+    after(60, 1, SELF, true);
+    damagesOfFirstShard++;
+    List<String> stalled = after(1_000, 1, SELF, false);
+    assertEquals(2, stalled.size());
+    assertTrue(stalled.get(0).contains("on s2: too few replicas"), stalled.get(0));
+    assertTrue(stalled.get(1).contains("on s1: this server's copy is damaged"), stalled.get(1));
+
+    after(60, 1, SELF, true);
+    assertTrue(after(1_000, 1, SELF, false).getFirst().contains("on s1, s2: too few replicas"));
   }
 }
