@@ -36,9 +36,6 @@ final class MergeQueue {
   /// flushes have repaid it, so that such rows are not rewritten in a loop.
   private long debtBytes;
 
-  /// The span of the compaction that waits for its start.
-  private Optional<RowSpan> requested = Optional.empty();
-
   /// Identifies the outcomes that the last flush has settled.
   private Optional<Settlement> settlement = Optional.empty();
 
@@ -75,16 +72,21 @@ final class MergeQueue {
     return settlement;
   }
 
-  /// Requests a merge of all runs within a span of whole keys.
-  void compact(RowSpan span) {
-    requested = Optional.of(requested.map(span::hull).orElse(span));
+  /// Whether a compaction may take all runs, without making flushes wait until it ends.
+  static boolean hasFewRuns(RowSet rows) {
+    return rows.runs().size() <= FEW_RUNS_MAX;
+  }
+
+  /// Starts a merge of all runs within a span of whole keys. It does the work of the other jobs, so
+  /// it ends them instead of waiting for their runs (rule M36).
+  void compact(RowSet rows, RowSpan span) {
+    jobs.clear();
+    if (!rows.runs().isEmpty()) {
+      jobs.add(MergeJob.of(MergeJob.Purpose.COMPACT, rows.runs(), span));
+    }
   }
 
   boolean isCompacting() {
-    return requested.isPresent() || hasBegunCompaction();
-  }
-
-  private boolean hasBegunCompaction() {
     return jobs.stream().anyMatch(job -> job.purpose() == MergeJob.Purpose.COMPACT);
   }
 
@@ -92,15 +94,6 @@ final class MergeQueue {
   /// so that a large one does not let runs accumulate. Were it always, a steady supply of small
   /// ones would starve the others, and their runs could never be collected.
   Optional<MergeJob> next(RowSet rows, long horizonSlot) {
-    boolean hasFewRuns = rows.runs().size() <= FEW_RUNS_MAX;
-    if (requested.isPresent() && hasFewRuns && !hasBegunCompaction()) {
-      // A compaction does the work of all other jobs, so it waits for none (rule M36).
-      jobs.clear();
-      if (!rows.runs().isEmpty()) {
-        jobs.add(MergeJob.of(MergeJob.Purpose.COMPACT, rows.runs(), requested.get()));
-      }
-      requested = Optional.empty();
-    }
     List<Run> idle =
         rows.runs().stream()
             .filter(run -> jobs.stream().noneMatch(job -> job.includes(run)))
@@ -119,6 +112,7 @@ final class MergeQueue {
         mayCollect ? policy.collection(rows.runs(), horizonSlot) : Optional.empty();
     // A collection waits for its busy runs, since it would otherwise keep the deletions that hide
     // their rows. Meanwhile no combination takes the others, or some would always be busy.
+    boolean hasFewRuns = hasFewRuns(rows);
     Optional<MergeJob> reserving = due.filter(_ -> hasFewRuns);
     List<Run> free =
         idle.stream().filter(run -> reserving.filter(job -> job.includes(run)).isEmpty()).toList();
@@ -151,7 +145,6 @@ final class MergeQueue {
   /// ever from the collection of later deletions, which alone can free some (rule M34).
   void abandonJobs() {
     jobs.clear();
-    requested = Optional.empty();
   }
 
   /// Records a committed step of a job.

@@ -1,5 +1,8 @@
 package meridian.storage.tables;
 
+import java.util.SequencedMap;
+import java.util.Map;
+import java.util.LinkedHashMap;
 import meridian.model.Loops;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,6 +46,12 @@ public class TableStore extends TableReader implements StateStore {
 
   /// The spaces in which a merge may be due, in the order of their turns.
   private final SequencedSet<QueueId> changed = new LinkedHashSet<>();
+
+  /// The spans whose compaction has not begun, in the order of the requests.
+  private final SequencedMap<QueueId, RowSpan> requested = new LinkedHashMap<>();
+
+  /// The space that was last given a compaction.
+  private Optional<QueueId> compacted = Optional.empty();
 
   private Optional<Merge> merging = Optional.empty();
 
@@ -205,6 +214,7 @@ public class TableStore extends TableReader implements StateStore {
   /// [#endMerge] even if that fails.
   public Optional<Merge> beginMerge() {
     Invariant.check(merging.isEmpty(), "two merges at once");
+    startCompaction();
     while (merging.isEmpty() && !changed.isEmpty()) {
       QueueId id = changed.removeFirst();
       ShardView view = catalog.view(id.shard);
@@ -226,6 +236,27 @@ public class TableStore extends TableReader implements StateStore {
       }
     }
     return merging;
+  }
+
+  /// Compacts one space at a time. Many at once would each need free space, and leave too few steps
+  /// to the merges for which flushes wait.
+  private void startCompaction() {
+    var waiting = requested.entrySet().iterator();
+    while (activeCompaction().isEmpty() && waiting.hasNext()) {
+      Map.Entry<QueueId, RowSpan> request = waiting.next();
+      QueueId id = request.getKey();
+      RowSet rows = catalog.view(id.shard).rows(id.space);
+      if (MergeQueue.hasFewRuns(rows)) {
+        queue(id).compact(rows, request.getValue());
+        compacted = Optional.of(id);
+        changed.add(id);
+        waiting.remove();
+      }
+    }
+  }
+
+  private Optional<QueueId> activeCompaction() {
+    return compacted.filter(id -> queues.containsKey(id) && queue(id).isCompacting());
   }
 
   private boolean isSettled(Row outcome, MergeQueue.Settlement settlement) {
@@ -287,8 +318,12 @@ public class TableStore extends TableReader implements StateStore {
 
   /// Schedules the compaction of a shard, unless one is under way.
   public void reclaim(ShardId shard) {
-    if (!queue(new QueueId(shard, Space.VERSIONS)).isCompacting()) {
-      compact(shard, RowSpan.ALL);
+    compactUnlessActive(new QueueId(shard, Space.VERSIONS));
+  }
+
+  private void compactUnlessActive(QueueId id) {
+    if (activeCompaction().filter(id::equals).isEmpty()) {
+      requested.put(id, RowSpan.ALL);
     }
   }
 
@@ -297,26 +332,20 @@ public class TableStore extends TableReader implements StateStore {
     RowSpan span = RowSpan.of(keys);
     for (ShardId shard : shards()) {
       if (!span.isEmpty() && Loops.any(versionRuns(shard), run -> !run.overlapping(span).isEmpty())) {
-        compact(shard, span);
+        requested.merge(new QueueId(shard, Space.VERSIONS), span, RowSpan::hull);
       }
     }
   }
 
-  private void compact(ShardId shard, RowSpan span) {
-    var id = new QueueId(shard, Space.VERSIONS);
-    queue(id).compact(span);
-    changed.add(id);
-  }
-
   /// The progress of compactions.
   ///
-  /// @param running the number of shards whose compaction has not ended
+  /// @param running how many are under way or waiting
   /// @param abandoned how many have ended for lack of space since the store was opened
   public record Compactions(long running, long abandoned) {}
 
   public Compactions compactions() {
     return new Compactions(
-        queues.values().stream().filter(MergeQueue::isCompacting).count(), abandonedCompactions);
+        requested.size() + activeCompaction().stream().count(), abandonedCompactions);
   }
 
   /// Returns a scrub whose findings the caller passes to [#record].

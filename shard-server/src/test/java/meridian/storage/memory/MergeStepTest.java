@@ -103,6 +103,27 @@ class MergeStepTest {
     assertEquals(49, keyCount());
   }
 
+  @Test
+  void aCompactionThatLacksSpaceIsReportedAndLetsTheNextBegin() {
+    put(0, 5);
+    put(0, 5);
+    var row = store.piece(SHARD, KeyRange.ALL, Timestamp.MAX, 1).rows();
+    store.flush(new StateFlush(Samples.shard(2), row, List.of(), List.of(), Samples.tables(2, 0)));
+    store.compact(KeyRange.ALL);
+    assertEquals(new TableStore.Compactions(2, 0), store.compactions());
+
+    files.isFull = true;
+    Merge step = store.beginMerge().orElseThrow();
+    assertThrows(LogStore.NoSpace.class, () -> step.write(() -> {}));
+    var _ = store.endMerge();
+    assertEquals(new TableStore.Compactions(1, 1), store.compactions());
+
+    files.isFull = false;
+    merge();
+    assertEquals(new TableStore.Compactions(0, 1), store.compactions());
+    assertEquals(5, keyCount());
+  }
+
   private void put(int from, int to) {
     slot++;
     var version = new Version(new Timestamp(slot), slot, Optional.of(Value.number(slot)));

@@ -78,19 +78,12 @@ class MergeQueueTest {
   }
 
   @Test
-  void aCompactionTakesAllRunsFromOtherJobsButNotFromAnEarlierCompaction() {
+  void aCompactionTakesAllRunsFromOtherJobs() {
     addFourRuns(LARGE);
     assertEquals(MergeJob.Purpose.COMBINE, next(0).orElseThrow().purpose());
     add(1, 1, 0, HORIZON + 1);
-    queue.compact(RowSpan.ALL);
-    MergeJob first = next(0).orElseThrow();
-    assertEquals(5, first.runs().size());
-
-    add(1, 1, 0, HORIZON + 2);
-    queue.compact(RowSpan.ALL);
-    assertEquals(Optional.of(first), next(0));
-    finish(first, 0);
-    assertEquals(6, next(0).orElseThrow().runs().size());
+    queue.compact(new RowSet(runs, List.of()), RowSpan.ALL);
+    assertEquals(5, next(0).orElseThrow().runs().size());
   }
 
   @Test
