@@ -23,6 +23,9 @@ final class DiskMonitor {
   private static final System.Logger LOG = System.getLogger("meridian.disk");
   private static final long MEBIBYTE = 1024 * 1024;
 
+  /// No single file is this large, so a write that fails with more free space lacks something else.
+  private static final long UNEXPLAINED_FREE_BYTES = 128 * MEBIBYTE;
+
   private final NodeId self;
   private final Disk disk;
   private final Context loop;
@@ -118,6 +121,11 @@ final class DiskMonitor {
   }
 
   private String trouble(DiskSpaceLevel room, long freeBytes) {
+    boolean isRefused = room == DiskSpaceLevel.LAST || room == DiskSpaceLevel.NONE;
+    if (isRefused && free == DiskSpaceLevel.ENOUGH && freeBytes >= UNEXPLAINED_FREE_BYTES) {
+      return "its disk is full although %d MiB are free: check its inodes with `df -i`, and its quota"
+          .formatted(freeBytes / MEBIBYTE);
+    }
     return switch (room) {
       case ENOUGH -> "";
       case SCARCE, LAST ->

@@ -254,6 +254,22 @@ class NodeDriverTest {
   }
 
   @Test
+  void aWriteThatLacksSpaceAlthoughBytesAreFreePointsToInodes() throws InterruptedException {
+    freeBytes.set(900 << 20);
+    driver.start();
+    log.failWith(new LogStore.NoSpace("full"));
+    log.letEnd(1);
+    deliver(WRITE_AND_SEND);
+    while (driver.diskStatus().orElseThrow().freeBytes() == 0) {
+      assertEquals(NONE, node.awaitNews());
+    }
+    assertEquals(NONE, node.awaitNews());
+    String trouble = driver.diskStatus().orElseThrow().trouble();
+    assertTrue(trouble.contains("900 MiB are free: check its inodes"), trouble);
+    log.recover();
+  }
+
+  @Test
   void aFlushWithoutSpaceIsTriedAgain() throws InterruptedException {
     state.refusals.set(3);
     driver.start();

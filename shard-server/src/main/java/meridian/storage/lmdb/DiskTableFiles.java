@@ -1,7 +1,5 @@
 package meridian.storage.lmdb;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
-import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -18,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -35,7 +32,6 @@ final class DiskTableFiles implements TableFiles {
   private static final Pattern NAME = Pattern.compile("(\\d{1,18})\\.table");
   private static final FileAttribute<?> OWNER_ONLY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
-  private static final int OPEN_FILES_MAX = 512;
   private static final int BUFFER_BYTES = 64 << 10;
 
   /// A file is synced in slices, so that the log's syncs never queue behind a whole table.
@@ -54,14 +50,7 @@ final class DiskTableFiles implements TableFiles {
   private final int alignment;
   private final ReadRetryPause retryPause;
   private final ReserveFile reserve;
-  private final LoadingCache<Long, FileChannel> channels =
-      Caffeine.newBuilder()
-          .maximumSize(OPEN_FILES_MAX)
-          .executor(Runnable::run)
-          .<Long, FileChannel>removalListener(
-              (_, channel, _) -> closeQuietly(Objects.requireNonNull(channel)))
-          .build(this::openForReading);
-
+  private final OpenTableFiles channels;
   private final AtomicLong sizeBytes = new AtomicLong();
   private final AtomicLong writtenBytes = new AtomicLong();
   private final AtomicLong misses = new AtomicLong();
@@ -69,6 +58,11 @@ final class DiskTableFiles implements TableFiles {
   private volatile boolean isClosed;
 
   DiskTableFiles(Path folder) throws IOException {
+    this(folder, OpenTableFiles.OF_PROCESS);
+  }
+
+  DiskTableFiles(Path folder, OpenTableFiles channels) throws IOException {
+    this.channels = channels;
     this.folder = folder;
     this.alignment = DeviceReader.alignmentIn(folder);
     this.retryPause =
@@ -183,15 +177,15 @@ final class DiskTableFiles implements TableFiles {
     try {
       while (true) {
         wasInterrupted |= Thread.interrupted();
-        FileChannel channel = channels.get(file);
+        FileChannel channel = channels.get(this, file, this::openForReading);
         try {
           return read(channel, position, length);
         } catch (ClosedChannelException evictedOrInterrupted) {
-          channels.asMap().remove(file, channel);
+          channels.remove(this, file, channel);
         }
       }
     } catch (IOException failure) {
-      channels.invalidate(file);
+      channels.close(this, file);
       throw new ReadError(String.valueOf(failure.getMessage()));
     } finally {
       if (wasInterrupted) {
@@ -232,7 +226,7 @@ final class DiskTableFiles implements TableFiles {
     try {
       return list().stream().limit(PROBED_FILES_MAX).anyMatch(file -> probe(device, file));
     } catch (UncheckedIOException unlisted) {
-      channels.invalidateAll(); // The process may lack descriptors.
+      channels.closeAll(this); // The process may lack descriptors.
       return false;
     }
   }
@@ -284,13 +278,13 @@ final class DiskTableFiles implements TableFiles {
           path(file),
           failure);
     }
-    channels.invalidate(file);
+    channels.close(this, file);
   }
 
   /// Makes later reads open their files again. An open file stays readable after it was deleted or
   /// replaced, which would hide the loss until the next start.
   void reopen() {
-    channels.invalidateAll();
+    channels.closeAll(this);
   }
 
   @Override
@@ -317,7 +311,7 @@ final class DiskTableFiles implements TableFiles {
     return folder.resolve("%08d.table".formatted(file));
   }
 
-  private static void closeQuietly(Closeable file) {
+  static void closeQuietly(Closeable file) {
     try {
       file.close();
     } catch (IOException harmless) {
@@ -328,6 +322,6 @@ final class DiskTableFiles implements TableFiles {
   @Override
   public void close() {
     isClosed = true;
-    channels.invalidateAll();
+    channels.closeAll(this);
   }
 }

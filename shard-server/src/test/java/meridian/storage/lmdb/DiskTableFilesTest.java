@@ -1,5 +1,8 @@
 package meridian.storage.lmdb;
 
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import java.nio.file.NoSuchFileException;
 import java.util.SplittableRandom;
 import java.util.Arrays;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -54,5 +57,36 @@ class DiskTableFilesTest {
       Files.createDirectory(Path.of(files.describe(1)));
       assertThrows(TableFiles.ReadError.class, () -> files.read(1, 0, 1));
     }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void allStoresTogetherTakeAQuarterOfTheDescriptors(@TempDir Path folder) throws IOException {
+    var open = new OpenTableFiles(40);
+    try (var one = new DiskTableFiles(Files.createDirectory(folder.resolve("1")), open);
+        var other = new DiskTableFiles(Files.createDirectory(folder.resolve("2")), open)) {
+      for (byte file = 1; file <= 20; file++) {
+        Files.write(Path.of(one.describe(file)), new byte[] {file});
+        Files.write(Path.of(other.describe(file)), new byte[] {(byte) -file});
+        assertEquals(file, one.read(file, 0, 1)[0]);
+        assertEquals(-file, other.read(file, 0, 1)[0]);
+      }
+      assertEquals(10, descriptorsIn(folder));
+    }
+    assertEquals(0, descriptorsIn(folder));
+  }
+
+  private static int descriptorsIn(Path folder) throws IOException {
+    int count = 0;
+    try (var descriptors = Files.newDirectoryStream(Path.of("/proc/self/fd"))) {
+      for (Path descriptor : descriptors) {
+        try {
+          count += Files.readSymbolicLink(descriptor).startsWith(folder.toRealPath()) ? 1 : 0;
+        } catch (NoSuchFileException closed) {
+          // It was another test's.
+        }
+      }
+    }
+    return count;
   }
 }

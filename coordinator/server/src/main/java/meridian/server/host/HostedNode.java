@@ -346,6 +346,10 @@ public final class HostedNode {
     return garblesShares;
   }
 
+  public DamageTotals.Counts damageTotals() {
+    return monitored.damageTotals();
+  }
+
   public ReplicaInspector inspections() {
     return monitored.inspections();
   }

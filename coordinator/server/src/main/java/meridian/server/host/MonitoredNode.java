@@ -33,6 +33,7 @@ final class MonitoredNode implements ForwardingNode {
   private final Supplier<NodeView> look;
   private final Queue<Effects.Send> pendingSends = new ConcurrentLinkedQueue<>();
   private final ShardEventLogger eventLogger = new ShardEventLogger();
+  private final DamageTotals damage = new DamageTotals();
   private final ShardLoadSampler traffic = new ShardLoadSampler();
   private final ReplicaCensus census = new ReplicaCensus();
   private final ReplicaInspector inspections;
@@ -82,6 +83,11 @@ final class MonitoredNode implements ForwardingNode {
     return traffic;
   }
 
+  /// Thread-safe.
+  DamageTotals.Counts damageTotals() {
+    return damage.totals();
+  }
+
   ReplicaCensus census() {
     return census;
   }
@@ -111,6 +117,7 @@ final class MonitoredNode implements ForwardingNode {
       if (now.monotonicMicros() - viewTakenMicros >= SNAPSHOT_INTERVAL_MICROS) {
         view = look.get();
         eventLogger.observe(view);
+        damage.observe(view.replicas());
         viewTakenMicros = now.monotonicMicros();
       }
     }

@@ -1,5 +1,6 @@
 package meridian.server.http;
 
+import meridian.server.host.DamageTotals;
 import io.vertx.core.WorkerExecutor;
 import java.util.List;
 import meridian.admin.GatewayStatus;
@@ -93,13 +94,10 @@ public final class MetricsRoutes {
   }
 
   private static void damage(Scrape scrape, HostedNode node) {
-    List<NodeView.Replica> replicas = node.view().replicas();
+    DamageTotals.Counts totals = node.damageTotals();
     scrape.add(MetricCatalog.LOG_DAMAGES, node.logDamages().size());
-    scrape.add(
-        MetricCatalog.DAMAGED_VERSIONS,
-        replicas.stream().mapToLong(NodeView.Replica::damagesMet).sum());
-    scrape.add(
-        MetricCatalog.REPAIRS, replicas.stream().mapToLong(NodeView.Replica::repairsStored).sum());
+    scrape.add(MetricCatalog.DAMAGED_VERSIONS, totals.damagesMet());
+    scrape.add(MetricCatalog.REPAIRS, totals.repairsStored());
   }
 
   public static void disk(Scrape scrape, DiskStatus disk) {
