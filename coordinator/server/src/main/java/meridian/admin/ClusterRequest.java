@@ -119,6 +119,18 @@ public sealed interface ClusterRequest extends Request {
   record Split(String shard, String at, @QueryParameters.Flag boolean dry)
       implements ClusterRequest {}
 
+  /// Starts to compact a node's copies of a key range.
+  ///
+  /// @param node another node to forward the request to
+  /// @param to the first key after the range
+  record Compact(Optional<String> node, Optional<String> from, Optional<String> to)
+      implements ClusterRequest {}
+
+  /// Asks for the progress of a node's compactions.
+  ///
+  /// @param node another node to forward the request to
+  record CompactionOf(Optional<String> node) implements ClusterRequest {}
+
   /// Creates a change feed that begins now.
   record CreateFeed(String name, String prefix, long keepMillis) implements ClusterRequest {}
 

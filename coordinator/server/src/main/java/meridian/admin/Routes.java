@@ -208,6 +208,24 @@ public final class Routes {
           VerifyRequest.Hashes.class,
           ResponseFormat.compact(Comparison.Hashes.class),
           "Hashes of a local replica");
+  public static final Route<ClusterRequest.Compact, Compaction> COMPACT =
+      add(
+          "POST",
+          "/compact",
+          RouteAccess.PEER_ADMIN,
+          AUDITED,
+          ClusterRequest.Compact.class,
+          ResponseFormat.compact(Compaction.class),
+          "Compact a key range on a node");
+  public static final Route<ClusterRequest.CompactionOf, Compaction> COMPACTION =
+      add(
+          "GET",
+          "/compaction",
+          RouteAccess.PEER_ADMIN,
+          READ_ONLY,
+          ClusterRequest.CompactionOf.class,
+          ResponseFormat.compact(Compaction.class),
+          "Progress of a node's compactions");
   public static final Route<Request.None, MapView> MAP =
       add(
           "GET",

@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
       SqlCommands.Statements.class,
       SqlCommands.Cancel.class,
       VerifyCommand.class,
+      CompactCommand.class,
       DebugBundleCommand.class,
       UpgradeCommand.class,
       UserCommand.class,

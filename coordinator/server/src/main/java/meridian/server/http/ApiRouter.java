@@ -74,6 +74,7 @@ public final class ApiRouter {
     StatsRoutes.register(handlers, monitoring, node);
     NodeRoutes.register(handlers, node);
     new DiagnosticRoutes(node).register(handlers);
+    new CompactionRoutes(node).register(handlers);
     new LedgerRoutes(node).register(handlers);
     new SqlRoutes(node).register(handlers);
     new TableRoutes(node).register(handlers, vertx);

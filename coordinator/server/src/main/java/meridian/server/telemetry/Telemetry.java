@@ -182,8 +182,12 @@ public final class Telemetry implements AutoCloseable {
 
   /// Returns the totals of the state store, if the node has one on disk.
   public Optional<DiskTableStore.Statistics> tables() {
+    return tableStore().map(DiskTableStore::statistics);
+  }
+
+  public Optional<DiskTableStore> tableStore() {
     return cache.isPresent() && cache.get().store() instanceof DiskTableStore tables
-        ? Optional.of(tables.statistics())
+        ? Optional.of(tables)
         : Optional.empty();
   }
 
