@@ -519,7 +519,8 @@ public final class DataDirectory implements AutoCloseable {
       Optional<DataKey> key =
           needsCipher ? DataKey.read(path, isEncrypted, keys) : Optional.empty();
       if (key.isPresent()) {
-        key.get().rotateIfDue();
+        boolean isUpgraded = Feature.listedIn(features.keySet()).contains(Feature.VERSION_6);
+        key = Optional.of(key.get().rotateIfDue(isUpgraded));
       }
       TextFiles.addChecksums(path);
       if (Files.exists(path.resolve(ASIDE_FOLDER + UNFINISHED).resolve(ASIDE_REASON))) {

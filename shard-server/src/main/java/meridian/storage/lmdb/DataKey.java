@@ -1,5 +1,6 @@
 package meridian.storage.lmdb;
 
+import java.nio.ByteBuffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,8 +9,8 @@ import java.util.Optional;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
 
-/// The random key that encrypts one data directory. It is stored there, encrypted with the first of
-/// the operator's [StorageKeys], so a rotation rewrites only that file.
+/// The random key that encrypts one data directory, followed by its predecessors. They are stored
+/// there, encrypted with the first of the operator's [StorageKeys].
 final class DataKey {
   static final String FILE = "DATA_KEY";
 
@@ -83,17 +84,30 @@ final class DataKey {
   }
 
   /// Completes a rotation, after which only the first key opens the directory, and logs the result.
-  void rotateIfDue() throws IOException {
-    if (!isUnderFirstKey) {
-      write();
-      LOG.log(
-          System.Logger.Level.INFO,
-          "{0} now requires the first key in {1}.",
-          directory,
-          keys.file());
-    } else {
+  /// It also adds a new data key, since the previous file may survive in a free block or a snapshot
+  /// (rule M38).
+  ///
+  /// @param mayAddKey whether release 0.5.0, which reads only one data key, is ruled out
+  /// @return the key to use from now on, which is durable
+  DataKey rotateIfDue(boolean mayAddKey) throws IOException {
+    if (isUnderFirstKey) {
       LOG.log(System.Logger.Level.INFO, "{0} is encrypted.", directory);
+      return this;
     }
+    byte[] added = mayAddKey ? AesGcmCipher.newSecret() : new byte[0];
+    byte[] secrets = ByteBuffer.allocate(added.length + secret.length).put(added).put(secret).array();
+    var rotated = new DataKey(directory, secrets, keys, true);
+    rotated.write();
+    LOG.log(
+        System.Logger.Level.INFO, "{0} now requires the first key in {1}.", directory, keys.file());
+    if (!mayAddKey) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "{0} keeps its data key, so that release 0.5.0 can still open it. If the previous key may"
+              + " have leaked, rotate again after `admin upgrade finish`, or replace the directory.",
+          directory);
+    }
+    return rotated;
   }
 
   private void write() throws IOException {
@@ -102,6 +116,6 @@ final class DataKey {
   }
 
   StorageCipher cipher() {
-    return new AesGcmCipher(secret);
+    return KeyRing.of(secret);
   }
 }

@@ -75,6 +75,10 @@ final class DiskTableFiles implements TableFiles {
     list().forEach(file -> sizeBytes.addAndGet(path(file).toFile().length()));
   }
 
+  String location() {
+    return folder.toString();
+  }
+
   long sizeBytes() {
     return sizeBytes.get();
   }

@@ -49,6 +49,7 @@ public final class DiskTableStore extends TableStore {
 
   private final DiskTableFiles files;
   private final ZstdCodec codec;
+  private final StorageCipher cipher;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final Thread thread =
@@ -79,6 +80,7 @@ public final class DiskTableStore extends TableStore {
         options);
     this.files = files;
     this.codec = codec;
+    this.cipher = cipher;
   }
 
   private static BlockCache cache(long bytes) {
@@ -197,6 +199,8 @@ public final class DiskTableStore extends TableStore {
     long reserveAtNanos = System.nanoTime() + RESERVE_INTERVAL_NANOS;
     lock.lock();
     try {
+      Optional<Reencryption> reencryption = unlocked(this::reencryption);
+      reencryption.ifPresent(Reencryption::advance);
       while (!isClosed) {
         try {
           if (System.nanoTime() - scrubAtNanos >= 0) {
@@ -214,6 +218,7 @@ public final class DiskTableStore extends TableStore {
             }
           }
           if (System.nanoTime() - reserveAtNanos >= 0) {
+            reencryption.ifPresent(Reencryption::advance);
             reserveAtNanos =
                 unlocked(
                     () -> {
@@ -240,6 +245,12 @@ public final class DiskTableStore extends TableStore {
       changed.signalAll();
       lock.unlock();
     }
+  }
+
+  private Optional<Reencryption> reencryption() {
+    return cipher instanceof KeyRing keys && keys.hasRetiredKeys()
+        ? Optional.of(new Reencryption(this, keys, files.location()))
+        : Optional.empty();
   }
 
   @SuppressWarnings("WaitNotInLoop") // The thread's main loop checks for work after every wake-up.

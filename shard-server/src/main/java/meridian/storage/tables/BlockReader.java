@@ -1,5 +1,6 @@
 package meridian.storage.tables;
 
+import java.util.Optional;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import meridian.storage.RowSpan;
@@ -40,7 +41,25 @@ record BlockReader(TableFiles files, TableFiles.Source source, BlockCodec codec,
     }
   }
 
+  /// Returns the stored form of a table's root block, unless that is damaged.
+  Optional<byte[]> storedRoot(Table table) {
+    try {
+      return Optional.of(verified(table.file(), table.newest().root()));
+    } catch (TableFiles.Unreadable | IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
+  }
+
   private Block load(long file, BlockRef ref, RowSpan bounds) {
+    var block = new Block(codec.decode(verified(file, ref)));
+    if (block.countBefore(bounds.from(), false) > 0
+        || block.countBefore(bounds.to(), false) < block.size()) {
+      throw new IllegalArgumentException("a block is out of order");
+    }
+    return block;
+  }
+
+  private byte[] verified(long file, BlockRef ref) {
     if (ref.position() < 0 || ref.length() <= 0 || ref.length() > BlockRef.LENGTH_MAX) {
       throw new IllegalArgumentException("a reference is malformed");
     }
@@ -48,12 +67,7 @@ record BlockReader(TableFiles files, TableFiles.Source source, BlockCodec codec,
     if (!BlockRef.of(ref.position(), ByteBuffer.wrap(stored)).equals(ref)) {
       throw new IllegalArgumentException("a block fails its checksum");
     }
-    var block = new Block(codec.decode(stored));
-    if (block.countBefore(bounds.from(), false) > 0
-        || block.countBefore(bounds.to(), false) < block.size()) {
-      throw new IllegalArgumentException("a block is out of order");
-    }
-    return block;
+    return stored;
   }
 
   private byte[] readStored(long file, BlockRef ref) {

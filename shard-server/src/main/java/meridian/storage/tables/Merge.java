@@ -27,6 +27,10 @@ public final class Merge {
   private final long horizonSlot;
   private final Predicate<Row> isSettled;
   private final MergePolicy policy;
+
+  /// The files up to this number are to be rewritten, so their slices are not moved.
+  private final long outdatedThrough;
+
   private final RunReader reader;
   private final TableWriter out;
 
@@ -48,6 +52,7 @@ public final class Merge {
       ShardView view,
       Predicate<Row> isSettled,
       MergePolicy policy,
+      long outdatedThrough,
       RunReader reader) {
     this.shard = shard;
     this.space = space;
@@ -58,6 +63,7 @@ public final class Merge {
     this.horizonSlot = view.horizonSlot();
     this.isSettled = isSettled;
     this.policy = policy;
+    this.outdatedThrough = outdatedThrough;
     this.reader = reader;
     this.out =
         new TableWriter(reader.blocks().files(), reader.blocks().codec(), policy.options(), file);
@@ -113,7 +119,10 @@ public final class Merge {
           switch (job.purpose()) {
             case COMBINE -> true;
             case COLLECT, COLLECT_PART -> hasOnlyValues(slice.table());
-            case COMPACT -> hasOnlyValues(slice.table()) && slice.bytes() == slice.table().bytes();
+            case COMPACT ->
+                hasOnlyValues(slice.table())
+                    && slice.bytes() == slice.table().bytes()
+                    && slice.table().file() > outdatedThrough;
             case SETTLE -> false;
           };
       if (isAlone && isClean && !policy.isSmall(slice)) {

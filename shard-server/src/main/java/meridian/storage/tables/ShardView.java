@@ -57,9 +57,13 @@ record ShardView(
 
   SortedSet<Long> files() {
     SortedSet<Long> files = new TreeSet<>();
-    Stream.concat(spaces.stream(), parcels.stream().map(StoredParcel::rows))
-        .flatMap(RowSet::slices)
-        .forEach(slice -> files.add(slice.table().file()));
+    slices().forEach(slice -> files.add(slice.table().file()));
     return files;
+  }
+
+  /// Returns the slices of all spaces and parcels.
+  Stream<Slice> slices() {
+    return Stream.concat(spaces.stream(), parcels.stream().map(StoredParcel::rows))
+        .flatMap(RowSet::slices);
   }
 }

@@ -66,6 +66,9 @@ public class TableStore extends TableReader implements StateStore {
 
   private long abandonedCompactions;
 
+  /// The files up to this number are to be rewritten.
+  private long outdatedThrough;
+
   /// Opens a store.
   ///
   /// @throws StoreUnusable if the catalog is damaged
@@ -230,7 +233,7 @@ public class TableStore extends TableReader implements StateStore {
               .map(
                   job ->
                       new Merge(
-                          id.shard, id.space, job, ++lastFile, view, isSettled, policy, runs));
+                          id.shard, id.space, job, ++lastFile, view, isSettled, policy, outdatedThrough, runs));
       if (merging.isEmpty() && view.equals(ShardView.EMPTY)) {
         queues.remove(id);
       }
@@ -335,6 +338,41 @@ public class TableStore extends TableReader implements StateStore {
         requested.merge(new QueueId(shard, Space.VERSIONS), span, RowSpan::hull);
       }
     }
+  }
+
+  /// Returns the number of the last file in an outdated encoding, or 0. Such files precede all
+  /// others, since one process writes one encoding. Thread-safe.
+  ///
+  /// @param isOutdated tests a stored block
+  public long lastOutdatedFile(Predicate<byte[]> isOutdated) {
+    SortedMap<Long, Table> tables = new TreeMap<>();
+    catalog.views().values().stream()
+        .flatMap(ShardView::slices)
+        .forEach(slice -> tables.put(slice.table().file(), slice.table()));
+    // A damaged root counts as outdated, since the table's other tree may be intact.
+    return tables.values().stream()
+        .takeWhile(table -> runs.blocks().storedRoot(table).map(isOutdated::test).orElse(true))
+        .mapToLong(Table::file)
+        .max()
+        .orElse(0);
+  }
+
+  /// Schedules compactions that rewrite the files up to a number. Repeat it until none is left,
+  /// since a parcel or a damaged slice gives up its file only later (rule M38).
+  ///
+  /// @return how many of those files are left
+  public int rewriteThrough(long file) {
+    outdatedThrough = file;
+    for (ShardId shard : shards()) {
+      for (Space space : Space.values()) {
+        if (catalog.view(shard).rows(space).runs().stream()
+            .flatMap(run -> run.slices().stream())
+            .anyMatch(slice -> slice.table().file() <= file)) {
+          compactUnlessActive(new QueueId(shard, space));
+        }
+      }
+    }
+    return listings.subMap(1L, file + 1).size(); // No file has the number of a stand-in.
   }
 
   /// The progress of compactions.

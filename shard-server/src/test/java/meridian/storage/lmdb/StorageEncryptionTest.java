@@ -1,5 +1,12 @@
 package meridian.storage.lmdb;
 
+import org.junit.jupiter.api.Timeout;
+import meridian.storage.TxnRecord;
+import meridian.storage.Samples;
+import meridian.model.TxnId;
+import java.util.Random;
+import java.util.HexFormat;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -184,6 +191,79 @@ class StorageEncryptionTest {
 
     assertRefused(keys(FIRST), "No key in");
     assertReadable(keys(SECOND));
+  }
+
+  /// Rule M38. Whoever has the previous key and a copy of the previous `DATA_KEY` has its data key.
+  @Test
+  void thePreviousDataKeyDecryptsNothingThatIsWrittenAfterARotation() throws IOException {
+    fill(keys(FIRST));
+    StorageCipher leaked = finishUpgrade();
+
+    try (DataDirectory directory = open(keys(SECOND + "\n" + FIRST))) {
+      byte[] stored = directory.cipher().encrypt(KEY.unsafeBytes());
+      assertThrows(StorageCipher.Undecryptable.class, () -> leaked.decrypt(stored));
+      assertEquals(KEY, Key.wrap(DataDirectory.cipher(data(), keys(SECOND)).decrypt(stored)));
+    }
+    assertReadable(keys(SECOND));
+    assertReadable(keys(FIRST + "\n" + SECOND));
+    assertReadable(keys(FIRST));
+  }
+
+  /// Release 0.5.0 takes the whole content of `DATA_KEY` for one key.
+  @Test
+  void aRotationKeepsTheDataKeyWhileTheUpgradeCanBeRolledBack() throws IOException {
+    fill(keys(FIRST));
+    byte[] before = storedSecret(FIRST);
+    assertReadable(keys(SECOND + "\n" + FIRST));
+    assertArrayEquals(before, storedSecret(SECOND));
+  }
+
+  private byte[] storedSecret(String key) throws IOException {
+    byte[] stored = HexFormat.of().parseHex(TextFiles.read(data(), DataKey.FILE).strip());
+    return keys(key).orElseThrow().ciphers().getFirst().decrypt(stored);
+  }
+
+  /// The large table overlaps nothing, so an ordinary merge would move it instead of rewriting it.
+  @Test
+  @Timeout(60)
+  void allTablesAreRewrittenAfterARotationAndARestart() throws Exception {
+    var large = new Version(new Timestamp(5), 1, Optional.of(Value.wrap(new byte[9 << 20])));
+    TxnRecord outcome = Samples.outcome(new TxnId(new Timestamp(5), 1, 1, 0), new Random(1));
+    ShardMetadata metadata = ShardMetadata.builder().slot(1).build();
+    try (DataDirectory directory = open(keys(FIRST));
+        DiskTableStore state = StateFolder.open(directory, MapLimits.DEFAULT, 1 << 20)) {
+      var rows = List.of(new SnapshotRow(KEY, List.of(large)));
+      state.flush(new StateFlush(SHARD, rows, List.of(outcome), List.of(), metadata));
+    }
+    finishUpgrade();
+    try (DataDirectory directory = open(keys(SECOND + "\n" + FIRST));
+        DiskTableStore state = StateFolder.open(directory, MapLimits.DEFAULT, 1 << 20)) {
+      var rows = List.of(new SnapshotRow(KEY.next(), List.of(VERSION)));
+      state.flush(new StateFlush(new ShardId(2), rows, List.of(), List.of(), metadata));
+    }
+
+    Path tables = data().resolve("state/tables");
+    try (DataDirectory directory = open(keys(SECOND));
+        DiskTableStore state = StateFolder.open(directory, MapLimits.DEFAULT, 1 << 20)) {
+      var ring = (KeyRing) directory.cipher();
+      assertEquals(1, state.lastOutdatedFile(ring::isOutdated));
+      state.start();
+      for (int wait = 0; wait < 2_000 && Files.exists(tables.resolve("00000001.table")); wait++) {
+        Thread.sleep(10);
+      }
+      assertEquals(0, state.lastOutdatedFile(ring::isOutdated));
+      assertTrue(Files.exists(tables.resolve("00000002.table")), "a current table is rewritten");
+      assertEquals(Optional.of(large), state.version(SHARD, KEY, Timestamp.MAX));
+      assertEquals(Optional.of(outcome), state.outcome(SHARD, outcome.txn()));
+    }
+  }
+
+  /// Returns the cipher of the directory before its rotation.
+  private StorageCipher finishUpgrade() throws IOException {
+    try (DataDirectory directory = open(keys(FIRST))) {
+      directory.use(Feature.VERSION_6, "0.6.0");
+      return directory.cipher();
+    }
   }
 
   @Test
