@@ -1,5 +1,6 @@
 package meridian.storage.lmdb;
 
+import java.util.Comparator;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -44,7 +45,7 @@ final class DiskTableFiles implements TableFiles {
   private static final int SLOW_READ_WEIGHT = 8;
 
   /// How many files must fail before the whole disk counts as unreadable.
-  private static final int PROBED_FILES_MAX = 4;
+  private static final int PROBED_FILES_MAX = 8;
 
   private final Path folder;
   private final int alignment;
@@ -224,11 +225,12 @@ final class DiskTableFiles implements TableFiles {
     retryPause.await();
   }
 
-  /// Whether the start or the end of some table can be read from the device.
+  /// Whether the start or the end of a recent table can be read from the device. Old damage thus
+  /// never looks like an outage for long.
   private boolean isDiskReadable() {
     var device = new DeviceReader(this::path, alignment);
     try {
-      return list().stream().limit(PROBED_FILES_MAX).anyMatch(file -> probe(device, file));
+      return list().stream().sorted(Comparator.reverseOrder()).limit(PROBED_FILES_MAX).anyMatch(file -> probe(device, file));
     } catch (UncheckedIOException unlisted) {
       channels.closeAll(this); // The process may lack descriptors.
       return false;
