@@ -1,6 +1,5 @@
 package meridian.shard;
 
-import meridian.storage.RowSpan;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,6 +19,7 @@ import meridian.shard.transfer.StateRepairer;
 import meridian.state.ShardState;
 import meridian.state.StateMessage;
 import meridian.storage.CorruptRecord;
+import meridian.storage.RowSpan;
 import meridian.storage.ShardMetadata;
 import meridian.storage.StateExtent;
 import meridian.storage.StateFlush;

@@ -1,7 +1,7 @@
 package meridian.storage.lmdb;
 
-import java.nio.ByteBuffer;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -95,7 +95,8 @@ final class DataKey {
       return this;
     }
     byte[] added = mayAddKey ? AesGcmCipher.newSecret() : new byte[0];
-    byte[] secrets = ByteBuffer.allocate(added.length + secret.length).put(added).put(secret).array();
+    byte[] secrets =
+        ByteBuffer.allocate(added.length + secret.length).put(added).put(secret).array();
     var rotated = new DataKey(directory, secrets, keys, true);
     rotated.write();
     LOG.log(

@@ -1,6 +1,5 @@
 package meridian.storage.lmdb;
 
-import java.util.Comparator;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.FileOutputStream;
@@ -16,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -230,7 +230,10 @@ final class DiskTableFiles implements TableFiles {
   private boolean isDiskReadable() {
     var device = new DeviceReader(this::path, alignment);
     try {
-      return list().stream().sorted(Comparator.reverseOrder()).limit(PROBED_FILES_MAX).anyMatch(file -> probe(device, file));
+      return list().stream()
+          .sorted(Comparator.reverseOrder())
+          .limit(PROBED_FILES_MAX)
+          .anyMatch(file -> probe(device, file));
     } catch (UncheckedIOException unlisted) {
       channels.closeAll(this); // The process may lack descriptors.
       return false;

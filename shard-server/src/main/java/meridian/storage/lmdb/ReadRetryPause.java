@@ -34,18 +34,15 @@ final class ReadRetryPause {
   private volatile boolean hasGivenUp;
 
   ReadRetryPause(
-      String location,
-      BooleanSupplier isDiskReadable,
-      LongSupplier clockMillis,
-      Sleep sleep) {
+      String location, BooleanSupplier isDiskReadable, LongSupplier clockMillis, Sleep sleep) {
     this.location = location;
     this.isDiskReadable = isDiskReadable;
     this.clockMillis = clockMillis;
     this.sleep = sleep;
   }
 
-  /// Waits until the next attempt is due. Other failed reads queue behind the one that waits.
-  /// An interrupt is postponed, since giving up early would report damage.
+  /// Waits until the next attempt is due. Other failed reads queue behind the one that waits. An
+  /// interrupt is postponed, since giving up early would report damage.
   synchronized void await() {
     boolean wasInterrupted = Thread.interrupted();
     for (boolean isDone = hasGivenUp; !isDone; ) {

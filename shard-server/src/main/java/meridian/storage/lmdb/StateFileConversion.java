@@ -1,7 +1,5 @@
 package meridian.storage.lmdb;
 
-import meridian.storage.tables.Scrub;
-import java.util.Optional;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +14,7 @@ import meridian.files.FileTrees;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
+import meridian.storage.tables.Scrub;
 import meridian.storage.upgrade.Conversion;
 
 /// Converts a state, or a federated server's records, from a single LMDB file to the tables of a

@@ -154,8 +154,7 @@ public final class MemoryDisk {
     switch (fault) {
       case FLIPPED_BIT -> content[at] ^= (byte) (1 << random.nextInt(Byte.SIZE));
       case ZEROED_SECTOR -> Arrays.fill(content, at, at + length, (byte) 0);
-      case ZEROED_EXTENT ->
-          Arrays.fill(content, at / 2, (at + content.length + 1) / 2, (byte) 0);
+      case ZEROED_EXTENT -> Arrays.fill(content, at / 2, (at + content.length + 1) / 2, (byte) 0);
       case LOST_WRITE -> content = Arrays.copyOf(content, at);
       case MISDIRECTED_WRITE -> {
         byte[] other = files.content(all.get(random.nextInt(all.size())));

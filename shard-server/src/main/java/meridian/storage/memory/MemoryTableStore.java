@@ -1,6 +1,5 @@
 package meridian.storage.memory;
 
-import meridian.storage.tables.GarbageSurvey;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -11,6 +10,7 @@ import meridian.storage.StateFlush;
 import meridian.storage.cells.Cells;
 import meridian.storage.cells.RecordFormat;
 import meridian.storage.tables.BlockCodec;
+import meridian.storage.tables.GarbageSurvey;
 import meridian.storage.tables.Merge;
 import meridian.storage.tables.Scrub;
 import meridian.storage.tables.TableOptions;

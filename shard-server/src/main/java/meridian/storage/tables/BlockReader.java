@@ -1,7 +1,7 @@
 package meridian.storage.tables;
 
-import java.util.Optional;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.storage.RowSpan;
 

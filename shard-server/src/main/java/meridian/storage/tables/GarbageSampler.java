@@ -16,8 +16,8 @@ import meridian.storage.RowSpan;
 ///
 /// No total of a table can tell this, since one small deletion may hide a megabyte in another. So
 /// the sampler picks bytes of the tables at random, and looks up whether the row around each is
-/// still needed. A row is thus picked in proportion to its size, whatever hides it. With 512 samples
-/// or more, the standard error is below 2% of the shard.
+/// still needed. A row is thus picked in proportion to its size, whatever hides it. With 512
+/// samples or more, the standard error is below 2% of the shard.
 final class GarbageSampler {
   private static final int SAMPLES_MIN = 512;
 

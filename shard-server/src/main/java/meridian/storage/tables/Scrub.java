@@ -11,7 +11,8 @@ import meridian.model.ShardId;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
 
-/// Reads all tables from the device in steps, to find damage while peers still have a copy (rule M27).
+/// Reads all tables from the device in steps, to find damage while peers still have a copy (rule
+/// M27).
 public final class Scrub {
   /// The damage that a step has found, or the damaged slices that it could read again.
   public record Finding(

@@ -1,7 +1,7 @@
 package meridian.storage.tables;
 
-import java.util.List;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import meridian.entry.Ballot;
 import meridian.ledger.format.Decoder;

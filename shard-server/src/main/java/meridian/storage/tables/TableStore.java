@@ -1,14 +1,13 @@
 package meridian.storage.tables;
 
-import java.util.SequencedMap;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import meridian.model.Loops;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -17,6 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.ShardId;
 import meridian.model.ShardMap;
 import meridian.storage.LogStore;
@@ -233,7 +233,15 @@ public class TableStore extends TableReader implements StateStore {
               .map(
                   job ->
                       new Merge(
-                          id.shard, id.space, job, ++lastFile, view, isSettled, policy, outdatedThrough, runs));
+                          id.shard,
+                          id.space,
+                          job,
+                          ++lastFile,
+                          view,
+                          isSettled,
+                          policy,
+                          outdatedThrough,
+                          runs));
       if (merging.isEmpty() && view.equals(ShardView.EMPTY)) {
         queues.remove(id);
       }
@@ -334,7 +342,8 @@ public class TableStore extends TableReader implements StateStore {
   public void compact(KeyRange keys) {
     RowSpan span = RowSpan.of(keys);
     for (ShardId shard : shards()) {
-      if (!span.isEmpty() && Loops.any(versionRuns(shard), run -> !run.overlapping(span).isEmpty())) {
+      if (!span.isEmpty()
+          && Loops.any(versionRuns(shard), run -> !run.overlapping(span).isEmpty())) {
         requested.merge(new QueueId(shard, Space.VERSIONS), span, RowSpan::hull);
       }
     }

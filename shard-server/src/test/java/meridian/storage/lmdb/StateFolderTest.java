@@ -1,14 +1,10 @@
 package meridian.storage.lmdb;
 
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import meridian.storage.upgrade.Conversion;
-import meridian.storage.tables.Scrub;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -43,12 +39,16 @@ import meridian.storage.StoredRows;
 import meridian.storage.Version;
 import meridian.storage.cells.Cells;
 import meridian.storage.memory.MemoryDisk;
+import meridian.storage.tables.Scrub;
 import meridian.storage.tables.TableOptions;
+import meridian.storage.upgrade.Conversion;
 import meridian.storage.upgrade.StateUpgrade;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Rules M28 and M30 on real files.

@@ -1,6 +1,5 @@
 package meridian.storage.memory;
 
-import meridian.storage.StateStoreContract;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +16,7 @@ import meridian.storage.LogStore;
 import meridian.storage.Samples;
 import meridian.storage.SnapshotRow;
 import meridian.storage.StateFlush;
+import meridian.storage.StateStoreContract;
 import meridian.storage.Version;
 import meridian.storage.lmdb.WireRecordFormat;
 import meridian.storage.tables.BlockCache;
@@ -89,8 +89,8 @@ class MergeStepTest {
     assertEquals(51, keyCount());
   }
 
-  /// The large slice starts with an old version. If it counted as movable, the step before it
-  /// would end before that key, and so never advance.
+  /// The large slice starts with an old version. If it counted as movable, the step before it would
+  /// end before that key, and so never advance.
   @Test
   void aSliceIsNotMovedAwayFromTheDeletionOfItsFirstKey() {
     put(0, 50);

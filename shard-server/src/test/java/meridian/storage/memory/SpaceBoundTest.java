@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 /// of its live rows, plus 64 KiB.
 class SpaceBoundTest {
   private static final int BOUND_SECONDS = RETENTION_SECONDS + 300;
-  private static final Runnable NOTHING = () -> {};
 
-  /// Tables that the tests' amounts of data fill, so that merges move slices and take several steps.
+  /// Tables that the tests' amounts of data fill, so that merges move slices and take several
+  /// steps.
   private static final TableOptions SMALL_TABLES = new TableOptions(4_096, 256 << 10, 1.0 / 3);
 
   private TimedTableStore shard = new TimedTableStore(TableOptions.DEFAULT);
@@ -38,7 +38,7 @@ class SpaceBoundTest {
   @Test
   void deletedValuesAreFreedBesideSmallWrites() {
     putAll("large", 100, 20_000);
-    shard.run(20, NOTHING);
+    shard.idle(20);
     IntStream.range(0, 100).forEach(i -> shard.delete(name("large", i)));
     shard.run(BOUND_SECONDS + TICK_SECONDS, () -> shard.put("heartbeat", 10));
     assertBound("");
@@ -48,18 +48,18 @@ class SpaceBoundTest {
   void largeValuesAreFreedAmongManySmallKeys() {
     putAll("large", 20, 100_000);
     putAll("small", 2_000, 100);
-    shard.run(140, NOTHING);
+    shard.idle(140);
     IntStream.range(0, 20).forEach(i -> shard.delete(name("large", i)));
-    shard.run(BOUND_SECONDS + TICK_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS + TICK_SECONDS);
     assertBound("");
   }
 
   @Test
   void valuesThatHaveShrunkAreFreed() {
     putAll("large", 100, 20_000);
-    shard.run(140, NOTHING);
+    shard.idle(140);
     putAll("large", 30, 1);
-    shard.run(BOUND_SECONDS + TICK_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS + TICK_SECONDS);
     assertBound("");
     shard.assertThatNothingIsLost();
   }
@@ -68,15 +68,15 @@ class SpaceBoundTest {
   void theRowsThatASplitLeavesInAFileAreFreedOnceNoShardListsThem() {
     shard = new TimedTableStore(SMALL_TABLES);
     putAll("key", 100, 10_000);
-    shard.run(TICK_SECONDS, NOTHING);
+    shard.idle(TICK_SECONDS);
     ShardId target = Samples.shard(2);
     split(KeyRange.from(Key.utf8(name("key", 50))), target);
     long written = shard.writtenBytes;
-    shard.run(BOUND_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS);
     assertEquals(written, shard.writtenBytes);
 
     shard.store.flush(StateFlush.erasure(target));
-    shard.run(BOUND_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS);
     assertTrue(shard.diskBytes() < 520_000, shard.diskBytes() + " bytes");
   }
 
@@ -97,18 +97,18 @@ class SpaceBoundTest {
   @Test
   void anIdleShardIsNeitherReadNorWritten() {
     putAll("key", 1_000, 1_000);
-    shard.run(20, NOTHING);
+    shard.idle(20);
     putAll("key", 50, 1);
-    shard.run(BOUND_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS);
     List<Long> before = List.of(shard.readBytes, shard.writtenBytes);
-    shard.run(3_600, NOTHING);
+    shard.idle(3_600);
     assertEquals(before, List.of(shard.readBytes, shard.writtenBytes));
   }
 
   @Test
   void smallWritesDoNotMakeSurveysRereadLargeValues() {
     putAll("large", 40, 100_000);
-    shard.run(BOUND_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS);
     long read = shard.readBytes;
     long written = shard.writtenBytes;
     shard.run(600, () -> shard.put("heartbeat", 10));
@@ -120,10 +120,10 @@ class SpaceBoundTest {
   void aRequestedCompactionFreesEvenLittleGarbageInItsRange() {
     putAll("a", 100, 10_000);
     putAll("b", 100, 10_000);
-    shard.run(20, NOTHING);
+    shard.idle(20);
     putAll("a", 5, 1);
     putAll("b", 5, 1);
-    shard.run(BOUND_SECONDS, NOTHING);
+    shard.idle(BOUND_SECONDS);
     long before = shard.store.uncompressedBytes();
 
     shard.store.compact(KeyRange.of(Key.utf8("a"), Key.utf8("b")));
@@ -131,7 +131,8 @@ class SpaceBoundTest {
     shard.merge();
 
     assertEquals(new TableStore.Compactions(0, 0), shard.store.compactions());
-    assertEquals(50_000, before - shard.store.uncompressedBytes(), 11_000);
+    long freed = before - shard.store.uncompressedBytes();
+    assertTrue(freed > 39_000 && freed < 61_000, freed + " bytes were freed");
     shard.assertThatNothingIsLost();
   }
 
@@ -151,7 +152,9 @@ class SpaceBoundTest {
 
   /// Alternates bulk changes of three families of keys with periods of lighter writes.
   private void runRandomWorkload(SplittableRandom random, String where) {
-    int[] sizes = {random.nextInt(1, 200), random.nextInt(500, 8_000), random.nextInt(20_000, 200_000)};
+    int[] sizes = {
+      random.nextInt(1, 200), random.nextInt(500, 8_000), random.nextInt(20_000, 200_000)
+    };
     int[] counts = {random.nextInt(500, 5_000), random.nextInt(50, 500), random.nextInt(5, 40)};
     boolean isInterleaved = random.nextBoolean();
     for (int phase = 0; phase < 10; phase++) {
@@ -173,7 +176,7 @@ class SpaceBoundTest {
         for (int write = 0; write < writesPerTick; write++) {
           shard.put(name(isInterleaved ? "" : "hot", random.nextInt(hotKeys)), random.nextInt(300));
         }
-        shard.run(TICK_SECONDS, NOTHING);
+        shard.idle(TICK_SECONDS);
         assertBound(where + "phase " + phase + ": ");
       }
     }

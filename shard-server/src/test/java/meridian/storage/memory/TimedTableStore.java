@@ -102,6 +102,10 @@ final class TimedTableStore {
     }
   }
 
+  void idle(int seconds) {
+    run(seconds, () -> {});
+  }
+
   private void tick() {
     slotsBySecond.put(second, ++slot);
     second += TICK_SECONDS;

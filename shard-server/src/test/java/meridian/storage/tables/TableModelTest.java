@@ -1,6 +1,5 @@
 package meridian.storage.tables;
 
-import meridian.storage.CorruptRecord;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +19,7 @@ import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.Value;
+import meridian.storage.CorruptRecord;
 import meridian.storage.LogStore;
 import meridian.storage.RowPosition;
 import meridian.storage.RowSpan;
@@ -92,8 +92,7 @@ class TableModelTest {
 
     disk.failNextReads(5);
     var rest = new RowSpan(between, RowPosition.before(key.next()));
-    store.flush(
-        flush(new TreeMap<>(Map.of(key, value))).replacing(new StateExtent.Versions(rest)));
+    store.flush(flush(new TreeMap<>(Map.of(key, value))).replacing(new StateExtent.Versions(rest)));
 
     assertThrows(CorruptRecord.class, () -> store.version(SHARD, key, Timestamp.MAX));
     var whole = new StateExtent.Versions(RowSpan.of(KeyRange.point(key)));
@@ -135,7 +134,10 @@ class TableModelTest {
         default -> store.flush(write(random));
       }
       if (step % 7 == 6) {
-        store.compact(step % 2 == 0 ? KeyRange.from(key(step % KEYS)) : KeyRange.of(Key.EMPTY, key(step % KEYS)));
+        store.compact(
+            step % 2 == 0
+                ? KeyRange.from(key(step % KEYS))
+                : KeyRange.of(Key.EMPTY, key(step % KEYS)));
       }
       check(random, "seed " + seed + ", step " + step);
     }

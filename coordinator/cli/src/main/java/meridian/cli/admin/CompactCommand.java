@@ -19,7 +19,8 @@ import meridian.model.KeyRange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// `meridian admin compact`: makes every node compact its copies of a key range, and waits for them.
+/// `meridian admin compact`: makes every node compact its copies of a key range, and waits for
+/// them.
 @Command(
     name = "compact",
     description = {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 import meridian.model.ShardId;
 
-/// Adds up the damage counters of a node's replicas. A sum over the current replicas would fall when
-/// one is removed, which monitoring takes for a restart.
+/// Adds up the damage counters of a node's replicas. A sum over the current replicas would fall
+/// when one is removed, which monitoring takes for a restart.
 public final class DamageTotals {
   /// @param damagesMet how often stored data was found damaged
   /// @param repairsStored how often it was replaced by a peer's copy

@@ -1,6 +1,5 @@
 package meridian.server.http;
 
-import meridian.server.host.DamageTotals;
 import io.vertx.core.WorkerExecutor;
 import java.util.List;
 import meridian.admin.GatewayStatus;
@@ -10,6 +9,7 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.node.DiskSpaceLevel;
 import meridian.runtime.DiskStatus;
+import meridian.server.host.DamageTotals;
 import meridian.server.host.HostedNode;
 import meridian.server.host.NodeView;
 import meridian.server.monitor.FeedLag;
