@@ -208,9 +208,14 @@ class GapTest {
   }
 
   /// Rule M37.
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 5})
-  void theShardCommitsWithinTenSecondsHoweverMuchIsDamaged(int keysPerDamage) {
+  @Test
+  void theShardCommitsWithinTenSecondsHoweverMuchIsDamaged() {
+    for (int keysPerDamage : List.of(1, 2, 5)) {
+      new GapTest().assertThatItCommitsWithinTenSeconds(keysPerDamage);
+    }
+  }
+
+  private void assertThatItCommitsWithinTenSeconds(int keysPerDamage) {
     for (int key = 1; key < KEYS; key += keysPerDamage) {
       damage(key);
     }
