@@ -352,9 +352,9 @@ public final class CertCommand implements Runnable {
       name = "revoke",
       description = {
         "Adds certificates to the revocation list, ca.crl.",
-        "Copy that file beside ca.crt on every node. Within seconds a node then closes the"
-            + " connections of these certificates, and refuses new ones. To give the holder a new"
-            + " certificate, renew it afterwards."
+        "Copy that file beside ca.crt on every node, gateway and client. Within seconds, each of"
+            + " them then closes the connections of these certificates, and refuses new ones. To"
+            + " give the holder a new certificate, renew it afterwards."
       },
       mixinStandardHelpOptions = true,
       exitCodeOnInvalidInput = ExitCode.USAGE)
@@ -378,7 +378,9 @@ public final class CertCommand implements Runnable {
                           revoked.getSubjectX500Principal().getName(), revoked.getSerialNumber()));
             }
           }
-          print("Copy %s beside ca.crt on every node.".formatted(folder.resolve("ca.crl")));
+          print(
+              "Copy %s beside ca.crt on every node, gateway and client."
+                  .formatted(folder.resolve("ca.crl")));
         });
   }
 

@@ -97,6 +97,16 @@ class CertCommandTest {
   }
 
   @Test
+  void aRevocationNamesEveryProcessThatNeedsTheList() {
+    assertEquals(0, cert("client ana"));
+    assertEquals(0, cert("revoke ana"));
+    String list = folder.resolve("certs/ca.crl").toString();
+    assertTrue(
+        said.toString().contains(list + " beside ca.crt on every node, gateway and client."),
+        said::toString);
+  }
+
+  @Test
   void whatIsRenewedIsGoodForAsLongAsIsSaid() {
     assertEquals(0, cert("client --days 1 ana"));
     X509Certificate old = certificate("ana");
