@@ -104,7 +104,9 @@ public final class DevCommand implements Callable<Integer> {
   @Option(
       names = "--console-port",
       paramLabel = "N",
-      description = "The web console's port (default: 8100, or any if that is taken).")
+      description =
+          "The port of the web console, which is also the cluster's health address (default: 8100,"
+              + " or any if that is taken).")
   private Optional<Integer> consolePort = Optional.empty();
 
   @Option(names = "--headless", description = "Only serve clients, without opening a shell.")

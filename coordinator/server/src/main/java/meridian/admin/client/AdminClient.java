@@ -145,8 +145,7 @@ public final class AdminClient implements AutoCloseable {
           address
               + " does not serve "
               + route.path()
-              + ": it may run another release, or be `meridian dev`, which serves only some"
-              + " routes");
+              + ": check that it is a node's health address, and that the node runs this release");
     }
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
       throw AdminException.ofResponse(

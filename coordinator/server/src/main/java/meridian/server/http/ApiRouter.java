@@ -96,7 +96,7 @@ public final class ApiRouter {
   }
 
   /// Answers a request, with 404 if no route matches.
-  void handle(HttpServerRequest http) {
+  public void handle(HttpServerRequest http) {
     if (!tryHandle(http)) {
       notFound(http);
     }
