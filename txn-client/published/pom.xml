@@ -203,8 +203,9 @@
                       <exclude>google/protobuf/**</exclude>
                       <exclude>*.proto</exclude>
                       <exclude>*.binpb</exclude>
-                      <!-- Signatures, indexes, and notices, which THIRD-PARTY.txt contains. -->
-                      <exclude>%regex[META-INF/(?!MANIFEST.MF|spring.factories)[^/]+]</exclude>
+                      <!-- Signatures, indexes, notices (which THIRD-PARTY.txt contains) and manifests. The
+                           transformer below still copies this module's own manifest. -->
+                      <exclude>%regex[META-INF/(?!spring.factories)[^/]+]</exclude>
                       <exclude>%regex[META-INF/(jline|maven|native-image|proguard|versions)/.*]</exclude>
                       <!-- The application must not discover the bundled libraries. -->
                       <exclude>META-INF/services/java.security.Provider</exclude>
