@@ -66,6 +66,7 @@
     <uplot.version>1.6.30</uplot.version>
     <selenium.version>4.55.0</selenium.version>
     <junit.version>6.1.3</junit.version>
+    <!-- A version that ends with -jdk5 is the same release, built for Java 5. -->
     <bytebuddy.version>1.18.18</bytebuddy.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.54.0</errorprone.version>
@@ -643,7 +644,8 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.8.0</version>
+        <!-- The last release that runs on Maven 3.8, where a newer one would ask for Maven 3.9 instead of 3.10. -->
+        <version>3.7.0</version>
         <executions>
           <execution>
             <id>require-tools</id>

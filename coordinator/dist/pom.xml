@@ -36,6 +36,7 @@
       <!-- Faster signatures for federations. A server loads it by name, and works without it. -->
       <groupId>software.amazon.cryptools</groupId>
       <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <!-- Release 2.6.0 does not resolve with this classifier. -->
       <version>2.5.0</version>
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>

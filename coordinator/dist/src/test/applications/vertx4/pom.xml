@@ -18,6 +18,7 @@
       <artifactId>meridian-sql</artifactId>
       <version>${meridian.version}</version>
     </dependency>
+    <!-- Deliberately older than the copies that the driver bundles, so that a clash would show. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
