@@ -42,8 +42,7 @@ public final class PreparedQuery {
     this.dependencies = new Dependencies(bound.command());
     this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
     if (context instanceof StorageContext stored) {
-      dependencies.tables.forEach(
-          table -> table.setRowCount(stored.rowCount(table.description().definition())));
+      dependencies.tables.forEach(table -> table.prepareForPlans(stored));
     }
     this.plan = Planner.plan(bound.command(), context);
     List<Relation.Scan> scans = new Dependencies(plan).scans;

@@ -12,11 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import meridian.sql.Local;
 import meridian.sql.engine.session.Session;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs scripts on PostgreSQL and on a session, and compares rows, counts and SQLSTATEs.
 @Tag("slow")
@@ -42,12 +45,12 @@ class ChangeJudgeTest {
 
   /// After a refusal the two databases may differ, so a script must not contain one that succeeds
   /// in PostgreSQL and changes something.
-  @org.junit.jupiter.params.ParameterizedTest
-  @org.junit.jupiter.params.provider.ValueSource(strings = {"changes", "constraints", "session"})
+  @ParameterizedTest
+  @ValueSource(strings = {"changes", "constraints", "session"})
   void answersAScriptLikePostgres(String name) throws IOException {
     emptyOracle();
     var differences = new ArrayList<String>();
-    try (var store = new meridian.sql.Local(3);
+    try (var store = new Local(3);
         var client = new Client(store.database());
         InputStream script =
             requireNonNull(getClass().getResourceAsStream("scripts/" + name + ".sql"))) {
@@ -84,7 +87,7 @@ class ChangeJudgeTest {
     var generator = new ChangeGenerator(new SplittableRandom(seed));
     List<String> schema = generator.schema();
     int succeeded = 0;
-    try (var store = new meridian.sql.Local(3);
+    try (var store = new Local(3);
         var client = new Client(store.database())) {
       schema.forEach(oracle::define);
       schema.forEach(client::each);

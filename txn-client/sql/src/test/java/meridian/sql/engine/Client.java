@@ -3,6 +3,7 @@ package meridian.sql.engine;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,8 +24,8 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.SqlError;
 
 /// A session of the engine, with results as texts.
-final class Client implements AutoCloseable, Session.CopyChannel {
-  final Session session;
+public final class Client implements AutoCloseable, Session.CopyChannel {
+  public final Session session;
   final List<String> notices = new ArrayList<>();
 
   /// What the next COPY FROM reads, or what the last COPY TO has written.
@@ -33,7 +34,7 @@ final class Client implements AutoCloseable, Session.CopyChannel {
   /// What the last statement has read.
   Cost cost = new Cost();
 
-  Client(Database kv) {
+  public Client(Database kv) {
     session =
         new Session(
             kv,
@@ -79,28 +80,28 @@ final class Client implements AutoCloseable, Session.CopyChannel {
   }
 
   /// Runs statements that must succeed.
-  void each(String... statements) {
+  public void each(String... statements) {
     for (String sql : statements) {
       var _ = rows(sql);
     }
   }
 
   /// Returns the rows of a statement that must succeed, separated by semicolons.
-  String rows(String sql) {
+  public String rows(String sql) {
     Outcome outcome = outcome(sql);
     assertFalse(outcome.isError(), () -> sql + ": " + outcome);
     return String.join(";", outcome.rows());
   }
 
   /// Returns the SQLSTATE with which a statement fails, or "ok".
-  String state(String sql) {
+  public String state(String sql) {
     Outcome outcome = outcome(sql);
     return outcome.isError() ? outcome.header().substring("ERROR ".length()) : "ok";
   }
 
   @Override
   public CopyReader.Source receive(CopyFormat format, int columns) {
-    var chunks = new ArrayDeque<>(List.of(java.nio.ByteBuffer.wrap(copyData)));
+    var chunks = new ArrayDeque<>(List.of(ByteBuffer.wrap(copyData)));
     return () -> Optional.ofNullable(chunks.poll());
   }
 

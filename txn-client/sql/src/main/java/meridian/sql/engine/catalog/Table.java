@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
+import meridian.sql.engine.types.Type;
 
 /// A table, or another source of rows that a plan can scan.
 public interface Table {
@@ -34,11 +35,23 @@ public interface Table {
     return rowType().fields().orElseThrow();
   }
 
+  /// Returns the type of one of the columns of an index.
+  default Type<?> keyType(int column) {
+    return columns().get(column).type();
+  }
+
   /// An order of the rows: by each of `columns` in turn, ascending as by [Type#compare], with NULL
   /// first. A type without [Type#hasOrderedKeys] is only searched for equal values.
   ///
   /// A table without a primary key is stored in an index that has no columns.
-  record Index(String name, List<Integer> columns, boolean isUnique) {}
+  ///
+  /// @param columns positions in the table. One beyond its columns stands for an expression.
+  /// @param isPartial whether it has only the rows that pass a condition
+  record Index(String name, List<Integer> columns, boolean isUnique, boolean isPartial) {
+    public Index(String name, List<Integer> columns, boolean isUnique) {
+      this(name, columns, isUnique, false);
+    }
+  }
 
   /// The rows whose first key columns equal `prefix`, and whose next one is within the bounds. A
   /// value has the type of its column, but need not obey its modifier. A bound excludes NULL.

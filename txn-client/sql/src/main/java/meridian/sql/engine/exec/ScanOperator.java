@@ -39,7 +39,7 @@ final class ScanOperator implements Operator {
     this.high = access.high().map(end -> scalars.compile(end.value()));
     this.keyTypes =
         access.index().columns().stream()
-            .map(i -> scan.table().columns().get(i).type().base().erased())
+            .map(i -> scan.table().keyType(i).base().erased())
             .toList();
   }
 

@@ -2,6 +2,7 @@ package meridian.sql.engine.json;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.types.Category;
@@ -12,6 +13,8 @@ import meridian.sql.engine.types.Type;
 /// The type `jsonb`. A row stores its text, as for `json`.
 public final class JsonbType extends Type<Jsonb> {
   public static final JsonbType JSONB = new JsonbType();
+
+  private static final Pattern STRING_OR_SPACE = Pattern.compile("(\"(?:[^\"\\\\]++|\\\\.)*+\")| ");
 
   /// The first byte of the binary form, which the text follows.
   private static final char VERSION = 1;
@@ -53,9 +56,11 @@ public final class JsonbType extends Type<Jsonb> {
     return JsonbOrder.hash(value);
   }
 
+  /// Stores the text without the spaces between its tokens.
   @Override
   public void store(TupleWriter out, Jsonb value, int modifier) {
-    out.bytes(value.toString().getBytes(StandardCharsets.UTF_8));
+    String compact = STRING_OR_SPACE.matcher(value.toString()).replaceAll("$1");
+    out.bytes(compact.getBytes(StandardCharsets.UTF_8));
   }
 
   @Override

@@ -17,6 +17,9 @@ final class Estimates {
   private static final double BOUND = 0.3;
   private static final double OTHER = 0.5;
 
+  /// The share of the rows that a partial index has.
+  private static final double PARTIAL = 0.1;
+
   /// The size of an array or a function's result about which nothing is known.
   private static final double UNKNOWN_SET = 10;
 
@@ -103,6 +106,7 @@ final class Estimates {
     }
     double share =
         Math.pow(EQUAL, access.prefix().size())
+            * (access.index().isPartial() ? PARTIAL : 1)
             * (access.low().isPresent() ? BOUND : 1)
             * (access.high().isPresent() ? BOUND : 1);
     // A key that is not unique is never expected to be as good as one that is.

@@ -2,6 +2,7 @@ package meridian.sql.engine.plan;
 
 import static java.util.Objects.requireNonNull;
 import static meridian.sql.engine.types.TextType.BPCHAR;
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.tree.Access;
+import meridian.sql.engine.tree.ChangeableTable;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Scan;
 import meridian.sql.engine.tree.Scalar;
@@ -26,10 +28,9 @@ final class Indexes {
   private static final Map<String, String> MIRRORED =
       Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 
-  /// A condition that compares a column of the table with a value that is known before the scan.
-  ///
-  /// @param position the column's place in the table
-  private record Restriction(int position, String operator, Scalar value, boolean isList) {}
+  /// A condition that compares a key, such as a column of the table, with a value that is known
+  /// before the scan.
+  private record Restriction(Scalar key, String operator, Scalar value, boolean isList) {}
 
   private Indexes() {}
 
@@ -37,27 +38,64 @@ final class Indexes {
   static Scan choose(Scan scan, List<Scalar> conditions) {
     List<Restriction> restrictions =
         conditions.stream().flatMap(one -> restrictions(scan, one)).toList();
-    return scan.table().indexes().stream()
-        .map(index -> with(scan, access(scan, index, restrictions)))
+    var options = new ArrayList<Access>();
+    for (Table.Index index : scan.table().indexes()) {
+      List<Scalar> keys = index.columns().stream().map(position -> column(scan, position)).toList();
+      options.add(access(index, keys, restrictions));
+    }
+    if (scan.table() instanceof ChangeableTable table) {
+      table
+          .computedIndexes()
+          .forEach(
+              (index, terms) -> {
+                List<Scalar> required =
+                    terms
+                        .predicate()
+                        .map(one -> Scalars.conjuncts(over(scan, one)))
+                        .orElse(List.of());
+                if (conditions.containsAll(required)) {
+                  options.add(
+                      access(
+                          index, Scalar.map(terms.keys(), key -> over(scan, key)), restrictions));
+                }
+              });
+    }
+    return options.stream()
+        .map(access -> with(scan, access))
         .min(Comparator.comparingDouble(Estimates::cost))
         .orElseThrow();
+  }
+
+  /// Returns the scan's column for a position, or else one that equals no other.
+  private static Scalar column(Scan scan, int position) {
+    int place = scan.positions().indexOf(position);
+    return place < 0
+        ? new Column(-1, scan.table().keyType(position), NO_MODIFIER)
+        : scan.columns().get(place);
+  }
+
+  /// Rewrites an expression of an index to read the scan's columns.
+  private static Scalar over(Scan scan, Scalar term) {
+    return term instanceof Column column
+        ? column(scan, column.id())
+        : term.map(part -> over(scan, part));
   }
 
   static Scan with(Scan scan, Access access) {
     return new Scan(scan.table(), scan.columns(), scan.positions(), access);
   }
 
-  private static Access access(Scan scan, Table.Index index, List<Restriction> restrictions) {
+  private static Access access(
+      Table.Index index, List<Scalar> keys, List<Restriction> restrictions) {
     var prefix = new ArrayList<Access.Key>();
-    for (int position : index.columns()) {
-      List<Restriction> own =
-          restrictions.stream().filter(one -> one.position() == position).toList();
+    for (Scalar key : keys) {
+      List<Restriction> own = restrictions.stream().filter(one -> one.key().equals(key)).toList();
       Optional<Restriction> equal =
           own.stream()
               .filter(one -> one.operator().equals("="))
               .min(Comparator.comparing(Restriction::isList));
       if (equal.isEmpty()) {
-        List<Restriction> bounds = isOrdered(scan.table(), position) ? own : List.of();
+        List<Restriction> bounds = key.type().base().hasOrderedKeys() ? own : List.of();
         return new Access(index, prefix, end(bounds, ">"), end(bounds, "<"), false);
       }
       prefix.add(new Access.Key(equal.get().value(), equal.get().isList()));
@@ -98,17 +136,15 @@ final class Indexes {
 
   private static Stream<Restriction> restriction(
       Scan scan, Scalar side, String operator, Scalar value, Type<?> valueType, boolean isList) {
-    return Scalars.unlabeled(side) instanceof Column column
-            && scan.columns().contains(column)
-            && ordersAlike(column.type().base(), side.type().base())
-            && ordersAlike(column.type().base(), valueType.base())
+    Scalar key = Scalars.unlabeled(side);
+    return Scalars.columns(key).intersects(Scalars.ids(scan.columns()))
+            && ordersAlike(key.type().base(), side.type().base())
+            && ordersAlike(key.type().base(), valueType.base())
             && !Scalars.columns(value).intersects(Scalars.ids(scan.columns()))
             && !Scalars.isVolatile(value)
             && !value.contains(
                 part -> part instanceof Scalar.Subquery query && hasSubquery(query.rows()))
-        ? Stream.of(
-            new Restriction(
-                scan.positions().get(scan.columns().indexOf(column)), operator, value, isList))
+        ? Stream.of(new Restriction(key, operator, value, isList))
         : Stream.empty();
   }
 

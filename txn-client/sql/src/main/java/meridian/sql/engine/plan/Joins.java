@@ -4,6 +4,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import meridian.sql.engine.eval.Equalities;
@@ -26,6 +29,34 @@ final class Joins {
 
   /// Starts with the smallest input, and then always adds the one that gives the fewest rows.
   static Relation order(Join join, List<Scalar> above) {
+    Parts parts = parts(join, above);
+    return parts.from(
+        cheapest(parts.inputs(), Scalars.ids(join.columns()), Input::rows), OptionalDouble.empty());
+  }
+
+  /// Starts with an input that `ordered` can give the wanted order, and keeps that order. It is
+  /// empty if finding the first rows that way reads more than computing all rows.
+  static Optional<Relation> drivenBy(
+      Join join,
+      List<Scalar> above,
+      Function<Relation, Optional<Relation>> ordered,
+      double wanted) {
+    double all = Estimates.rows(order(join, above));
+    Parts parts = parts(join, above);
+    for (Input input : parts.inputs()) {
+      double read = wanted * Math.max(1, input.rows() / all);
+      Optional<Relation> plan = read < all ? ordered.apply(input.plan()) : Optional.empty();
+      if (plan.isPresent() && !input.outerColumns().intersects(Scalars.ids(join.columns()))) {
+        parts.inputs().remove(input);
+        var first = new Input(plan.get(), input.columns(), input.outerColumns(), read);
+        return Optional.of(parts.from(first, OptionalDouble.of(read)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Plans each input of a tree of inner joins with the conditions that concern it alone.
+  private static Parts parts(Join join, List<Scalar> above) {
     var inputs = new ArrayList<Relation>();
     var pending = new ArrayList<Scalar>();
     flatten(join, inputs, pending);
@@ -44,24 +75,36 @@ final class Joins {
           new Input(
               plan, Scalars.ids(input.columns()), input.outerColumns(), Estimates.rows(plan)));
     }
-    Input first = cheapest(waiting, missing, Input::rows);
-    Relation result = first.plan();
-    for (missing.andNot(first.columns()); !waiting.isEmpty(); ) {
-      Relation left = result;
-      double rows = Estimates.rows(left);
-      List<Scalar> open = conditions;
-      Input next =
-          cheapest(
-              waiting,
-              missing,
-              input ->
-                  Estimates.joined(rows, input.plan(), applicable(open, missing, input).passed()));
-      Split applicable = applicable(conditions, missing, next);
-      conditions = applicable.failed();
-      missing.andNot(next.columns());
-      result = join(Kind.INNER, left, next.plan(), applicable.passed());
+    return new Parts(waiting, conditions, last.passed());
+  }
+
+  /// @param between the conditions on several inputs
+  /// @param last those that must follow all joins
+  private record Parts(List<Input> inputs, List<Scalar> between, List<Scalar> last) {
+    /// Joins the inputs to one that has been taken from them.
+    Relation from(Input first, OptionalDouble firstRows) {
+      List<Scalar> conditions = between;
+      var missing = new BitSet();
+      inputs.forEach(input -> missing.or(input.columns()));
+      Relation result = first.plan();
+      while (!inputs.isEmpty()) {
+        Relation left = result;
+        double rows = Estimates.rows(left);
+        List<Scalar> open = conditions;
+        Input next =
+            cheapest(
+                inputs,
+                missing,
+                input ->
+                    Estimates.joined(
+                        rows, input.plan(), applicable(open, missing, input).passed()));
+        Split applicable = applicable(conditions, missing, next);
+        conditions = applicable.failed();
+        missing.andNot(next.columns());
+        result = join(Kind.INNER, left, next.plan(), applicable.passed(), firstRows);
+      }
+      return Pushdown.filter(result, last);
     }
-    return Pushdown.filter(result, last.passed());
   }
 
   private record Input(Relation plan, BitSet columns, BitSet outerColumns, double rows) {}
@@ -94,7 +137,10 @@ final class Joins {
   }
 
   /// Joins two plans.
-  static Relation join(Kind kind, Relation left, Relation right, List<Scalar> conditions) {
+  ///
+  /// @param firstRows present if only about so many left rows will be read, whose order must stay
+  static Relation join(
+      Kind kind, Relation left, Relation right, List<Scalar> conditions, OptionalDouble firstRows) {
     List<Equality> keys = equalities(left, right, conditions);
     if (keys.isEmpty() || right.outerColumns().intersects(Scalars.ids(left.columns()))) {
       return new Join(kind, left, right, Scalars.and(conditions));
@@ -105,7 +151,7 @@ final class Joins {
             .toList();
     List<Scalar> leftKeys = keys.stream().map(Equality::left).toList();
     List<Scalar> rightKeys = keys.stream().map(Equality::right).toList();
-    double leftRows = Estimates.rows(left);
+    double leftRows = Math.min(Estimates.rows(left), firstRows.orElse(Double.MAX_VALUE));
     List<Scalar> own =
         right instanceof Relation.Filter filter ? Scalars.conjuncts(filter.condition()) : List.of();
     if (kind != Kind.FULL
@@ -129,6 +175,7 @@ final class Joins {
     boolean isLeftFixed = left.outerColumns().isEmpty();
     boolean swaps =
         kind == Kind.INNER
+            && firstRows.isEmpty()
             && (isLeftFixed == right.outerColumns().isEmpty()
                 ? leftRows < Estimates.rows(right)
                 : isLeftFixed);

@@ -29,10 +29,14 @@ final class Ordering {
   /// Improves a plan of which only the first rows are read.
   private static Relation first(Relation plan) {
     return switch (plan) {
-      case Relation.Sort sort -> ordered(sort.input(), sort.order(), true).orElse(plan);
+      case Relation.Sort sort -> byIndex(sort.input(), sort.order()).orElse(plan);
       case Relation.Lock lock -> lock.mapInputs(Ordering::first);
       default -> plan;
     };
+  }
+
+  static Optional<Relation> byIndex(Relation plan, List<Order> order) {
+    return ordered(plan, order, true);
   }
 
   /// Returns the plan with a scan that gives its rows this order, if there is one.
@@ -45,7 +49,9 @@ final class Ordering {
       case Scan scan -> {
         boolean isWhole = mayChangeIndex && scan.access().equals(Access.all(scan.access().index()));
         Stream<Access> options =
-            isWhole ? scan.table().indexes().stream().map(Access::all) : Stream.of(scan.access());
+            Stream.concat(
+                Stream.of(scan.access()),
+                scan.table().indexes().stream().filter(_ -> isWhole).map(Access::all));
         yield options
             .flatMap(access -> directed(scan, access, order).stream())
             .findFirst()

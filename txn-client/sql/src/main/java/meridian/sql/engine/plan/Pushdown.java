@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
@@ -56,7 +57,12 @@ final class Pushdown {
       case Join join -> outerJoin(join, conditions);
       case Relation.Sort(var input, var order) -> Ordering.sort(plan(input, conditions), order);
       case Relation.Limit limit ->
-          filter(Ordering.limit((Relation.Limit) limit.mapInputs(Pushdown::alone)), conditions);
+          filter(
+              FirstRows.plan(limit)
+                  .map(plan -> limit.mapInputs(_ -> plan))
+                  .orElseGet(
+                      () -> Ordering.limit((Relation.Limit) limit.mapInputs(Pushdown::alone))),
+              conditions);
       case Relation.Project project ->
           through(project, Pruning.valuesOf(project.definitions()), conditions);
       case Relation.Aggregate aggregate
@@ -172,7 +178,8 @@ final class Pushdown {
               Kind.FULL,
               alone(join.left()),
               alone(join.right()),
-              Scalars.conjuncts(join.condition())),
+              Scalars.conjuncts(join.condition()),
+              OptionalDouble.empty()),
           conditions);
     }
     BitSet right = Scalars.ids(join.right().columns());
@@ -188,12 +195,18 @@ final class Pushdown {
 
   /// Plans the right side of a join that is not full, with the conditions that concern it alone.
   static Relation withRight(Kind kind, Relation left, Relation right, List<Scalar> conditions) {
+    return withRight(kind, left, right, conditions, OptionalDouble.empty());
+  }
+
+  /// @param firstRows see [Joins#join]
+  static Relation withRight(
+      Kind kind, Relation left, Relation right, List<Scalar> conditions, OptionalDouble firstRows) {
     BitSet ofLeft = Scalars.ids(left.columns());
     Split ofRight =
         Split.of(
             conditions,
             one -> !Scalars.columns(one).intersects(ofLeft) && !Scalars.isVolatile(one));
-    return Joins.join(kind, left, plan(right, ofRight.passed()), ofRight.failed());
+    return Joins.join(kind, left, plan(right, ofRight.passed()), ofRight.failed(), firstRows);
   }
 
   /// Whether a condition cannot be true if all these columns are NULL.

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import meridian.sql.copy.CopyOptions;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.SqlState;
@@ -29,6 +31,10 @@ final class RequestParser {
       Token.words(
           "EXPLAIN LISTEN UNLISTEN NOTIFY LOCK CALL CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
 
+  /// An age such as `5s` is not a token of PostgreSQL's grammar.
+  private static final Pattern SET_READS =
+      Pattern.compile("(?i)\\s*+SET\\s++READS\\b\\s*+(?:TO\\b|=)?+([^;]*+)[;\\s]*+");
+
   private final List<Token> tokens;
   private final Tokens in;
 
@@ -38,6 +44,11 @@ final class RequestParser {
   }
 
   static Request parse(String sql) {
+    Matcher reads = SET_READS.matcher(sql);
+    if (reads.matches()) {
+      String level = reads.group(1).replace("'", "").replaceAll("\\s+", " ");
+      return new Request.Assign("SET", Setting.READS.key(), List.of(level), false);
+    }
     var tokens = new ArrayList<>(Lexer.tokens(sql, Profile.EXACT));
     while (tokens.size() > 1 && tokens.get(tokens.size() - 2).is(";")) {
       tokens.remove(tokens.size() - 2);
@@ -180,18 +191,10 @@ final class RequestParser {
     if (in.take("TRANSACTION")) {
       return new Request.SetTransaction(modes(), false);
     }
-    boolean isSpecial =
-        in.is("TIME", "ZONE") || in.is("SCHEMA") || in.is("NAMES") || in.is("READS");
+    boolean isSpecial = in.is("TIME", "ZONE") || in.is("SCHEMA") || in.is("NAMES");
     String name =
         in.take("SCHEMA") ? "search_path" : in.take("NAMES") ? "client_encoding" : setting();
-    if (name.equals(Setting.READS.key())) {
-      in.takeAny("TO", "=");
-      var words = new StringBuilder();
-      for (int end = in.offset(); !in.isAtEnd(); end = in.peek(-1).end()) {
-        words.append(in.offset() > end ? " " : "").append(in.next().value());
-      }
-      return new Request.Assign("SET", name, List.of(words.toString()), isLocal);
-    }
+
     if (!isSpecial) {
       in.refuse("FROM CURRENT", "give the value");
       in.expectAny("TO", "=");

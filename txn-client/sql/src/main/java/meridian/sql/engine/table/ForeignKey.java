@@ -13,7 +13,6 @@ import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
-import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// A foreign key between two tables. Its checks go by value: a key is violated while a child row
@@ -132,15 +131,13 @@ public final class ForeignKey {
     if (doubt.isOfParent()) {
       if (children.exist(converted(key, parents, children, context), storage).contains(true)
           && (restricts || !parents.exist(key, storage).contains(true))) {
-        throw SqlState.FOREIGN_KEY_VIOLATION.error(
-            "update or delete on table \"%s\" violates foreign key constraint \"%s\" on table \"%s\"",
-            parent.description().name(), name(), child.description().name());
+        throw new Violations(child.description(), context)
+            .stillReferenced(name(), parent.description(), parents.fields(), doubt.values());
       }
     } else if (!parents.exist(converted(key, children, parents, context), storage).contains(true)
         && children.exist(key, storage).contains(true)) {
-      throw SqlState.FOREIGN_KEY_VIOLATION.error(
-          "insert or update on table \"%s\" violates foreign key constraint \"%s\"",
-          child.description().name(), name());
+      throw new Violations(child.description(), context)
+          .missingParent(name(), parent.description(), children.fields(), doubt.values());
     }
   }
 

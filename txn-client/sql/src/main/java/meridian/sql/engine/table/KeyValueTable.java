@@ -2,7 +2,9 @@ package meridian.sql.engine.table;
 
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,14 +18,18 @@ import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.eval.Folder;
 import meridian.sql.engine.tree.ChangeableTable;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.Type;
 import meridian.sql.stats.TableStatistics;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// A table whose rows and index entries are keys of the store.
@@ -31,7 +37,19 @@ public final class KeyValueTable implements ChangeableTable {
   /// A way to read the table.
   ///
   /// @param selectsHome whether its first column is not in the keys, but names their tablespace
-  record Path(StoredIndex index, boolean selectsHome) {}
+  record Path(StoredIndex index, List<Field> fields, boolean selectsHome) {}
+
+  /// The partial and expression indexes.
+  ///
+  /// @param keyTypes the types of the positions beyond the table's columns
+  private record Computed(
+      Map<Index, TableDescription.ComputedIndex> terms,
+      Map<Index, Path> paths,
+      List<Type<?>> keyTypes) {
+    Computed() {
+      this(new LinkedHashMap<>(), new HashMap<>(), new ArrayList<>());
+    }
+  }
 
   private final TableDescription description;
   private final Map<Index, Path> paths = new LinkedHashMap<>();
@@ -39,6 +57,7 @@ public final class KeyValueTable implements ChangeableTable {
   private final List<Long> readableIn;
   private volatile double rowCount = TableStatistics.UNKNOWN.rows();
   private volatile @Nullable RowRules rules;
+  private volatile Optional<Computed> computed = Optional.empty();
 
   final RowFormat format;
   final Optional<Homes> homes;
@@ -90,11 +109,17 @@ public final class KeyValueTable implements ChangeableTable {
   private void addPaths(StoredIndex index) {
     String name = index.definition().name();
     boolean isUnique = index.isUnique() && !index.positions().isEmpty();
-    paths.put(new Index(name, index.positions(), isUnique), new Path(index, false));
+    paths.put(
+        new Index(name, index.positions(), isUnique),
+        new Path(index, fields(index.positions()), false));
     homes
         .filter(all -> !all.isGlobal(index) && !index.positions().contains(all.position()))
         .map(all -> Relation.concat(List.of(all.position()), index.positions()))
-        .ifPresent(columns -> paths.put(new Index(name, columns, false), new Path(index, true)));
+        .ifPresent(
+            columns ->
+                paths.put(
+                    new Index(name, columns, false),
+                    new Path(index, fields(index.positions()), true)));
   }
 
   @Override
@@ -131,9 +156,58 @@ public final class KeyValueTable implements ChangeableTable {
     return rowCount;
   }
 
-  /// Sets the estimate for later plans.
-  public void setRowCount(double estimate) {
-    rowCount = estimate;
+  /// Gives later plans the table's present size and its computed indexes.
+  public void prepareForPlans(StorageContext context) {
+    rowCount = context.rowCount(description.definition());
+    if (computed.isEmpty()) {
+      var all = new Computed();
+      try {
+        secondary.stream()
+            .filter(index -> index.definition().isFilled() && index.positions().isEmpty())
+            .forEach(index -> addComputed(index, all, new Folder(context)));
+      } catch (SqlError unusable) {
+        // A table whose rules cannot be bound is read without the indexes that need them.
+      }
+      computed = Optional.of(all);
+    }
+  }
+
+  private void addComputed(StoredIndex stored, Computed all, Folder folder) {
+    TableDescription.ComputedIndex terms =
+        requireNonNull(description.rules().get().indexes().get(stored.number()));
+    var positions = new ArrayList<Integer>();
+    for (Scalar key : terms.keys()) {
+      positions.add(
+          key instanceof Scalar.Column column
+              ? column.id()
+              : columns().size() + all.keyTypes().size());
+      all.keyTypes().add(key.type());
+    }
+    var index =
+        new Index(
+            stored.definition().name(),
+            positions,
+            stored.isUnique(),
+            terms.predicate().isPresent());
+    all.paths().put(index, new Path(stored, rules().keys(stored).fields(), false));
+    all.terms()
+        .put(
+            index,
+            new TableDescription.ComputedIndex(
+                Scalar.map(terms.keys(), folder::fold), terms.predicate().map(folder::fold)));
+  }
+
+  @Override
+  public Map<Index, TableDescription.ComputedIndex> computedIndexes() {
+    return computed.map(Computed::terms).orElse(Map.of());
+  }
+
+  @Override
+  public Type<?> keyType(int column) {
+    int beyond = column - columns().size();
+    return beyond < 0
+        ? columns().get(column).type()
+        : computed.orElseThrow().keyTypes().get(beyond);
   }
 
   @Override
@@ -156,7 +230,7 @@ public final class KeyValueTable implements ChangeableTable {
     return max -> {
       List<@Nullable Object[]> batch = cursor.next(max, decoder::decode);
       seen[0] += batch.size();
-      boolean isAll = batch.isEmpty() && ranges.equals(List.of(Range.ALL));
+      boolean isAll = batch.isEmpty() && !index.isPartial() && ranges.equals(List.of(Range.ALL));
       if (isAll || seen[0] >= Batches.SIZE) {
         owner.observe(description.definition(), seen[0], isAll);
       }
@@ -184,7 +258,8 @@ public final class KeyValueTable implements ChangeableTable {
   }
 
   Path path(Index index) {
-    return requireNonNull(paths.get(index));
+    return requireNonNull(
+        (paths.containsKey(index) ? paths : computed.orElseThrow().paths()).get(index));
   }
 
   boolean isReadableIn(long tablespace) {

@@ -25,7 +25,6 @@ import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -144,17 +143,13 @@ public final class RowRules {
   void check(@Nullable Object[] row, Frame frame) {
     for (int i = 0; i < row.length; i++) {
       if (row[i] == null && !table.columns().get(i).stored().isNullable()) {
-        throw SqlState.NOT_NULL_VIOLATION.error(
-            "null value in column \"%s\" of relation \"%s\" violates not-null constraint",
-            table.columns().get(i).field().name(), table.name());
+        throw new Violations(table, frame.context()).missingValue(i, row);
       }
     }
     checks.forEach(
         (name, condition) -> {
           if (condition.evaluate(row, frame) instanceof Boolean holds && !holds) {
-            throw SqlState.CHECK_VIOLATION.error(
-                "new row for relation \"%s\" violates check constraint \"%s\"",
-                table.name(), TableDescription.shownName(name));
+            throw new Violations(table, frame.context()).failedCheck(name, row);
           }
         });
   }

@@ -22,7 +22,6 @@ import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Context;
-import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -197,7 +196,7 @@ public final class RowWriter {
   /// Stores a row that is [complete][#complete].
   public StoredRow insert(@Nullable Object[] values) {
     StoredRow row = table.format.encode(suffix(Optional.empty(), values, this::freeNumber), values);
-    add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row.bytes());
+    add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row);
     table.secondary.forEach(index -> enter(index, row));
     return row;
   }
@@ -209,7 +208,7 @@ public final class RowWriter {
     boolean isMoved = !row.suffix().equals(old.suffix());
     write(rowKey(old.suffix()), old.bytes(), isMoved ? null : row.bytes());
     if (isMoved) {
-      add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row.bytes());
+      add(table.rows, new IndexEntry(rowKey(row.suffix()), true), row);
     }
     for (StoredIndex index : table.secondary) {
       if (isMoved || !entry(index, old).equals(entry(index, row))) {
@@ -244,19 +243,22 @@ public final class RowWriter {
   }
 
   private void enter(StoredIndex index, StoredRow row) {
-    entry(index, row).ifPresent(entry -> add(index, entry, row.suffix()));
+    entry(index, row).ifPresent(entry -> add(index, entry, row));
   }
 
-  private void add(StoredIndex index, IndexEntry entry, Value value) {
+  private void add(StoredIndex index, IndexEntry entry, StoredRow row) {
     if (entry.isUnique()) {
       storage.footprint().uniqueKeys.add(entry.key());
       if (get(entry.key()).isPresent()) {
-        throw SqlState.UNIQUE_VIOLATION.error(
-            "duplicate key value violates unique constraint \"%s\"",
-            table.description().shownName(index.definition()));
+        RowRules.Keys keys = rules.keys(index);
+        throw new Violations(table.description(), frame.context())
+            .duplicate(
+                index.definition(),
+                keys.fields(),
+                Evaluator.all(keys.values(), row.values(), frame));
       }
     }
-    write(entry.key(), null, value);
+    write(entry.key(), null, index.isRows() ? row.bytes() : row.suffix());
   }
 
   /// Until a unique index is filled, duplicates may exist, and the entry may belong to another row.

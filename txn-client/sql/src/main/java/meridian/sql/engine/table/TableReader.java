@@ -44,7 +44,7 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
   List<List<KeyRange>> streams(
       KeyValueTable.Path path, List<Table.Range> ranges, boolean isReversed) {
     StoredIndex index = path.index();
-    List<Field> fields = table.fields(index.positions());
+    List<Field> fields = path.fields();
     if (table.homes.isEmpty() || table.homes.get().isGlobal(index)) {
       return List.of(ranges.stream().map(range -> nearest(index.keys(range, fields))).toList());
     }

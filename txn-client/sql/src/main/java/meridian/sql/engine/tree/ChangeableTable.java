@@ -1,5 +1,6 @@
 package meridian.sql.engine.tree;
 
+import java.util.Map;
 import meridian.sql.engine.catalog.Table;
 
 /// A table whose rows can be changed and locked.
@@ -8,4 +9,8 @@ public interface ChangeableTable extends Table {
   int VERSION = Integer.MAX_VALUE;
 
   TableDescription description();
+
+  /// Returns the partial and expression indexes, which [#indexes] leaves out, with their folded
+  /// expressions.
+  Map<Index, TableDescription.ComputedIndex> computedIndexes();
 }

@@ -182,6 +182,17 @@ public class TextType extends Type<String> {
       return unpadded(value).hashCode();
     }
 
+    /// The padding is not stored if the column's length implies it.
+    @Override
+    public void store(TupleWriter out, String value, int modifier) {
+      out.text(modifier == NO_MODIFIER ? value : unpadded(value));
+    }
+
+    @Override
+    public String load(TupleReader in, int modifier) {
+      return modifier == NO_MODIFIER ? in.text() : fit(in.text(), modifier, true);
+    }
+
     @Override
     public void storeKey(TupleWriter out, String value, int modifier) {
       out.text(unpadded(value));
