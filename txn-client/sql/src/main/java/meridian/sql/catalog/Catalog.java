@@ -1,5 +1,6 @@
 package meridian.sql.catalog;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -364,11 +365,28 @@ public record Catalog(
       case Definition.Routine function ->
           List.copyOf(RoutineCatalog.tablesWithCode(definitions.values()));
       case Definition.Auxiliary other -> List.of();
+      case ViewDefinition view when StoredSql.isCurrent(view.query()) -> tablesBehind(view);
       case ViewDefinition view -> view.tables();
       case Definition.Sequence sequence -> tablesWhere(table -> table.uses(sequence));
       case Definition.Unknown unknown -> List.of();
       case Definition.Dropped dropped -> List.of();
     };
+  }
+
+  /// Returns the tables whose stamps tell a session that a view of format 5 has changed. Such a
+  /// view lists only what it names. If that leads to no table, a statement may join it with any.
+  private List<Long> tablesBehind(ViewDefinition view) {
+    var reached = new TreeSet<Long>();
+    for (var open = new ArrayDeque<>(view.tables()); !open.isEmpty(); ) {
+      long number = open.remove();
+      if (reached.add(number) && definitions.get(number) instanceof ViewDefinition inner) {
+        open.addAll(inner.tables());
+      }
+    }
+    List<Long> tables = tablesWhere(table -> reached.contains(table.number()));
+    return tables.isEmpty() && definitions.containsKey(view.number())
+        ? tablesWhere(_ -> true)
+        : tables;
   }
 
   private List<Long> tablesWhere(Predicate<TableDefinition> test) {

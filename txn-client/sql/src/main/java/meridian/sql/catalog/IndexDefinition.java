@@ -54,6 +54,11 @@ public record IndexDefinition(
     return filledAs(number);
   }
 
+  public IndexDefinition unfilled() {
+    return new IndexDefinition(
+        number, name, kind, places, isOfConstraint, false, computed, declared);
+  }
+
   /// Returns a filled copy that uses the entries stored under the given index number.
   public IndexDefinition filledAs(int entries) {
     return new IndexDefinition(

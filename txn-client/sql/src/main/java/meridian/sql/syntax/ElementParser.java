@@ -7,12 +7,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import meridian.sql.syntax.TableElement.Constraint;
 
 /// Parses columns and constraints under [Profile#EXACT].
 record ElementParser(Tokens in, ExpressionParser expressions) {
   private static final Set<String> CONSTRAINTS =
       Token.words("PRIMARY UNIQUE CHECK CONSTRAINT FOREIGN");
+
+  /// Meridian's own storage parameters, and those that only tune PostgreSQL.
+  private static final Pattern PARAMETERS =
+      Pattern.compile(
+          "replicated|tablespace_column|primary_key|key_column|fillfactor|parallel_workers|deduplicate_items|fastupdate|pages_per_range|n_distinct|oids|(toast\\.)?(autovacuum|vacuum)_\\w+");
 
   TableElement element() {
     in.refuse("LIKE", "use CREATE TABLE ... AS SELECT");
@@ -179,14 +185,17 @@ record ElementParser(Tokens in, ExpressionParser expressions) {
 
   /// Reads storage parameters in parentheses. One without a value is `true`.
   void parameters(Consumer<Map.Entry<String, String>> action) {
-    in.enclosed(
-            () ->
-                in.list(
-                    () ->
-                        Map.entry(
-                            String.join(".", in.dottedLabels()),
-                            in.take("=") ? in.takeAny("-") + in.next().value() : "true")))
-        .forEach(action);
+    in.enclosed(() -> in.list(this::parameter)).forEach(action);
+  }
+
+  private Map.Entry<String, String> parameter() {
+    int at = in.offset();
+    String name = String.join(".", in.dottedLabels());
+    String value = in.take("=") ? in.takeAny("-") + in.next().value() : "true";
+    if (!PARAMETERS.matcher(name).matches() || (name.equals("oids") && !value.equals("false"))) {
+      throw SqlError.unsupported("the storage parameter " + name, "leave it out").at(at);
+    }
+    return Map.entry(name, value);
   }
 
   private Constraint references(

@@ -59,8 +59,12 @@ record Alterations(Draft draft) {
       return;
     }
     if (Lookup.kindOf(entry.get()) == Kind.VIEW
-        && statement.actions().getFirst() instanceof AlterColumn(_, SetDefault _)) {
-      throw SqlError.unsupported("a default in a view", "views cannot be changed");
+        && statement.actions().getFirst() instanceof AlterColumn(_, ColumnChange change)
+        && (change instanceof SetDefault
+            || change instanceof AddIdentity
+            || change instanceof SetIdentity
+            || change instanceof DropIdentity)) {
+      throw SqlError.unsupported("a default or an identity in a view", "views cannot be changed");
     }
     long table = draft.lookup().table(statement.name()).number();
     var added = new ArrayList<TableAction>();

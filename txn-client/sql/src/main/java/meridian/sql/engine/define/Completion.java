@@ -28,7 +28,7 @@ import meridian.sql.syntax.SqlError;
 /// work on the rows from the differences to the old tables.
 record Completion(Draft draft) {
   SchemaChange change(String command) {
-    if (!draft.stored().equals(draft.before.stored())) {
+    if (!draft.stored().equals(draft.before.stored()) || !draft.copies.isEmpty()) {
       Set<String> referenced =
           draft.stored().all(TableDefinition.class).stream()
               .flatMap(table -> table.constraints(ForeignKey.class).stream())

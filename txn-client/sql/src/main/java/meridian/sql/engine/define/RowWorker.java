@@ -1,6 +1,9 @@
 package meridian.sql.engine.define;
 
+import static java.util.Objects.requireNonNull;
+
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -14,7 +17,6 @@ import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.schema.RowExpression;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.table.Backfill;
-import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
@@ -30,10 +32,18 @@ record RowWorker(Definer.Step step) {
 
   /// Returns the number of rows that a query has inserted, if the change has one.
   OptionalLong apply(SchemaChange change) {
-    change.notices().forEach(notice -> step.notice("NOTICE", notice));
+
     SessionCatalog before = SchemaRunner.catalog(step);
-    List<RowWork> work =
-        change.work().stream().flatMap(one -> prepared(one, before).stream()).toList();
+    // The new catalog removes the counters of replaced sequences, and the stamps of replaced
+    // tables.
+    List<RowWork> work = change.work().stream().flatMap(one -> withCounter(one).stream()).toList();
+    var originals = new HashMap<Long, Backfill>();
+    for (RowWork one : work) {
+      if (one instanceof RowWork.Copy copy) {
+        originals.put(copy.from(), rowsOf(copy.from()));
+      }
+    }
+    step.storage().checkStamps();
     if (!change.after().equals(before.stored())) {
       step.define(before.stored().nextVersion(change.after()));
     }
@@ -42,7 +52,11 @@ record RowWorker(Definer.Step step) {
       for (RowWork one : work) {
         switch (one) {
           case RowWork.Fill fill -> filled = OptionalLong.of(fill(fill));
-          case RowWork.Copy copy -> copy(copy, before.table(copy.from()));
+          case RowWork.Copy copy ->
+              copy(
+                  copy,
+                  before.table(copy.from()).description(),
+                  requireNonNull(originals.get(copy.from())));
           case RowWork.Clear(long table) ->
               eachPage(table, (rows, page) -> page.forEach(rows::delete));
           case RowWork.Build(long table, int index) ->
@@ -64,8 +78,14 @@ record RowWorker(Definer.Step step) {
     return filled;
   }
 
-  /// Meridian has no constraints that old rows may violate.
+  /// Meridian has no constraints that old rows may violate, as PostgreSQL has after NOT VALID or
+  /// after a label has been renamed.
   static SqlError explained(SqlError failed, SchemaChange change) {
+    if (change.command().equals("ALTER TYPE") && failed.state().matches("2[23].*")) {
+      return SqlError.unsupported(
+          "a label with which stored rows fail (" + failed.getMessage() + ")",
+          "correct them first");
+    }
     return change.isNotValid() && VIOLATIONS.contains(failed.state())
         ? SqlError.unsupported(
             "NOT VALID with rows that violate the constraint (" + failed.getMessage() + ")",
@@ -73,13 +93,8 @@ record RowWorker(Definer.Step step) {
         : failed;
   }
 
-  /// Reads what the new catalog will remove: the stamp of a replaced table, or a sequence's
-  /// counter.
-  private Optional<RowWork> prepared(RowWork work, SessionCatalog before) {
-    if (work instanceof RowWork.Copy copy) {
-      step.storage().use(before.table(copy.from()));
-      step.storage().checkStamps();
-    }
+  /// Turns a [RowWork.Continue] into the restart that it needs, if any.
+  private Optional<RowWork> withCounter(RowWork work) {
     if (!(work instanceof RowWork.Continue(var old, var sequence))) {
       return Optional.of(work);
     }
@@ -111,8 +126,7 @@ record RowWorker(Definer.Step step) {
     }
   }
 
-  private void copy(RowWork.Copy copy, KeyValueTable from) {
-    TableDescription old = from.description();
+  private void copy(RowWork.Copy copy, TableDescription old, Backfill original) {
     List<Field> fields = TableRules.row(old).fields().orElseThrow();
     List<RowExpression> values =
         step.catalog().table(copy.table()).description().columns().stream()
@@ -128,8 +142,7 @@ record RowWorker(Definer.Step step) {
             .toList();
     Backfill target = rowsOf(copy.table());
     eachPage(
-        new Backfill(from, step),
-        page -> target.insert(page.stream().map(row -> converted(row, values)).toList()));
+        original, page -> target.insert(page.stream().map(row -> converted(row, values)).toList()));
   }
 
   private @Nullable Object[] converted(StoredRow row, List<RowExpression> values) {

@@ -11,6 +11,7 @@ import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.Upgrade;
 
 /// The catalog of a session, whose tables are those of the key-value store.
 public final class SessionCatalog implements Schemas {
@@ -24,7 +25,8 @@ public final class SessionCatalog implements Schemas {
 
   /// @param searchPath the schemas in which to look for an unqualified name; they need not exist
   public static SessionCatalog of(Catalog stored, List<String> searchPath) {
-    return new SessionCatalog(new BoundCatalog(stored, searchPath, new StoredObjects()));
+    return new SessionCatalog(
+        new BoundCatalog(new Upgrade(stored).catalog(), searchPath, new StoredObjects()));
   }
 
   public BoundCatalog bound() {

@@ -39,6 +39,7 @@ record TypeChanges(Draft draft) {
   }
 
   void apply(TableDefinition table, ColumnDefinition column, TableAction.SetType change) {
+
     // As in PostgreSQL, the conversion reads the row as it was before the statement.
     TableDescription old =
         draft.before.description(draft.before.stored().table(table.number()).orElseThrow());
@@ -54,6 +55,10 @@ record TypeChanges(Draft draft) {
                     binder.expression(
                         StatementParser.expression(sql), List.of(TableRules.row(old))))
             .orElse(old.reference(old.position(column.place())));
+    if (column.filling() instanceof Filling.Generated && change.using().isPresent()) {
+      throw SqlState.INVALID_COLUMN_DEFINITION.error(
+          "cannot specify USING when altering type of generated column");
+    }
     Scalar value =
         binder.assigned(
             source,

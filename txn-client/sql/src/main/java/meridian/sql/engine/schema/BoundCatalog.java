@@ -220,7 +220,8 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
   @Override
   public List<Overload> functions(List<String> name) {
     return Relation.concat(
-        sequences.named(name), names.functions(name).stream().map(this::function).toList());
+        Relation.concat(sequences.named(name), FormerFunctions.named(name)),
+        names.functions(name).stream().map(this::function).toList());
   }
 
   public Overload function(Definition.Routine function) {

@@ -18,19 +18,20 @@ public enum NeutralContext implements Context {
     return ZoneOffset.UTC;
   }
 
+  /// The parsers of times ask for the present even if their text does not depend on it.
   @Override
   public Instant transactionTime() {
-    throw refusal();
+    return Instant.EPOCH;
   }
 
   @Override
   public Instant statementTime() {
-    throw refusal();
+    return Instant.EPOCH;
   }
 
   @Override
   public Instant clockTime() {
-    throw refusal();
+    return Instant.EPOCH;
   }
 
   @Override
@@ -52,6 +53,6 @@ public enum NeutralContext implements Context {
   public void checkCanceled() {}
 
   private static SqlError refusal() {
-    return SqlError.unsupported("a stored constant that depends on the clock", "call now()");
+    return SqlError.unsupported("a random constant in a stored text", "call a function");
   }
 }

@@ -14,6 +14,7 @@ import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.Profile;
@@ -74,12 +75,13 @@ record StoredScope(BoundCatalog catalog, Map<Long, List<StoredQuery.Column>> rel
 
   @Override
   public List<Overload> functions(List<String> name) {
-    return find(name).orElse(null) instanceof Definition.Routine function
-        ? List.of(catalog.function(function))
-        : new SequenceFunctions(
-                text ->
-                    (Definition.Sequence)
-                        find(Identifiers.parts(text, Profile.EXACT)).orElseThrow())
-            .named(name);
+    if (find(name).orElse(null) instanceof Definition.Routine function) {
+      return List.of(catalog.function(function));
+    }
+    var sequences =
+        new SequenceFunctions(
+            text ->
+                (Definition.Sequence) find(Identifiers.parts(text, Profile.EXACT)).orElseThrow());
+    return Relation.concat(sequences.named(name), FormerFunctions.named(name));
   }
 }

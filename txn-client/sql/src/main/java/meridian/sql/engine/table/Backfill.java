@@ -14,12 +14,14 @@ public final class Backfill {
   private final KeyValueTable table;
   private final StorageContext context;
   private final Storage storage;
+  private final TableReader reader;
   private @Nullable RowWriter writer;
 
   public Backfill(KeyValueTable table, StorageContext context) {
     this.table = table;
     this.context = context;
     this.storage = context.storage().latest(Storage.Purpose.CONTENTS);
+    this.reader = new TableReader(table, storage, true);
   }
 
   /// Returns up to `limit` rows in the order of their keys, or none after the last one.
@@ -32,8 +34,7 @@ public final class Backfill {
     List<KeyRange> ranges =
         keys.rows().stream().map(part -> part.intersect(KeyRange.from(start))).toList();
     var entries = new EntryCursor(storage, List.of(ranges), false);
-    return new RowCursor(new TableReader(table, storage, true), table.rows, entries)
-        .next(limit, table.format::decode);
+    return new RowCursor(reader, table.rows, entries).next(limit, table.format::decode);
   }
 
   public Key key(StoredRow row) {

@@ -51,8 +51,8 @@ record StoredIndex(IndexDefinition definition, List<Integer> positions, Key pref
   boolean isUniqueFor(@Nullable Object[] keys) {
     return switch (definition.kind()) {
       case PLAIN -> false;
-      case PRIMARY, UNIQUE_WITH_NULL -> true;
-      case UNIQUE -> Arrays.stream(keys).noneMatch(Objects::isNull);
+      case UNIQUE_WITH_NULL -> true;
+      case PRIMARY, UNIQUE -> Arrays.stream(keys).noneMatch(Objects::isNull);
       case UNIQUE_BUT_ALL_NULL -> Arrays.stream(keys).anyMatch(Objects::nonNull);
     };
   }
