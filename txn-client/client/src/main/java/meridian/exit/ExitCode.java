@@ -61,6 +61,8 @@ public final class ExitCode {
   public static final String HELP_CONFIG = "78:invalid configuration";
 
   public static final String HELP_NO_PERMISSION = "77:invalid credentials, or a missing right";
+  public static final String HELP_LOGIN_REFUSED =
+      "77:the login was refused; a statement that lacks a right exits with 1";
 
   private ExitCode() {}
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
       "64:invalid arguments or syntax",
       "69:no coordinator could be reached",
       "74:output or a file could not be written",
-      "77:the login was refused; a statement that lacks a right exits with 1"
+      ExitCode.HELP_LOGIN_REFUSED
     },
     footerHeading = "%nExamples:%n",
     footer = {

@@ -60,7 +60,7 @@ import picocli.CommandLine.Spec;
       "64:invalid arguments or syntax",
       "69:no coordinator could be reached",
       "74:output or a file could not be read or written",
-      ExitCode.HELP_NO_PERMISSION
+      ExitCode.HELP_LOGIN_REFUSED
     },
     footerHeading = "%nExamples:%n",
     footer = {
