@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.tree.Change;
@@ -14,6 +15,8 @@ import meridian.sql.engine.tree.NamedQuery;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.ObjectNameType;
 
 /// What a statement reads and calls, at any depth.
 final class Dependencies {
@@ -61,6 +64,10 @@ final class Dependencies {
   }
 
   private void add(Scalar scalar) {
+    readsCatalog |=
+        (scalar.type() instanceof ArrayType array ? array.element() : scalar.type())
+                instanceof ObjectNameType
+            || (scalar instanceof Scalar.Call call && FunctionTable.isOfSystem(call.function()));
     if (scalar instanceof Scalar.Subquery subquery) {
       add(subquery.rows());
     } else if (scalar instanceof Scalar.Call(var function, _, _, _)) {

@@ -35,9 +35,6 @@ public interface Execution extends StorageContext, Sequences.Owner {
   /// Sends a message with a severity such as `NOTICE` to the client.
   void notice(String severity, SqlError message);
 
-  /// Implements `set_config`. A null value restores the default.
-  void set(String setting, @Nullable String value, boolean isLocal);
-
   static Execution of(Context context) {
     if (context instanceof Execution execution) {
       return execution;

@@ -16,12 +16,14 @@ record FunctionParser(Tokens in) {
   Statement function(boolean replaces) {
     List<String> name = in.qualifiedName();
     List<FunctionSource.Parameter> parameters = in.enclosedList(this::parameter);
-    in.refuse("RETURNS SETOF", "return one value, such as an array or jsonb");
-    in.refuse("RETURNS TABLE", "return one value, such as an array or jsonb");
+
     if (in.is("RETURNS", "NULL") || !in.take("RETURNS")) {
       throw new SqlError("42P13", "function result type must be specified");
     }
-    String result = type();
+    String result =
+        in.take("TABLE")
+            ? FunctionSource.table(columns())
+            : in.take("SETOF") ? FunctionSource.setOf(type()) : type();
     var options = new HashMap<String, String>();
     while (!in.isAtEnd()) {
       int at = in.offset();
@@ -81,6 +83,11 @@ record FunctionParser(Tokens in) {
       case "PARALLEL", "COST" -> Map.entry(words, in.next().value());
       default -> Map.entry(words, "");
     };
+  }
+
+  /// Reads the list after RETURNS TABLE.
+  List<FunctionSource.Parameter> columns() {
+    return in.enclosed(() -> in.list(() -> new FunctionSource.Parameter(in.label(), type())));
   }
 
   private FunctionSource.Parameter parameter() {

@@ -6,6 +6,7 @@ import java.util.stream.Collectors;
 
 /// A function as CREATE FUNCTION defines it. Its types are [FunctionTypes].
 ///
+/// @param result a type, or for a set, `SETOF type` or `TABLE(name type, ...)`
 /// @param isSql whether its language is SQL, rather than PL/pgSQL
 /// @param isStrict whether a NULL argument gives NULL without a call
 public record FunctionSource(
@@ -15,6 +16,9 @@ public record FunctionSource(
     String body,
     Volatility volatility,
     boolean isStrict) {
+  private static final String SETOF = "SETOF ";
+  private static final String TABLE = "TABLE(";
+
   /// A parameter, whose name is empty if it has only a number.
   public record Parameter(String name, String type) {}
 
@@ -40,12 +44,49 @@ public record FunctionSource(
   /// Returns a copy with the types of its parameters and its result changed.
   public FunctionSource mapTypes(UnaryOperator<String> change) {
     return new FunctionSource(
-        parameters.stream().map(one -> new Parameter(one.name, change.apply(one.type))).toList(),
-        change.apply(result),
+        mapTypes(parameters, change),
+        result.startsWith(TABLE)
+            ? table(mapTypes(resultColumns(), change))
+            : (returnsSet() ? SETOF : "") + change.apply(resultTypes().getFirst()),
         isSql,
         body,
         volatility,
         isStrict);
+  }
+
+  private static List<Parameter> mapTypes(List<Parameter> all, UnaryOperator<String> change) {
+    return all.stream().map(one -> new Parameter(one.name, change.apply(one.type))).toList();
+  }
+
+  static String setOf(String type) {
+    return SETOF + type;
+  }
+
+  static String table(List<Parameter> columns) {
+    return columns.stream()
+        .map(one -> Identifiers.quoteIdent(one.name) + " " + one.type)
+        .collect(Collectors.joining(", ", TABLE, ")"));
+  }
+
+  public boolean returnsSet() {
+    return result.startsWith(SETOF) || result.startsWith(TABLE);
+  }
+
+  /// The columns after RETURNS TABLE. Any other result has none.
+  public List<Parameter> resultColumns() {
+    if (!result.startsWith(TABLE)) {
+      return List.of();
+    }
+    var in = new Tokens(Lexer.tokens(result, Profile.EXACT), Profile.EXACT);
+    in.next();
+    return new FunctionParser(in).columns();
+  }
+
+  /// The types of the [#resultColumns], or else the one type of the result or of its elements.
+  public List<String> resultTypes() {
+    return result.startsWith(TABLE)
+        ? resultColumns().stream().map(Parameter::type).toList()
+        : List.of(result.startsWith(SETOF) ? result.substring(SETOF.length()) : result);
   }
 
   public boolean hasResult() {

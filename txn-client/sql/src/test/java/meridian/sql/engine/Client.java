@@ -35,13 +35,17 @@ public final class Client implements AutoCloseable, Session.CopyChannel {
   Cost cost = new Cost();
 
   public Client(Database kv) {
+    this(kv, "test");
+  }
+
+  Client(Database kv, String user) {
     session =
         new Session(
             kv,
             new Session.Options(
                 DatabaseId.DEFAULT,
                 "meridian",
-                "test",
+                user,
                 InstantSource.system(),
                 () -> new Memory(256 << 20),
                 notice -> notices.add(notice.message().getMessage()),

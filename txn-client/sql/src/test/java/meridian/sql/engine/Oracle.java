@@ -22,6 +22,7 @@ final class Oracle implements AutoCloseable {
   private final Postgres server;
   private final Connection connection;
   private final Map<Integer, String> typeNames = new HashMap<>();
+  private final List<String> notices = new ArrayList<>();
   private String zone = "UTC";
   private Instant time = Instant.EPOCH;
 
@@ -54,6 +55,11 @@ final class Oracle implements AutoCloseable {
     typeNames.clear();
     rows(sql + "; SELECT oid, typname FROM pg_type")
         .forEach(row -> typeNames.put(Integer.valueOf(row.getFirst()), row.getLast()));
+  }
+
+  /// The messages of the notices of the last statement that [#run] has sent.
+  List<String> notices() {
+    return notices;
   }
 
   void setZone(String name) {
@@ -92,7 +98,7 @@ final class Oracle implements AutoCloseable {
   Outcome run(String sql) {
     try (var statement = connection.createStatement()) {
       statement.setEscapeProcessing(false);
-      if (!statement.execute(sql)) {
+      if (!executeWithNotices(statement, sql)) {
         return Outcome.ofCount(statement.getUpdateCount());
       }
       Answer answer = read(statement.getResultSet());
@@ -101,6 +107,17 @@ final class Oracle implements AutoCloseable {
           answer.rows.stream().map(row -> Outcome.row(row.stream())).toList());
     } catch (SQLException refused) {
       return Outcome.error(refused.getSQLState(), refused.getMessage());
+    }
+  }
+
+  private boolean executeWithNotices(java.sql.Statement statement, String sql) throws SQLException {
+    notices.clear();
+    try {
+      return statement.execute(sql);
+    } finally {
+      for (var notice = statement.getWarnings(); notice != null; notice = notice.getNextWarning()) {
+        notices.add(notice.getMessage());
+      }
     }
   }
 

@@ -43,7 +43,10 @@ public final class Binder {
   final Context context;
   final Parameters parameters;
   final Coercions coercions;
-  final Variables variables;
+
+  /// They are hidden while the expression behind a built-in function is bound.
+  Variables variables;
+
   final Observer observer;
   final ColumnNames names = new ColumnNames(new HashMap<>());
 

@@ -28,7 +28,8 @@ record Polymorphism(Optional<Type<?>> element, Type<?> compatible) {
     return type instanceof PseudoType
         && !type.equals(ANY)
         && !type.equals(UNKNOWN)
-        && !type.equals(VOID);
+        && !type.equals(VOID)
+        && !type.equals(PseudoType.TRIGGER);
   }
 
   /// Returns empty if the arguments contradict the signature or each other.

@@ -166,11 +166,15 @@ record ScalarBinder(Binder binder, Scope scope) {
             .mapToObj(i -> new Output(Character.toString('a' + i), call.arguments().get(i)))
             .toList();
     Scope inner = Scope.outermost().seeing(List.of(Source.unnamed(arguments)));
+    Variables variables = binder.variables;
+    binder.variables = Variables.NONE;
     // Its errors belong at the place of the call, not at a place in this text.
     try {
       return (Call) binder.scalars(inner).bind(StatementParser.expression(text));
     } catch (SqlError invalid) {
       throw new SqlError(invalid.state(), String.valueOf(invalid.getMessage()));
+    } finally {
+      binder.variables = variables;
     }
   }
 

@@ -1,6 +1,9 @@
 package meridian.sql.engine.bind;
 
+import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.CharType.CHAR;
 import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.OidType.OID;
 import static meridian.sql.engine.types.TextType.NAME;
 import static meridian.sql.engine.types.TextType.TEXT;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
@@ -83,16 +86,46 @@ record Selections(ScalarBinder scalars) {
     if (parts.size() == 1) {
       return scope
           .column(name)
+          .or(
+              () ->
+                  Scope.only(
+                      scope.sources().stream()
+                          .filter(Source::showsColumns)
+                          .flatMap(one -> tableOid(one, name).stream()),
+                      name))
           .or(() -> scope.findSource(parts).flatMap(Source::wholeRow))
           .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name));
     }
     Source source = scope.source(parts.subList(0, parts.size() - 1));
     return Scope.only(source.find(name), name)
+        .or(() -> tableOid(source, name))
         .or(() -> source.wholeRow().flatMap(row -> new Calls(scalars).asAttribute(name, row)))
         .orElseThrow(
             () ->
                 SqlState.UNDEFINED_COLUMN.error(
                     "column %s does not exist", String.join(".", parts)));
+  }
+
+  /// Returns the hidden column `tableoid`, which is NULL where an outer join has no row of the
+  /// table.
+  private Optional<Scalar> tableOid(Source source, String name) {
+    return source
+        .wholeRow()
+        .filter(_ -> name.equals("tableoid"))
+        .flatMap(
+            row ->
+                scalars
+                    .binder()
+                    .catalog
+                    .tableOid(row.type())
+                    .map(
+                        oid ->
+                            new Scalar.Case(
+                                List.of(new Call(Forms.IS_NULL, BOOL, row)),
+                                List.of(
+                                    new Scalar.Constant(OID, null), new Scalar.Constant(OID, oid)),
+                                OID,
+                                NO_MODIFIER)));
   }
 
   Scalar member(Expr.Member member) {
@@ -191,7 +224,11 @@ record Selections(ScalarBinder scalars) {
       return path(operand, subscripts);
     }
     if (operand.type().equals(NAME)) {
-      throw SqlError.unsupported("a subscript of a name", "use substr");
+      if (subscripts.isSlice() || subscripts.bounds().size() > 1) {
+        throw SqlError.unsupported("these subscripts of a name", "use substr");
+      }
+      return new Call(
+          Forms.BYTE_OF_NAME, CHAR, operand, subscript(subscripts.bounds().getFirst().upper(), 0));
     }
     if (!(operand.type() instanceof ArrayType array)) {
       throw SqlState.DATATYPE_MISMATCH.error(

@@ -25,6 +25,11 @@ public interface Catalog {
   /// A column's former name, and its present position unless it has been dropped.
   record FormerColumn(String name, OptionalInt position) {}
 
+  /// Returns the value of the hidden column `tableoid` for the table whose rows have a type.
+  default Optional<Integer> tableOid(Type<?> rowType) {
+    return Optional.empty();
+  }
+
   /// Returns the user's functions that have this name.
   List<Overload> functions(List<String> name);
 

@@ -21,6 +21,7 @@ import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.TriggerDepth;
 import meridian.sql.syntax.TriggerSource.Event;
 import org.jspecify.annotations.Nullable;
 
@@ -132,7 +133,7 @@ final class AfterEvents {
       }
       case Check(var doubt, boolean restricts) ->
           doubt.key().check(doubt, restricts, context.storage(), context);
-      case Cascade cascade -> cascade(cascade);
+      case Cascade cascade -> TriggerDepth.deeper(() -> cascade(cascade));
     }
   }
 

@@ -191,7 +191,7 @@ record Dependencies(BoundCatalog catalog) {
   }
 
   private static boolean hasInSignature(FunctionSource function, String type) {
-    return Stream.concat(function.types().stream(), Stream.of(function.result()))
+    return Stream.concat(function.types().stream(), function.resultTypes().stream())
         .anyMatch(one -> one.equals(type) || one.equals(type + "[]"));
   }
 

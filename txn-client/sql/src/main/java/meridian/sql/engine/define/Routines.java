@@ -3,6 +3,7 @@ package meridian.sql.engine.define;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
@@ -87,6 +88,19 @@ record Routines(Draft draft) {
       if (one.type().equals(FunctionTypes.TRIGGER) || one.type().equals(FunctionTypes.VOID)) {
         throw SqlError.unsupported("a parameter of type " + one.type(), "see docs/sql/triggers.md");
       }
+    }
+    // The variables of PL/pgSQL have one namespace, whereas SQL cannot name a column of its result.
+    Set<String> taken = source.isSql() ? new HashSet<>() : names;
+    for (FunctionSource.Parameter one : source.resultColumns()) {
+      if (!taken.add(one.name())) {
+        throw SqlState.INVALID_FUNCTION_DEFINITION.error(
+            "parameter name \"%s\" used more than once", one.name());
+      }
+    }
+    if (source.returnsSet()
+        && source.resultTypes().stream()
+            .anyMatch(List.of(FunctionTypes.TRIGGER, FunctionTypes.VOID)::contains)) {
+      throw SqlError.unsupported("the result " + source.result(), "return a set of values");
     }
     if (source.isTrigger() && (source.isSql() || !source.parameters().isEmpty())) {
       throw SqlState.INVALID_FUNCTION_DEFINITION.error(

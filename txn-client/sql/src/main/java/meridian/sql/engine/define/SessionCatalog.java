@@ -8,19 +8,21 @@ import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.system.SystemCatalog;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.Schemas;
+import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.Type;
 import meridian.sql.engine.upgrade.Upgrade;
 
 /// The catalog of a session, whose tables are those of the key-value store.
 public final class SessionCatalog implements Schemas {
   private final BoundCatalog bound;
-  private final meridian.sql.engine.catalog.Catalog visible;
+  private final SystemCatalog visible;
 
   private SessionCatalog(BoundCatalog bound) {
     this.bound = bound;
-    this.visible = bound.withSystem();
+    this.visible = new SystemCatalog(bound, bound);
   }
 
   /// @param searchPath the schemas in which to look for an unqualified name; they need not exist
@@ -56,6 +58,16 @@ public final class SessionCatalog implements Schemas {
   @Override
   public Optional<View> view(List<String> name) {
     return visible.view(name);
+  }
+
+  @Override
+  public Optional<Integer> tableOid(Type<?> rowType) {
+    return visible.tableOid(rowType);
+  }
+
+  @Override
+  public SystemObjects objects() {
+    return visible.objects();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package meridian.sql.engine.define;
 
 import meridian.sql.catalog.Definition;
+import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.routine.Routine;
@@ -8,6 +9,7 @@ import meridian.sql.engine.routine.TriggerSite;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.Provider;
+import meridian.sql.engine.system.SystemCatalog;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
@@ -17,6 +19,11 @@ import meridian.sql.syntax.TriggerSource;
 final class StoredObjects implements Provider {
   static Routine routine(Definition.Routine function, BoundCatalog catalog) {
     return Routine.of(catalog.names().of(function).name(), function.source(), catalog::typeOfText);
+  }
+
+  @Override
+  public Catalog withSystem(Catalog user, BoundCatalog described) {
+    return new SystemCatalog(user, described);
   }
 
   @Override

@@ -33,8 +33,10 @@ import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.engine.types.SystemObjects.Kind;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Tokens;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that describe the objects in the system catalogs.
@@ -56,6 +58,13 @@ final class CatalogFunctions {
     rows.function("getdatabaseencoding").computes(NAME, _ -> encoding(UTF8)).stable();
     rows.function("acldefault", CHAR, OID)
         .computes(ACL_ITEM.array(), CatalogFunctions::defaultPrivileges);
+    // The data lies on the servers, in files that all tables share.
+    rows.function("pg_table_size pg_indexes_size pg_relation_size pg_total_relation_size", REGCLASS)
+        .returns(INT8, _ -> null)
+        .volatility(Overload.Volatility.VOLATILE);
+    rows.function("pg_get_keywords")
+        .returnsSet(KeywordList.ROW, _ -> KeywordList.read().iterator())
+        .stable();
     rows.function("pg_size_pretty", INT8).returns(TEXT, CatalogFunctions::prettySize);
     rows.function("pg_options_to_table", TEXT.array())
         .returnsSet(
@@ -125,7 +134,7 @@ final class CatalogFunctions {
   }
 
   private static void declareDefinitions(Rows rows) {
-    for (Text text : List.of(Text.CONSTRAINT, Text.VIEW, Text.TRIGGER)) {
+    for (Text text : List.of(Text.CONSTRAINT, Text.VIEW, Text.RULE, Text.TRIGGER)) {
       String name = "pg_get_" + Ascii.toLowerCase(text.name()) + "def";
       declareText(rows, name, text);
       rows.function(name, OID, BOOL)
@@ -155,7 +164,16 @@ final class CatalogFunctions {
                     ? text(context, Text.INDEX, oid, isPretty)
                     : SystemObjects.of(context).indexKey(oid, key).orElse(null));
     rows.function("pg_get_expr", NODE_TREE, OID).returns(TEXT, (text, _) -> text).stable();
-    rows.function("pg_get_expr", NODE_TREE, OID, BOOL).returns(TEXT, (text, _, _) -> text).stable();
+    rows.function("pg_get_expr", NODE_TREE, OID, BOOL)
+        .returns(TEXT, (text, _, isPretty) -> isPretty ? withoutParentheses(text) : text)
+        .stable();
+  }
+
+  private static String withoutParentheses(String expression) {
+    var in = new Tokens(Lexer.tokens(expression, Profile.EXACT), Profile.EXACT);
+    return in.skipGroup() && in.isAtEnd()
+        ? expression.substring(1, expression.length() - 1)
+        : expression;
   }
 
   private static void declareText(Rows rows, String names, Text text) {

@@ -28,8 +28,8 @@ final class CatalogTypeFunctions {
 
   static void declare(Rows rows) {
     rows.comparisons(CHAR);
-    rows.cast(IMPLICIT_CAST, CHAR).returns(TEXT, code -> code);
-    rows.cast(ASSIGNMENT_CAST, CHAR).returns(VARCHAR, code -> code);
+    rows.cast(IMPLICIT_CAST, CHAR).returns(TEXT, CharType::text);
+    rows.cast(ASSIGNMENT_CAST, CHAR).returns(VARCHAR, CharType::text);
     for (TextType text : List.of(TEXT, VARCHAR, BPCHAR)) {
       rows.cast(ASSIGNMENT_CAST, text).returns(CHAR, CharType::of);
     }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import meridian.sql.engine.functions.Overload.Volatility;
 import meridian.sql.engine.types.ArrayValue;
+import meridian.sql.engine.types.CharType;
 import meridian.sql.engine.types.Members;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.RecordValue;
@@ -74,6 +75,13 @@ public final class Forms {
 
   /// Takes an array, and the lower and upper bound for each dimension.
   public static final Overload SLICE = general("slice", ArrayShapes::slice);
+
+  /// A subscript of a name, which is an array of 64 bytes that starts at 0.
+  public static final Overload BYTE_OF_NAME =
+      strict(
+          "byte of name",
+          (Body.Binary<String, Integer, String>)
+              (name, i) -> i < 0 || i >= 64 ? null : CharType.at(name, i));
 
   public static final Overload ROW = lax("row", Forms::row);
 

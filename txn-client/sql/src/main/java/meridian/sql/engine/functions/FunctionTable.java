@@ -3,6 +3,7 @@ package meridian.sql.engine.functions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -44,8 +45,16 @@ public final class FunctionTable {
   /// The rows whose results depend only on their arguments, the settings, the clock and chance.
   public static final List<Overload> SELF_CONTAINED_ROWS = declare(FAMILIES);
 
+  private static final List<Overload> SYSTEM_ROWS = declare(SYSTEM_FAMILIES);
+
   public static final List<Overload> ROWS =
-      Stream.concat(SELF_CONTAINED_ROWS.stream(), declare(SYSTEM_FAMILIES).stream()).toList();
+      Stream.concat(SELF_CONTAINED_ROWS.stream(), SYSTEM_ROWS.stream()).toList();
+
+  private static final Set<String> SYSTEM_NAMES =
+      SYSTEM_ROWS.stream()
+          .filter(row -> row.kind() == Overload.Kind.FUNCTION)
+          .map(Overload::name)
+          .collect(Collectors.toSet());
 
   private static final Map<String, List<Overload>> BY_NAME =
       ROWS.stream().collect(Collectors.groupingBy(Overload::name));
@@ -58,6 +67,11 @@ public final class FunctionTable {
     var rows = new Rows();
     families.forEach(family -> family.accept(rows));
     return rows.toList();
+  }
+
+  /// Whether a built-in function may depend on the session or on the stored definitions.
+  public static boolean isOfSystem(Overload function) {
+    return SYSTEM_NAMES.contains(function.name()) && SYSTEM_ROWS.contains(function);
   }
 
   /// Returns the rows of every kind that have this name.

@@ -23,6 +23,7 @@ import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.types.TextHash;
 import org.jspecify.annotations.Nullable;
 
 /// The few functions of records, enums and `oid`, and those that accept any value.
@@ -58,6 +59,9 @@ final class OtherFunctions {
     rows.cast(IMPLICIT_CAST, INT8).returns(OID, OtherFunctions::toOid);
     rows.cast(ASSIGNMENT_CAST, OID).relabels(INT4);
     rows.cast(ASSIGNMENT_CAST, OID).returns(INT8, Integer::toUnsignedLong);
+
+    rows.function("hashtext", TEXT).returns(INT4, text -> (int) TextHash.of(text, 0));
+    rows.function("hashtextextended", TEXT, INT8).returns(INT8, TextHash::of);
 
     rows.function("num_nulls", ANY).computes(INT4, OtherFunctions::nulls).variadic().acceptsNulls();
     rows.function("num_nonnulls", ANY)

@@ -2,14 +2,18 @@ package meridian.sql.engine.functions;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT4;
+import static meridian.sql.engine.types.IntegerType.INT8;
+import static meridian.sql.engine.types.ObjectNameType.REGCLASS;
 import static meridian.sql.engine.types.TextType.NAME;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Ascii;
+import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.SystemObjects;
+import meridian.sql.engine.types.TriggerDepth;
 import org.jspecify.annotations.Nullable;
 
 /// The functions that describe or change the session.
@@ -34,11 +38,38 @@ final class SessionFunctions {
         .computes(
             TEXT, call -> "PostgreSQL " + call.context().setting("server_version").orElse("15"))
         .stable();
-    rows.function("pg_trigger_depth").computes(INT4, call -> session(call).triggerDepth()).stable();
+    declareSequences(rows);
+    rows.function("pg_trigger_depth").computes(INT4, _ -> TriggerDepth.current()).stable();
     rows.function("set_config", TEXT, TEXT, BOOL)
         .computes(TEXT, SessionFunctions::set)
         .acceptsNulls()
         .volatility(Overload.Volatility.VOLATILE);
+  }
+
+  /// The catalog has the forms that take a name, which need not read the system tables.
+  private static void declareSequences(Rows rows) {
+    rows.function("nextval", REGCLASS)
+        .computes(INT8, call -> Sequences.of(call.context()).next(sequence(call)))
+        .volatility(Overload.Volatility.VOLATILE);
+    rows.function("currval", REGCLASS)
+        .computes(INT8, call -> Sequences.of(call.context()).current(sequence(call)))
+        .volatility(Overload.Volatility.VOLATILE);
+    rows.function("setval", REGCLASS, INT8)
+        .computes(INT8, SessionFunctions::setValue)
+        .volatility(Overload.Volatility.VOLATILE);
+    rows.function("setval", REGCLASS, INT8, BOOL)
+        .computes(INT8, SessionFunctions::setValue)
+        .volatility(Overload.Volatility.VOLATILE);
+  }
+
+  private static long sequence(Call call) {
+    return session(call).objects().sequence(call.get(0, REGCLASS));
+  }
+
+  private static long setValue(Call call) {
+    long value = call.get(1, INT8);
+    Sequences.of(call.context()).set(sequence(call), value, call.count() == 2 || call.get(2, BOOL));
+    return value;
   }
 
   private static SessionFacts session(Call call) {

@@ -76,7 +76,8 @@ final class Activation {
       store(variable, null);
       types[variable.slot()] = RECORD;
     } else {
-      throw Conversions.notARow();
+      throw SqlError.unsupported(
+          "input of anonymous composite types", "assign a row to the record");
     }
   }
 

@@ -140,9 +140,4 @@ final class Conversions {
     return SqlState.DATATYPE_MISMATCH.error(
         "cannot return non-composite value from function returning composite type");
   }
-
-  static SqlError notARow() {
-    return SqlState.DATATYPE_MISMATCH.error(
-        "cannot assign non-composite value to a record variable");
-  }
 }

@@ -32,24 +32,19 @@ final class Returns {
     this.outputs = source.unit.outputs;
   }
 
-  /// Declares a variable for each output that is not also an input.
+  /// Declares a variable for each output.
   static Names withOutputs(Names arguments, Compilation unit) {
     Names names = arguments;
     for (Field output : unit.signature.outputs()) {
-      Optional<Variable> input =
-          output.name().isEmpty() ? Optional.empty() : arguments.variable(List.of(output.name()));
-      Variable variable = input.orElseGet(() -> unit.declare(output));
+      Variable variable = unit.declare(output);
       unit.outputs.add(variable);
-      names =
-          input.isPresent()
-              ? names
-              : names.with(variable).with("$" + (variable.slot() + 1), variable);
+      names = names.with(variable).with("$" + (variable.slot() + 1), variable);
     }
     return names;
   }
 
   private boolean takesValue() {
-    return outputs.isEmpty() && !signature.returnsSet() && !signature.result().equals(VOID);
+    return !signature.returnsSet() && !signature.result().equals(VOID);
   }
 
   /// What happens if the body ends without RETURN.
@@ -64,7 +59,7 @@ final class Returns {
 
   private Step withoutValue() {
     return call -> {
-      call.result = outputs.isEmpty() ? "" : valueOfOutputs(call);
+      call.result = ""; // the value of void
       return Jump.RETURN;
     };
   }
@@ -97,7 +92,7 @@ final class Returns {
     }
     if (!in.is(";")) {
       throw SqlState.DATATYPE_MISMATCH.error(
-          "RETURN cannot have a parameter in a function that returns void, a set or OUT parameters");
+          "RETURN cannot have a parameter in a function that returns void, a set or a table");
     }
     return kind.isEmpty() ? withoutValue() : Step.of(call -> call.returnNext(valueOfOutputs(call)));
   }

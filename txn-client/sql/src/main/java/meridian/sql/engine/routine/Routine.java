@@ -20,6 +20,7 @@ import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.TriggerDepth;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.SqlError;
@@ -56,16 +57,22 @@ public final class Routine {
   ///
   /// @param types finds a type by the text that the definition has for it
   public static Routine of(String name, FunctionSource source, Function<String, Type<?>> types) {
-    List<Field> parameters =
-        source.parameters().stream()
-            .map(one -> new Field(one.name(), types.apply(one.type())))
-            .toList();
+    List<Field> parameters = fields(source.parameters(), types);
+    List<Field> outputs = fields(source.resultColumns(), types);
+    Type<?> declared = source.isTrigger() ? TRIGGER : types.apply(source.resultTypes().getFirst());
     return new Routine(
-        Signature.of(name, parameters, source.isTrigger() ? TRIGGER : types.apply(source.result())),
+        outputs.isEmpty()
+            ? new Signature(name, parameters, outputs, declared, source.returnsSet())
+            : Signature.ofTable(name, parameters, outputs),
         source.isSql(),
         source.body(),
         Volatility.valueOf(source.volatility().name()),
         source.isStrict());
+  }
+
+  private static List<Field> fields(
+      List<FunctionSource.Parameter> all, Function<String, Type<?>> types) {
+    return all.stream().map(one -> new Field(one.name(), types.apply(one.type()))).toList();
   }
 
   /// Runs the body of DO.
@@ -85,7 +92,7 @@ public final class Routine {
   /// Returns its row for the function table.
   public Overload overload() {
     var names = new ArrayList<>(signature.parameters().stream().map(Field::name).toList());
-    if (signature.outputs().size() == 1 && !signature.outputs().getFirst().name().isEmpty()) {
+    if (signature.outputs().size() == 1) {
       names.add(signature.outputs().getFirst().name());
     }
     return new Overload(
@@ -102,7 +109,7 @@ public final class Routine {
   }
 
   /// The body of a row that calls a routine for one value.
-  record ValueCall(Routine routine) implements Body.General<Object>, Body.UserDefined {
+  private record ValueCall(Routine routine) implements Body.General<Object>, Body.UserDefined {
     @Override
     public @Nullable Object apply(Call call) {
       return routine.call(call).result;
@@ -153,8 +160,10 @@ public final class Routine {
     var activation = new Activation(compiled, arguments, execution);
     rowType.ifPresent(type -> Arrays.fill(activation.types, 0, 2, type));
     Step step = compiled.body();
+    Runnable work = () -> step.run(activation);
     try {
-      ScopedValue.where(DEPTH, depth + 1).run(() -> step.run(activation));
+      ScopedValue.where(DEPTH, depth + 1)
+          .run(rowType.isPresent() ? () -> TriggerDepth.deeper(work) : work);
     } catch (SqlError failed) {
       activation.discardSet();
       throw failed.leaving(
@@ -166,9 +175,7 @@ public final class Routine {
   }
 
   private Program compile(Catalog catalog, Context context) {
-    if (signature.result() instanceof RecordType record && record.fields().isEmpty()) {
-      throw SqlError.unsupported("a function that returns record", "use OUT parameters");
-    }
+
     var unit = new Compilation(signature, volatility == Volatility.VOLATILE, catalog, context);
     try {
       return isSql ? SqlFunction.compile(body, unit) : BlockParser.compile(body, unit);

@@ -12,8 +12,7 @@ import meridian.sql.engine.types.Type;
 /// What a caller knows of a routine.
 ///
 /// @param parameters the input parameters; one that has only a number has an empty name
-/// @param outputs the OUT parameters or the columns of RETURNS TABLE. An INOUT parameter is in both
-///   lists, under the same name.
+/// @param outputs the columns of RETURNS TABLE
 /// @param result the type of a single output, a `record` with the fields of several, or else the
 ///   declared type
 public record Signature(
@@ -23,11 +22,9 @@ public record Signature(
     return new Signature(name, parameters, List.of(), result, false);
   }
 
-  /// The signature of a routine whose result consists of its outputs.
-  public static Signature of(
-      String name, List<Field> parameters, List<Field> outputs, boolean returnsSet) {
+  static Signature ofTable(String name, List<Field> parameters, List<Field> outputs) {
     Type<?> result = outputs.size() == 1 ? outputs.getFirst().type() : RecordType.of(outputs);
-    return new Signature(name, parameters, outputs, result, returnsSet);
+    return new Signature(name, parameters, outputs, result, true);
   }
 
   boolean isTrigger() {

@@ -20,7 +20,10 @@ import meridian.sql.engine.eval.Folder;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.eval.Slots;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.Command;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Constant;
@@ -154,7 +157,9 @@ final class Sql {
       return known;
     }
     var variables = new Resolver(List.of(call.types));
-    PreparedQuery prepared = prepare(variables, execution.catalog(), execution);
+    checkParameters();
+    PreparedQuery prepared =
+        PreparedQuery.of(statement, variables.types, variables, execution.catalog(), execution);
     known =
         new Plan(
             execution.catalog(),
@@ -166,18 +171,27 @@ final class Sql {
     return known;
   }
 
-  /// Prepares it for variables of the given types.
-  PreparedQuery prepare(List<Type<?>> types, Catalog catalog, Context context) {
-    return prepare(new Resolver(types), catalog, context);
+  /// Resolves its names for variables of the given types, and returns the columns of its result.
+  /// Unlike planning, this evaluates nothing that could fail.
+  List<Field> bind(List<Type<?>> types, Catalog catalog, Context context) {
+    checkParameters();
+    return switch (new Binder(catalog, context, types, new Resolver(types))
+        .command(statement)
+        .command()
+        .main()) {
+      case Command.Query query -> query.fields();
+      case Command.Write write ->
+          write.change().returning().map(Change.Returning::fields).orElse(List.of());
+    };
   }
 
-  private PreparedQuery prepare(Resolver variables, Catalog catalog, Context context) {
+  /// The binder would take `$n` for the variable in that slot, even if it is not an argument.
+  private void checkParameters() {
     for (Token token : tokens) {
       if (token.category() == Token.Category.PARAMETER && variable(token).isEmpty()) {
         throw SqlState.UNDEFINED_PARAMETER.error("there is no parameter %s", token.sql());
       }
     }
-    return PreparedQuery.of(statement, variables.types, variables, catalog, context);
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -224,8 +238,7 @@ final class Sql {
 
   private static boolean mayReadTables(Scalar node) {
     return node instanceof Scalar.Subquery
-        || (node instanceof Scalar.Call call
-            && call.function().body() instanceof Routine.ValueCall);
+        || (node instanceof Scalar.Call call && call.function().body() instanceof Body.UserDefined);
   }
 
   /// Makes each variable the parameter with the number of its slot.

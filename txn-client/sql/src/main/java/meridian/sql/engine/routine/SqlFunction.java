@@ -59,10 +59,7 @@ final class SqlFunction {
         context -> {
           List<Field> last = List.of();
           for (Sql statement : statements) {
-            last =
-                statement.isData()
-                    ? statement.prepare(types, catalog, context).fields()
-                    : List.of();
+            last = statement.isData() ? statement.bind(types, catalog, context) : List.of();
           }
           if (hasResult) {
             var _ = isOneColumn(last, signature);

@@ -67,12 +67,12 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   /// Returns what a user's statement is bound against.
   public meridian.sql.engine.catalog.Catalog withSystem() {
-    return provider.withSystem(this);
+    return provider.withSystem(this, this);
   }
 
   /// Returns what a stored text is bound against.
   public meridian.sql.engine.catalog.Catalog scope(Map<Long, List<StoredQuery.Column>> columns) {
-    return provider.withSystem(new StoredScope(this, columns));
+    return provider.withSystem(new StoredScope(this, columns), this);
   }
 
   /// Returns a binder for one stored expression.

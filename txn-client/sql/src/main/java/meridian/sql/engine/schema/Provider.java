@@ -16,7 +16,8 @@ public interface Provider {
   Trigger.Body trigger(Definition.Trigger trigger, TableDescription table, BoundCatalog catalog);
 
   /// Adds the system catalogs to the user's objects.
-  default meridian.sql.engine.catalog.Catalog withSystem(meridian.sql.engine.catalog.Catalog user) {
+  default meridian.sql.engine.catalog.Catalog withSystem(
+      meridian.sql.engine.catalog.Catalog user, BoundCatalog described) {
     return user;
   }
 }

@@ -1,6 +1,7 @@
 package meridian.sql.engine.schema;
 
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.engine.catalog.Batches;
@@ -10,6 +11,7 @@ import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.tree.Trigger;
 import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
@@ -27,6 +29,14 @@ public enum Signatures implements Provider {
   @Override
   public Overload function(Definition.Routine function, BoundCatalog catalog) {
     FunctionSource source = function.source();
+    Body.SetReturning<?> ofSet =
+        _ -> {
+          throw refusal(function.signature());
+        };
+    List<Field> columns =
+        source.resultColumns().stream()
+            .map(one -> new Field(one.name(), catalog.typeOfText(one.type())))
+            .toList();
     Body.General<?> body =
         _ -> {
           throw refusal(function.signature());
@@ -35,13 +45,19 @@ public enum Signatures implements Provider {
         Overload.Kind.FUNCTION,
         catalog.names().of(function).name(),
         source.types().stream().<Type<?>>map(catalog::typeOfText).toList(),
-        catalog.typeOfText(source.result()),
+        columns.size() > 1
+            ? RecordType.of(columns)
+            : catalog.typeOfText(source.resultTypes().getFirst()),
         Overload.Volatility.valueOf(source.volatility().name()),
         source.isStrict(),
         false,
-        source.parameters().stream().map(FunctionSource.Parameter::name).toList(),
+        Stream.concat(
+                source.parameters().stream(),
+                source.resultColumns().stream().limit(columns.size() == 1 ? 1 : 0))
+            .map(FunctionSource.Parameter::name)
+            .toList(),
         List.of(),
-        body);
+        source.returnsSet() ? ofSet : body);
   }
 
   @Override

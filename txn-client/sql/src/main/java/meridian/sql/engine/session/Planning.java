@@ -2,17 +2,23 @@ package meridian.sql.engine.session;
 
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.model.Limits;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.types.SessionFacts;
+import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
 
 /// The context of a session outside a run, which suffices to bind statements and to format values.
-class Planning implements StorageContext {
+class Planning implements StorageContext, SessionFacts {
   final Environment environment;
   final TransactionState state;
 
@@ -77,6 +83,32 @@ class Planning implements StorageContext {
   @Override
   public Optional<String> setting(String name) {
     return environment.settings.find(name);
+  }
+
+  @Override
+  public String user() {
+    return environment.options.user();
+  }
+
+  @Override
+  public String database() {
+    return environment.options.databaseName();
+  }
+
+  @Override
+  public Map<String, String> settings() {
+    return Stream.of(Setting.values())
+        .collect(Collectors.toMap(one -> one.label, environment.settings::get));
+  }
+
+  @Override
+  public void set(String setting, @Nullable String value, boolean isLocal) {
+    environment.settings.set(setting, value, isLocal);
+  }
+
+  @Override
+  public SystemObjects objects() {
+    return catalog().objects();
   }
 
   @Override

@@ -137,11 +137,6 @@ final class Running extends Planning implements Definer.Step {
   }
 
   @Override
-  public void set(String setting, @Nullable String value, boolean isLocal) {
-    environment.settings.set(setting, value, isLocal);
-  }
-
-  @Override
   public Transaction transaction() {
     return writer.orElseThrow(
         () ->

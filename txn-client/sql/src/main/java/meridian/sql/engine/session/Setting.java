@@ -26,6 +26,8 @@ enum Setting {
       "notice",
       oneOf("debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error")),
   DATE_STYLE("DateStyle", "ISO, MDY", Setting::dateStyle),
+  DEFAULT_TABLE_ACCESS_METHOD(
+      "default_table_access_method", "heap", text -> supported(text, "heap")),
   DEFAULT_TABLESPACE("default_tablespace", "", text -> text),
   DEFAULT_TRANSACTION_ISOLATION("default_transaction_isolation", "read committed", Setting::level),
   DEFAULT_TRANSACTION_READ_ONLY("default_transaction_read_only", "off", Setting::bool),
@@ -43,6 +45,7 @@ enum Setting {
   SEARCH_PATH("search_path", "\"$user\", public", Setting::searchPath),
   STANDARD_STRINGS("standard_conforming_strings", "on", text -> supported(bool(text), "on")),
   STATEMENT_TIMEOUT("statement_timeout", "0", Setting::timeout),
+  SYNCHRONIZE_SEQSCANS("synchronize_seqscans", "on", Setting::bool),
   TIME_ZONE("TimeZone", "UTC", Setting::zone),
   TRANSACTION_ISOLATION("transaction_isolation", "read committed", Setting::level),
   TRANSACTION_READ_ONLY("transaction_read_only", "off", Setting::bool),
@@ -52,6 +55,7 @@ enum Setting {
   LC_COLLATE("lc_collate", "C", Setting::fixed),
   LC_CTYPE("lc_ctype", "C.UTF-8", Setting::fixed),
   MAX_IDENTIFIER_LENGTH("max_identifier_length", "63", Setting::fixed),
+  MAX_INDEX_KEYS("max_index_keys", "32", Setting::fixed),
   SERVER_ENCODING("server_encoding", "UTF8", Setting::fixed),
   SERVER_VERSION("server_version", "15.0", Setting::fixed),
   SERVER_VERSION_NUM("server_version_num", "150000", Setting::fixed);

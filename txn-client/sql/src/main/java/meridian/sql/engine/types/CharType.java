@@ -1,9 +1,10 @@
 package meridian.sql.engine.types;
 
 import java.nio.ByteBuffer;
-import meridian.sql.syntax.SqlError;
+import java.nio.charset.StandardCharsets;
 
-/// The type `"char"`, in which the system catalogs keep codes. A value has at most one character.
+/// The type `"char"`, in which the system catalogs keep codes. It has one byte, and a value is
+/// empty or the character with that number.
 public final class CharType extends Type<String> {
   public static final CharType CHAR = new CharType();
 
@@ -11,13 +12,28 @@ public final class CharType extends Type<String> {
     super(new Identity(18, 1002, "char", "\"char\"", Category.INTERNAL, false));
   }
 
-  /// Returns the first character of a text.
+  /// Returns the first byte of a text, or the byte that it writes in octal.
   public static String of(String text) {
-    if (text.matches("\\\\[0-7]{3}") || (!text.isEmpty() && text.charAt(0) >= 0x80)) {
-      throw SqlError.unsupported(
-          "a \"char\" that is not written as an ASCII character", "use text");
-    }
-    return text.isEmpty() ? text : text.substring(0, 1);
+    return text.matches("\\\\[0-7]{3}")
+        ? of((byte) Integer.parseInt(text.substring(1), 8))
+        : at(text, 0);
+  }
+
+  /// Returns a byte of a text. The bytes after its end are zero.
+  public static String at(String text, int index) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    return index < bytes.length ? of(bytes[index]) : "";
+  }
+
+  private static String of(byte code) {
+    return code == 0 ? "" : Character.toString(Byte.toUnsignedInt(code));
+  }
+
+  /// A byte that is not ASCII is written in octal.
+  public static String text(String value) {
+    return value.isEmpty() || value.charAt(0) < 0x80
+        ? value
+        : "\\" + Integer.toOctalString(value.charAt(0));
   }
 
   @Override
@@ -27,13 +43,12 @@ public final class CharType extends Type<String> {
 
   @Override
   public String format(String value, Context context) {
-    return value;
+    return text(value);
   }
 
   @Override
   protected String receive(ByteBuffer in, Context context) {
-    int code = Byte.toUnsignedInt(in.get());
-    return code == 0 ? "" : of(Character.toString(code));
+    return of(in.get());
   }
 
   @Override

@@ -1,10 +1,13 @@
 package meridian.sql.engine.types;
 
+import static meridian.sql.engine.types.Type.NO_MODIFIER;
+
 import java.nio.ByteBuffer;
 import java.util.List;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// A user's restriction of another type, whose values it shares.
@@ -68,8 +71,10 @@ public final class DomainType<T> extends Type<T> {
     parent.check(value, context);
     for (Check check : checks) {
       if (check.condition().isViolatedBy(value, context)) {
-        throw SqlState.CHECK_VIOLATION.error(
-            "value for domain %s violates check constraint \"%s\"", this, check.name());
+        throw SqlState.CHECK_VIOLATION
+            .error("value for domain %s violates check constraint \"%s\"", this, check.name())
+            .with(SqlError.Part.CONSTRAINT, check.name())
+            .with(SqlError.Part.DATATYPE, name());
       }
     }
   }

@@ -16,9 +16,6 @@ public interface SessionFacts {
   /// Implements `set_config`. A null value restores the default.
   void set(String setting, @Nullable String value, boolean isLocal);
 
-  /// Implements `pg_trigger_depth`.
-  int triggerDepth();
-
   /// The objects in the session's present catalog.
   SystemObjects objects();
 

@@ -39,6 +39,7 @@ public interface SystemObjects {
     CONSTRAINT,
     INDEX,
     VIEW,
+    RULE,
     TRIGGER,
     FUNCTION,
     ARGUMENTS,
@@ -69,8 +70,8 @@ public interface SystemObjects {
   /// Returns the qualified name of the sequence that a column owns.
   Optional<String> ownedSequence(int relation, String column);
 
-  /// Returns the number of the stored definition that has an oid.
-  Optional<Long> definition(int oid);
+  /// Returns the number of the sequence that has an oid, or fails.
+  long sequence(int oid);
 
   /// Returns the schemas of the search path that exist.
   List<String> currentSchemas(boolean includesImplicit);

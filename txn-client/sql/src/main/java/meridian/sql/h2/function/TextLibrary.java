@@ -30,6 +30,7 @@ import meridian.sql.syntax.Literals;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
+import meridian.sql.types.TextHash;
 import org.h2.message.DbException;
 import org.h2.value.Value;
 import org.h2.value.ValueNull;

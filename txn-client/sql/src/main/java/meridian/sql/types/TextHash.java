@@ -1,4 +1,4 @@
-package meridian.sql.h2.function;
+package meridian.sql.types;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -8,14 +8,14 @@ import java.util.Arrays;
 
 /// PostgreSQL's hash of a text on little-endian machines, a variant of Jenkins's lookup3.
 /// Applications name advisory locks with it.
-final class TextHash {
+public final class TextHash {
   private static final int[] MIX_ROTATIONS = {4, 6, 8, 16, 19, 4};
   private static final int[] FINAL_ROTATIONS = {14, 11, 25, 16, 4, 14, 24};
   private static final int BLOCK_BYTES = 12;
 
   private TextHash() {}
 
-  static long of(String text, long seed) {
+  public static long of(String text, long seed) {
     byte[] bytes = text.getBytes(UTF_8);
     var state = new int[3];
     Arrays.fill(state, 0x9e3779b9 + bytes.length + 3923095);

@@ -1,0 +1,184 @@
+package meridian.sql.engine.system;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Domains;
+import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SystemObjects.Text;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Identifiers;
+
+/// Adds the user's objects to the system tables. It lists the simple kinds itself.
+record DefinitionRows(Contents rows, BoundCatalog catalog) {
+  void addAll() {
+    all(Definition.Schema.class)
+        .forEach(
+            schema ->
+                rows.add("pg_namespace").set("oid", Oids.of(schema)).set("nspname", schema.name()));
+    all(Definition.Tablespace.class).forEach(this::tablespace);
+    extension("btree_gin", "1.3");
+    extension("btree_gist", "1.7");
+    extension("pgcrypto", "1.3");
+    extension("uuid-ossp", "1.1");
+    all(Definition.EnumType.class).forEach(this::enumType);
+    all(Definition.Domain.class).forEach(this::domain);
+    new RelationRows(this).addAll();
+    new RoutineRows(this).addAll();
+  }
+
+  <T extends Definition> List<T> all(Class<T> kind) {
+    return catalog.stored().all(kind);
+  }
+
+  int schemaOf(Definition definition) {
+    return rows.schema(catalog.names().of(definition).schema());
+  }
+
+  String nameOf(Definition definition) {
+    return catalog.names().of(definition).name();
+  }
+
+  String qualifiedNameOf(Definition definition) {
+    QualifiedName name = catalog.names().of(definition);
+    return Identifiers.quoteIdent(name.schema()) + "." + Identifiers.quoteIdent(name.name());
+  }
+
+  /// Prints a stored expression, and makes `owner` depend on the objects that it names.
+  String expression(String stored, Row owner) {
+    addDependencies(stored, owner);
+    return catalog.printer().expression(stored);
+  }
+
+  void addDependencies(String stored, Row owner) {
+    for (long number : StoredTexts.objects(stored)) {
+      Definition used = catalog.stored().get(number);
+      String table =
+          switch (used) {
+            case Definition.Routine _ -> "pg_proc";
+            case Definition.UserType _ -> "pg_type";
+            default -> "pg_class";
+          };
+      rows.dependency(owner, "n", table, Oids.of(used));
+    }
+  }
+
+  /// Makes `owner` depend on a type, unless that is built in.
+  Optional<Row> addDependency(Type<?> type, Row owner) {
+    return type.oid() < Oids.FIRST
+        ? Optional.empty()
+        : Optional.of(rows.dependency(owner, "n", "pg_type", type.oid()));
+  }
+
+  /// Makes a row of `pg_constraint` that of a check.
+  void check(Row row, String stored) {
+    String condition = expression(stored, row);
+    row.set("contype", "c").set("conbin", "(" + condition + ")").set("connoinherit", false);
+    rows.define(
+        Text.CONSTRAINT,
+        row.oid(),
+        isPretty -> (isPretty ? "CHECK (%s)" : "CHECK ((%s))").formatted(condition));
+  }
+
+  /// Adds the type of a definition, and its array type.
+  Row type(Definition definition, String category, String family) {
+    int oid = Oids.ofType(definition);
+    Row type =
+        rows.type(oid, schemaOf(definition), nameOf(definition), category, family)
+            .set("typarray", oid + 1);
+    if (definition instanceof Definition.UserType) {
+      rows.dependency(type, "n", "pg_namespace", schemaOf(definition));
+    }
+    return type;
+  }
+
+  void arrayType(Row element) {
+    rows.dependency(rows.arrayType(element), "i", "pg_type", element.oid());
+  }
+
+  private void tablespace(Definition.Tablespace tablespace) {
+    rows.add("pg_tablespace")
+        .set("oid", Oids.of(tablespace))
+        .set("spcname", tablespace.name())
+        .set("spcoptions", tablespace.options().entrySet().stream().map(Object::toString).toList());
+  }
+
+  private void extension(String name, String version) {
+    Row available =
+        rows.add("pg_available_extensions").set("name", name).set("default_version", version);
+    Definition.Extension extension =
+        catalog.stored().find(Definition.Extension.class, name).orElse(null);
+    if (extension == null) {
+      return;
+    }
+    available.set("installed_version", version);
+    int schema =
+        rows.with("pg_namespace", "nspname", extension.schema()).stream()
+            .map(Row::oid)
+            .findFirst()
+            .orElse(Contents.PG_CATALOG);
+    Row row =
+        rows.add("pg_extension")
+            .set("oid", Oids.of(extension))
+            .set("extname", extension.name())
+            .set("extversion", version)
+            .set("extnamespace", schema);
+    rows.dependency(row, "n", "pg_namespace", schema);
+  }
+
+  private void enumType(Definition.EnumType definition) {
+    Row type =
+        type(definition, "E", "enum")
+            .set("typtype", "e")
+            .set("typlen", 4)
+            .set("typbyval", true)
+            .set("typstorage", "p");
+    arrayType(type);
+    for (int i = 0; i < definition.labels().size(); i++) {
+      rows.add("pg_enum")
+          .set("oid", type.oid() + i)
+          .set("enumtypid", type.oid())
+          .set("enumsortorder", i + 1)
+          .set("enumlabel", definition.labels().get(i));
+    }
+  }
+
+  private void domain(Definition.Domain domain) {
+    Field field = Domains.base(domain);
+    Row base = rows.only("pg_type", "oid", field.type().oid());
+    Row type =
+        type(domain, base.text("typcategory"), "domain")
+            .set("typtype", "d")
+            .set("typbasetype", base.oid())
+            .set("typtypmod", field.modifier())
+            .set("typndims", field.type() instanceof ArrayType ? 1 : 0)
+            .set("typnotnull", !domain.isNullable());
+    for (String property :
+        List.of(
+            "typlen",
+            "typbyval",
+            "typalign",
+            "typstorage",
+            "typcollation",
+            "typoutput",
+            "typsend")) {
+      type.set(property, base.get(property));
+    }
+    arrayType(type);
+    domain
+        .initial()
+        .map(term -> expression(term.sql(), type))
+        .ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
+    int oid = type.oid();
+    for (Definition.Domain.Check check : domain.checks()) {
+      Row row = rows.constraint(++oid, schemaOf(domain), check.name()).set("contypid", type.oid());
+      check(row, check.condition().sql());
+      rows.dependency(row, "a", "pg_type", type.oid());
+    }
+  }
+}

@@ -1,0 +1,176 @@
+package meridian.sql.engine.system;
+
+import static meridian.sql.engine.types.TextType.BPCHAR;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Definition;
+import meridian.sql.engine.functions.PostgresCatalog;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.types.SystemObjects;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// The contents of the system tables for one catalog, and the answers that follow from them.
+final class Descriptions implements SystemObjects {
+  private final BoundCatalog catalog;
+  private final ObjectNames names = new ObjectNames(this);
+  private @Nullable Contents contents;
+
+  Descriptions(BoundCatalog catalog) {
+    this.catalog = catalog;
+  }
+
+  BoundCatalog catalog() {
+    return catalog;
+  }
+
+  /// It locks the catalog, which binds a view under that lock, and can get here while it does.
+  Contents contents() {
+    synchronized (catalog) {
+      if (contents == null) {
+        Contents rows = BuiltInRows.copy();
+        new DefinitionRows(rows, catalog).addAll();
+        contents = rows;
+      }
+      return contents;
+    }
+  }
+
+  List<Row> rows(String table, Context context) {
+    return SessionRows.of(table, context).orElseGet(() -> contents().of(table));
+  }
+
+  @Override
+  public Optional<Integer> find(Kind kind, String name, Context context) {
+    return names.find(kind, name, context);
+  }
+
+  @Override
+  public Optional<String> name(Kind kind, int oid, Context context) {
+    return names.name(kind, oid, context);
+  }
+
+  @Override
+  public Optional<Boolean> isVisible(Kind kind, int oid, Context context) {
+    return names.row(kind, oid).map(row -> names.isVisible(kind, row));
+  }
+
+  @Override
+  public String formatType(int oid, @Nullable Integer modifier) {
+    Optional<Row> found = contents().find("pg_type", oid);
+    if (found.isEmpty()) {
+      if (oid != 0 && oid < Oids.FIRST) {
+        throw SqlError.unsupported("the type with the oid " + oid, "see docs/sql/differences.md");
+      }
+      return oid == 0 ? "-" : "???";
+    }
+    Row row = found.get();
+    if (row.number("typelem") != 0 && !row.text("typstorage").equals("p")) {
+      return formatType(row.number("typelem"), modifier) + "[]";
+    }
+    if (oid >= Oids.FIRST) {
+      return names.shown(Kind.TYPE, row);
+    }
+    Type<?> type = PostgresCatalog.type(row.text("typname")).orElseThrow();
+    if (modifier != null && modifier >= 0) {
+      return type.sqlName(modifier);
+    }
+    // In a declaration, `character` would mean a length of 1.
+    return modifier != null && type.equals(BPCHAR) ? type.name() : type.sqlName();
+  }
+
+  @Override
+  public Optional<String> text(Text text, int oid, boolean isPretty) {
+    return contents().text(text, oid, isPretty).or(() -> builtInText(text, oid));
+  }
+
+  private Optional<String> builtInText(Text text, int oid) {
+    boolean isOfFunction = text == Text.ARGUMENTS || text == Text.RESULT || text == Text.FUNCTION;
+    Optional<Row> function = isOfFunction ? contents().find("pg_proc", oid) : Optional.empty();
+    if (text == Text.ARGUMENTS) {
+      return function.map(row -> String.join(", ", names.parameterTypes(row)));
+    }
+    if (text == Text.RESULT) {
+      return function.map(
+          row ->
+              (row.get("proretset").equals(true) ? "SETOF " : "")
+                  + formatType(row.number("prorettype"), null));
+    }
+    if (function.isPresent()) {
+      throw SqlError.unsupported(
+          "the definition of a built-in function", "see docs/sql/functions.md");
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<String> indexKey(int index, int key) {
+    return contents()
+        .keys(index)
+        .map(keys -> key > 0 && key <= keys.size() ? keys.get(key - 1) : "");
+  }
+
+  @Override
+  public Optional<String> comment(Optional<String> table, int oid, int column) {
+    Optional<Integer> classOid =
+        table.map(
+            name ->
+                SystemRelation.find(SystemRelation.PG_CATALOG, name)
+                    .map(SystemRelation::oid)
+                    .orElse(0));
+    return contents().with("pg_description", "objoid", oid).stream()
+        .filter(
+            row ->
+                row.number("objsubid") == column
+                    && classOid.map(row.get("classoid")::equals).orElse(true))
+        .map(row -> row.text("description"))
+        .findFirst();
+  }
+
+  @Override
+  public Optional<String> ownedSequence(int relation, String column) {
+    Row attribute =
+        contents().with("pg_attribute", "attrelid", relation).stream()
+            .filter(row -> row.text("attname").equals(column))
+            .findFirst()
+            .orElseThrow(
+                () -> SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", column));
+    return contents().with("pg_depend", "refobjid", relation).stream()
+        .filter(row -> row.number("refobjsubid") == attribute.number("attnum"))
+        .filter(row -> row.number("classid") == SystemRelation.named("pg_class").oid())
+        .map(row -> contents().only("pg_class", "oid", row.get("objid")))
+        .map(sequence -> names.qualified(Kind.RELATION, sequence))
+        .findFirst();
+  }
+
+  @Override
+  public long sequence(int oid) {
+    if (Oids.owner(catalog.stored(), oid).orElse(null) instanceof Definition.Sequence sequence
+        && Oids.of(sequence) == oid) {
+      return sequence.number();
+    }
+    Row relation =
+        contents()
+            .find("pg_class", oid)
+            .orElseThrow(() -> Kind.RELATION.undefined(Integer.toUnsignedString(oid)));
+    throw SqlState.WRONG_OBJECT_TYPE.error("\"%s\" is not a sequence", relation.text("relname"));
+  }
+
+  @Override
+  public List<String> currentSchemas(boolean includesImplicit) {
+    Stream<String> implicit =
+        includesImplicit && !catalog.names().searchPath().contains(SystemRelation.PG_CATALOG)
+            ? Stream.of(SystemRelation.PG_CATALOG)
+            : Stream.empty();
+    return Stream.concat(implicit, catalog.names().searchPath().stream())
+        .filter(schema -> SystemCatalog.isSystem(schema) || catalog.hasSchema(schema))
+        .distinct()
+        .toList();
+  }
+}

@@ -1,0 +1,133 @@
+package meridian.sql.engine.system;
+
+import static java.util.Objects.requireNonNull;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.SystemObjects.Text;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.FunctionTypes;
+import meridian.sql.syntax.TriggerSource;
+
+/// Adds the user's functions and triggers to the system tables.
+record RoutineRows(DefinitionRows definitions) {
+  // The bits of `pg_trigger.tgtype`.
+  private static final int FOR_EACH_ROW = 1;
+  private static final int BEFORE = 2;
+  private static final Map<TriggerSource.Event, Integer> EVENTS =
+      Map.of(
+          TriggerSource.Event.INSERT,
+          4,
+          TriggerSource.Event.DELETE,
+          8,
+          TriggerSource.Event.UPDATE,
+          16);
+
+  void addAll() {
+    definitions.all(Definition.Routine.class).forEach(this::function);
+    definitions.all(Definition.Trigger.class).forEach(this::trigger);
+  }
+
+  private void function(Definition.Routine function) {
+    Contents rows = definitions.rows();
+    FunctionSource source = function.source();
+    Overload bound = definitions.catalog().function(function);
+    Row row =
+        BuiltInRows.describe(rows.add("pg_proc"), bound)
+            .set("oid", Oids.of(function))
+            .set("proname", definitions.nameOf(function))
+            .set("pronamespace", definitions.schemaOf(function))
+            .set(
+                "prolang",
+                rows.only("pg_language", "lanname", source.isSql() ? "sql" : "plpgsql").oid())
+            .set("procost", 100)
+            .set("prorows", bound.body() instanceof Body.SetReturning ? 1_000 : 0)
+            .set("proparallel", "u")
+            .set("pronargs", bound.parameters().size())
+            .set("proargtypes", bound.parameters().stream().map(Type::oid).toList())
+            .set("prosrc", source.body());
+    rows.dependency(row, "n", "pg_namespace", definitions.schemaOf(function));
+    Stream.concat(bound.parameters().stream(), Stream.of(bound.result()))
+        .distinct()
+        .forEach(type -> definitions.addDependency(type, row));
+    rows.comment(row, 0, function.comment());
+    FunctionSource shown = source.mapTypes(this::shownType);
+    if (!source.resultColumns().isEmpty()) {
+      List<FunctionSource.Parameter> all =
+          Relation.concat(source.parameters(), source.resultColumns());
+      row.set(
+              "proallargtypes",
+              all.stream().map(one -> definitions.catalog().typeOfText(one.type()).oid()).toList())
+          .set("proargnames", all.stream().map(FunctionSource.Parameter::name).toList())
+          .set(
+              "proargmodes",
+              IntStream.range(0, all.size())
+                  .mapToObj(i -> i < source.parameters().size() ? "i" : "t")
+                  .toList());
+    }
+    rows.define(
+        Text.FUNCTION, row.oid(), _ -> shown.sql(definitions.qualifiedNameOf(function)) + "\n");
+    rows.define(Text.ARGUMENTS, row.oid(), _ -> shown.arguments(type -> type));
+    rows.define(Text.RESULT, row.oid(), _ -> shown.result());
+  }
+
+  private String shownType(String stored) {
+    if (FunctionTypes.isBuiltIn(stored)) {
+      return stored;
+    }
+    BoundCatalog catalog = definitions.catalog();
+    Type<?> type = catalog.typeOfText(stored);
+    return Oids.owner(catalog.stored(), type.oid())
+        .map(own -> catalog.printer().name(own) + (type instanceof ArrayType ? "[]" : ""))
+        .orElse(stored);
+  }
+
+  private void trigger(Definition.Trigger trigger) {
+    Contents rows = definitions.rows();
+    BoundCatalog catalog = definitions.catalog();
+    TriggerSource source = trigger.source();
+    TableDefinition table = catalog.stored().table(trigger.table()).orElseThrow();
+    Definition function = catalog.stored().get(trigger.function());
+    int events =
+        source.events().stream().mapToInt(event -> requireNonNull(EVENTS.get(event))).sum();
+    String arguments =
+        source.arguments().stream().map(one -> one + '\0').collect(Collectors.joining());
+    Row row =
+        rows.add("pg_trigger")
+            .set("oid", Oids.of(trigger))
+            .set("tgrelid", Oids.of(table))
+            .set("tgname", source.name())
+            .set("tgfoid", Oids.of(function))
+            .set("tgtype", FOR_EACH_ROW | (source.isBefore() ? BEFORE : 0) | events)
+            .set("tgenabled", trigger.isEnabled() ? "O" : "D")
+            .set("tgnargs", source.arguments().size())
+            .set("tgattr", List.of())
+            .set("tgargs", arguments.getBytes(StandardCharsets.UTF_8));
+    TriggerSource shown = source.mapCondition(stored -> definitions.expression(stored, row));
+    shown.condition().ifPresent(text -> row.set("tgqual", text));
+    rows.only("pg_class", "oid", Oids.of(table)).set("relhastriggers", true);
+    rows.dependency(row, "a", "pg_class", Oids.of(table));
+    rows.dependency(row, "n", "pg_proc", Oids.of(function));
+    rows.define(
+        Text.TRIGGER,
+        row.oid(),
+        isPretty ->
+            (isPretty ? shown : shown.mapCondition(text -> "(" + text + ")"))
+                .sql(
+                    isPretty ? catalog.printer().name(table) : definitions.qualifiedNameOf(table),
+                    catalog.printer().name(function)));
+  }
+}

@@ -1,0 +1,80 @@
+package meridian.sql.engine.system;
+
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.sql.engine.time.Interval;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.SessionFacts;
+
+/// The rows of the system tables that depend on the session or the moment.
+final class SessionRows {
+  /// The owner of all objects. It stands for the users who may change definitions.
+  private static final String OWNER = "meridian";
+
+  private static final int OWNER_OID = 10;
+  private static final int DATABASE_OWNER_OID = 6_171;
+  private static final int USER_OID = 16_384;
+
+  private SessionRows() {}
+
+  /// Returns the rows of a table, unless it is not one of these.
+  static Optional<List<Row>> of(String table, Context context) {
+    return Optional.ofNullable(
+        switch (table) {
+          case "pg_roles" -> roles(SessionFacts.of(context).user());
+          case "pg_database" ->
+              List.of(new Row(table).set("datname", SessionFacts.of(context).database()));
+          case "pg_settings" -> settings(SessionFacts.of(context).settings());
+          case "pg_timezone_names" -> timeZones(context.transactionTime());
+          default -> null;
+        });
+  }
+
+  /// Other users are not listed, because only administrators may see them.
+  private static List<Row> roles(String user) {
+    var oids = new TreeMap<>(Map.of(OWNER, OWNER_OID, "pg_database_owner", DATABASE_OWNER_OID));
+    oids.putIfAbsent(user, USER_OID);
+    // Tools list the schemas of users by a join with pg_user, so the owner must appear there.
+    return oids.entrySet().stream()
+        .map(
+            role ->
+                new Row("pg_roles")
+                    .set("rolname", role.getKey())
+                    .set("oid", role.getValue())
+                    .set("rolcanlogin", role.getValue() != DATABASE_OWNER_OID))
+        .toList();
+  }
+
+  private static List<Row> settings(Map<String, String> settings) {
+    return new TreeMap<>(settings)
+        .entrySet().stream()
+            .map(
+                one ->
+                    new Row("pg_settings").set("name", one.getKey()).set("setting", one.getValue()))
+            .toList();
+  }
+
+  private static List<Row> timeZones(Instant now) {
+    var abbreviation = DateTimeFormatter.ofPattern("z", Locale.US);
+    return ZoneId.getAvailableZoneIds().stream()
+        .sorted()
+        .map(ZoneId::of)
+        .map(
+            zone ->
+                new Row("pg_timezone_names")
+                    .set("name", zone.getId())
+                    .set("abbrev", abbreviation.format(now.atZone(zone)))
+                    .set("is_dst", zone.getRules().isDaylightSavings(now))
+                    .set(
+                        "utc_offset",
+                        new Interval(
+                            0, 0, zone.getRules().getOffset(now).getTotalSeconds() * 1_000_000L)))
+        .toList();
+  }
+}

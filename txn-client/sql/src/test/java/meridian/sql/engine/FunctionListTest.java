@@ -1,0 +1,76 @@
+package meridian.sql.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.FunctionTable;
+import meridian.sql.engine.functions.Overload;
+import org.junit.jupiter.api.Test;
+
+/// Keeps the manual's list of functions equal to the function table. Run it with
+/// `-Dmeridian.docs.update=true` to write the page.
+class FunctionListTest {
+  private static final Path PAGE = Path.of("../../docs/internals/sql-engine-functions.md");
+
+  private static final String INTRODUCTION =
+      """
+      # Functions of the SQL engine
+
+      This page lists the functions and operators that [the SQL engine](sql-engine.md) implements, with the types of their
+      arguments as `pg_type` names them. PostgreSQL 15's manual describes them. Any other built-in function of PostgreSQL is refused
+      with 0A000, except for `lastval`, which the catalog supplies.
+
+      `FunctionListTest` generates this page from the function table when it runs with `-Dmeridian.docs.update=true`.
+      """;
+
+  @Test
+  void thePageListsTheFunctionTable() throws IOException {
+    var page = new StringBuilder(INTRODUCTION);
+    for (String section :
+        List.of(
+            "Functions",
+            "Set-returning functions",
+            "Aggregates",
+            "Window functions",
+            "Operators")) {
+      var byName = new TreeMap<String, StringJoiner>();
+      for (Overload row : FunctionTable.ROWS) {
+        if (sectionOf(row).equals(section)) {
+          byName.computeIfAbsent(row.name(), _ -> new StringJoiner(", ")).add(arguments(row));
+        }
+      }
+      page.append("\n## ").append(section).append("\n\n| Name | Arguments |\n|---|---|\n");
+      byName.forEach(
+          (name, all) -> page.append("| `%s` | %s |\n".formatted(name.replace("|", "\\|"), all)));
+    }
+    if (Boolean.getBoolean("meridian.docs.update")) {
+      Files.writeString(PAGE, page);
+    }
+    assertEquals(page.toString(), Files.readString(PAGE), "run with -Dmeridian.docs.update=true");
+  }
+
+  private static String sectionOf(Overload row) {
+    if (row.kind() != Overload.Kind.FUNCTION) {
+      return row.kind().isCast() ? "Casts" : "Operators";
+    }
+    return switch (row.body()) {
+      case Body.SetReturning<?> _ -> "Set-returning functions";
+      case Body.Aggregate<?> _ -> "Aggregates";
+      case Body.Window<?> _ -> "Window functions";
+      default -> "Functions";
+    };
+  }
+
+  private static String arguments(Overload row) {
+    return row.parameters().stream()
+        .map(type -> type.name().replaceFirst("^_(.*)", "$1[]"))
+        .collect(Collectors.joining(", ", "`(", row.isVariadic() ? "...)`" : ")`"));
+  }
+}
