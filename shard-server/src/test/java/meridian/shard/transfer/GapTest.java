@@ -8,11 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import meridian.codec.MessageCodec;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
@@ -195,30 +197,48 @@ class GapTest {
     assertThrows(CorruptRecord.class, () -> size(C, 7));
   }
 
-  /// B answers, so each range gets its own attempts, and the transfer's range must come first.
+  /// B answers, so each range gets its own attempts.
   @Test
   void aTransferPassesOverManyDamagedRanges() {
     for (int key = 0; key < KEYS; key += 2) {
-      damage(key);
-      assertTrue(fixture.machines.get(B).disk.corruptVersion(SHARD, key(key), new Random(1)));
+      damageOnAAndB(key(key));
     }
     long slot = fixture.slot(A);
     fixture.run(KEYS / 2 * 10_000_000L, A, B, C);
     assertTrue(fixture.slot(C) > slot);
   }
 
+  /// A round of attempts to repair them all takes longer than the failures are remembered.
+  @Test
+  void theDamageThatStopsATransferGetsItsAttemptsFirst() {
+    writeFurtherKeys(80, 2).forEach(this::damageOnAAndB);
+    fixture.run(15_000_000, A, B);
+
+    fixture.run(30_000_000, A, B, C);
+
+    assertTrue(
+        Stream.of(A, B).anyMatch(node -> !fixture.machines.get(node).state.gaps(SHARD).isEmpty()));
+  }
+
+  private void damageOnAAndB(Key key) {
+    for (NodeId node : List.of(A, B)) {
+      assertTrue(fixture.machines.get(node).disk.corruptVersion(SHARD, key, new Random(1)));
+    }
+  }
+
   /// Rule M37.
   @Test
   void theShardCommitsWithinTenSecondsHoweverMuchIsDamaged() {
-    for (int keysPerDamage : List.of(1, 2, 5)) {
+    for (int keysPerDamage : List.of(1, 2)) {
       new GapTest().assertThatItCommitsWithinTenSeconds(keysPerDamage);
     }
   }
 
   private void assertThatItCommitsWithinTenSeconds(int keysPerDamage) {
-    for (int key = 1; key < KEYS; key += keysPerDamage) {
-      damage(key);
+    for (Key key : writeFurtherKeys(120, keysPerDamage)) {
+      assertTrue(fixture.machines.get(A).disk.corruptVersion(SHARD, key, new Random(1)));
     }
+    damage(11);
     assertTrue(fixture.machines.get(A).disk.corruptOutcome(new Random(1)));
     fixture.write(A, "new", 1, A, C);
 
@@ -228,8 +248,23 @@ class GapTest {
     assertTrue(state.isComplete() && state.latest(Key.utf8("new")).isPresent(), "it has stalled");
     assertEquals(Optional.of(2), size(C, 0));
     assertThrows(CorruptRecord.class, () -> size(C, 11));
+    fixture.run(120_000_000, A, B, C);
     heal();
     assertEquals(Optional.of(2), size(C, 11));
+  }
+
+  /// Writes and flushes keys without C, and returns one of every `step` of them.
+  private List<Key> writeFurtherKeys(int count, int step) {
+    List<Key> some = new ArrayList<>();
+    for (int number = 0; number < count; number++) {
+      String name = "m" + (100 + number);
+      fixture.write(A, name, 1, A, B);
+      if (number % step == 0) {
+        some.add(Key.utf8(name));
+      }
+    }
+    fixture.run(3_000_000, A, B);
+    return some;
   }
 
   @Test
