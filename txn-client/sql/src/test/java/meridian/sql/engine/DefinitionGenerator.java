@@ -11,6 +11,8 @@ import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
 
 /// Makes scripts of schema changes and inserts. The names come from small pools, so that most
 /// statements meet existing objects, and many depend on each other.
@@ -49,6 +51,32 @@ final class DefinitionGenerator {
             requireNonNull(GRAMMAR.get("start")).stream(),
             Collections.nCopies(length, "<statement>").stream())
         .map(this::expand)
+        .toList();
+  }
+
+  /// Returns a script in which each statement after the first few has one token removed, repeated
+  /// or replaced by another of the script.
+  List<String> damagedScript(int length) {
+    List<String> script = script(length);
+    List<String> words = script.stream().flatMap(sql -> tokens(sql).stream()).toList();
+    var damaged = new ArrayList<>(script.subList(0, script.size() - length));
+    for (String sql : script.subList(damaged.size(), script.size())) {
+      var tokens = new ArrayList<>(tokens(sql));
+      int at = 1 + random.nextInt(tokens.size() - 1);
+      switch (random.nextInt(3)) {
+        case 0 -> tokens.remove(at);
+        case 1 -> tokens.add(at, tokens.get(at));
+        default -> tokens.set(at, words.get(random.nextInt(words.size())));
+      }
+      damaged.add(sql.matches("(INSERT|UPDATE|DELETE|SET) .*") ? sql : String.join(" ", tokens));
+    }
+    return damaged;
+  }
+
+  private static List<String> tokens(String sql) {
+    return Lexer.tokens(sql, Profile.EXACT).stream()
+        .map(token -> sql.substring(token.start(), token.end()))
+        .filter(text -> !text.isEmpty())
         .toList();
   }
 

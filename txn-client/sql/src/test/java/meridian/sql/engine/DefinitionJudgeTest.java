@@ -73,6 +73,19 @@ class DefinitionJudgeTest {
       judge(
           new DefinitionGenerator(SEED * 1_000_000 + i).script(60), DefinitionGenerator.RELATIONS);
     }
+    report();
+  }
+
+  @Test
+  void damagedStatementsGiveTheErrorsOfPostgres() {
+    reset();
+    for (int i = 0; i < SCRIPTS; i++) {
+      judge(new DefinitionGenerator(SEED * 1_000_000 + i).damagedScript(60), List.of());
+    }
+    report();
+  }
+
+  private void report() {
     String counts =
         "seed %d: %d statements, %d succeeded, %d refused, %d differ"
             .formatted(SEED, statements, successes, refusals.size(), differences.size());
