@@ -16,14 +16,8 @@ record FunctionParser(Tokens in) {
   Statement function(boolean replaces) {
     List<String> name = in.qualifiedName();
     List<FunctionSource.Parameter> parameters = in.enclosedList(this::parameter);
-
-    if (in.is("RETURNS", "NULL") || !in.take("RETURNS")) {
-      throw new SqlError("42P13", "function result type must be specified");
-    }
-    String result =
-        in.take("TABLE")
-            ? FunctionSource.table(columns())
-            : in.take("SETOF") ? FunctionSource.setOf(type()) : type();
+    Optional<String> result =
+        in.is("RETURNS", "NULL") ? Optional.empty() : in.after("RETURNS", this::result);
     var options = new HashMap<String, String>();
     while (!in.isAtEnd()) {
       int at = in.offset();
@@ -47,7 +41,20 @@ record FunctionParser(Tokens in) {
     return new SchemaStatement.CreateFunction(
         name,
         replaces,
-        new FunctionSource(parameters, result, language.equals("sql"), body, volatility, isStrict));
+        new FunctionSource(
+            parameters,
+            result.orElseThrow(
+                () -> new SqlError("42P13", "function result type must be specified")),
+            language.equals("sql"),
+            body,
+            volatility,
+            isStrict));
+  }
+
+  private String result() {
+    return in.take("TABLE")
+        ? FunctionSource.table(columns())
+        : in.take("SETOF") ? FunctionSource.setOf(type()) : type();
   }
 
   /// Returns what an option decides, and how.

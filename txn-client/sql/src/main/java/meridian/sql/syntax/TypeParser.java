@@ -128,6 +128,10 @@ record TypeParser(Tokens in) {
   }
 
   private List<Integer> modifiers() {
+    if (in.is("(") && Keywords.isColumnName(in.peek(1))) {
+      throw SqlError.unsupported("a name as the modifier of a type", "write a number")
+          .at(in.offset());
+    }
     return in.is("(")
         ? in.enclosed(() -> in.list(() -> in.take("-") ? -integer() : integer()))
         : List.of();

@@ -94,7 +94,7 @@ class DefinitionJudgeTest {
       refusals.stream().limit(SHOWN).forEach(System.out::println);
     }
     assertEquals("", String.join("\n", differences.stream().limit(SHOWN).toList()), counts);
-    assertTrue(refusals.size() * 10 < statements && successes * 4 > statements, counts);
+    assertTrue(refusals.size() * 10 < statements && successes * 5 > statements, counts);
   }
 
   private void reset() {

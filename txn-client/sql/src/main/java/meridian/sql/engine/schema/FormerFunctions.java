@@ -18,8 +18,8 @@ import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 
-/// Functions with the results that earlier releases gave where those are not PostgreSQL's. The
-/// checks, generated columns and indexes of earlier formats call them, to keep their meaning.
+/// Functions with H2's results where those are not PostgreSQL's. The checks, generated columns and
+/// indexes of formats 1 to 4 call them, to keep their meaning.
 final class FormerFunctions {
   private static final List<Overload> ALL =
       List.of(
