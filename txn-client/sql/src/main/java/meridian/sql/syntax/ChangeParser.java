@@ -45,6 +45,9 @@ record ChangeParser(Tokens in, QueryParser queries, StatementParser clauses) {
 
   /// In MERGE it has one row of values, and no ON CONFLICT.
   private Statement.Insert insert(boolean isOfMerge) {
+    if (in.take("(", ")")) {
+      throw new SqlError("42601", "the list of columns is empty: leave it out").at(in.offset());
+    }
     List<Expr.Name> columns = clauses.columns();
     String overriding = in.takeAny("OVERRIDING SYSTEM VALUE", "OVERRIDING USER VALUE");
     Optional<Query> source;

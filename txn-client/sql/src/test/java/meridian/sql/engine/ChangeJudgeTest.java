@@ -11,6 +11,9 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.Local;
 import meridian.sql.engine.session.Session;
@@ -51,11 +54,8 @@ class ChangeJudgeTest {
     emptyOracle();
     var differences = new ArrayList<String>();
     try (var store = new Local(3);
-        var client = new Client(store.database());
-        InputStream script =
-            requireNonNull(getClass().getResourceAsStream("scripts/" + name + ".sql"))) {
-      for (String sql :
-          new String(script.readAllBytes(), StandardCharsets.UTF_8).lines().skip(1).toList()) {
+        var client = new Client(store.database())) {
+      for (String sql : script(name)) {
         Outcome expected = oracle.run(sql).sorted();
         Outcome actual = client.outcome(sql).sorted();
         if (sql.startsWith("CREATE TABLE")
@@ -69,6 +69,62 @@ class ChangeJudgeTest {
       }
     }
     assertEquals("", String.join("", differences));
+  }
+
+  private static List<String> script(String name) throws IOException {
+    try (InputStream in =
+        requireNonNull(ChangeJudgeTest.class.getResourceAsStream("scripts/" + name + ".sql"))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().skip(1).toList();
+    }
+  }
+
+  /// A statement with several faults may report any of them.
+  @Test
+  void acceptsADamagedChangeOnlyIfPostgresDoes() throws IOException {
+    emptyOracle();
+    var random = new SplittableRandom(Long.getLong("engine.seed", 1));
+    List<String> lines =
+        script("changes").stream().takeWhile(sql -> !sql.startsWith("CREATE TABLE mail")).toList();
+    var differences = new ArrayList<String>();
+    try (var store = new Local(3);
+        var client = new Client(store.database())) {
+      lines.subList(0, 3).forEach(oracle::define);
+      lines.subList(0, 3).forEach(client::each);
+      for (int i = 0; i < 100 * Integer.getInteger("engine.rounds", 8); i++) {
+        String sql = damaged(lines.get(random.nextInt(2, lines.size())), random);
+        oracle.run("BEGIN");
+        client.each("BEGIN");
+        Outcome expected = oracle.run(sql).sorted();
+        Outcome actual = client.outcome(sql).sorted();
+        if (!actual.isRefusal()
+            && !(actual.isError() && expected.isError())
+            && !actual.agreesWith(expected)) {
+          differences.add("%s\n  expected %s\n  actual   %s\n".formatted(sql, expected, actual));
+        }
+        oracle.run("ROLLBACK");
+        client.each("ROLLBACK");
+      }
+    }
+    assertEquals("", String.join("", differences));
+  }
+
+  /// Drops one token, or puts another of the same statement before it or in its place.
+  private static String damaged(String sql, RandomGenerator random) {
+    var tokens =
+        new ArrayList<>(
+            Pattern.compile("'[^']*'|[\\w.]+|\\S")
+                .matcher(sql)
+                .results()
+                .map(MatchResult::group)
+                .toList());
+    String other = tokens.get(random.nextInt(tokens.size()));
+    int at = random.nextInt(tokens.size());
+    switch (random.nextInt(3)) {
+      case 0 -> tokens.remove(at);
+      case 1 -> tokens.add(at, other);
+      default -> tokens.set(at, other);
+    }
+    return String.join(" ", tokens);
   }
 
   @Test

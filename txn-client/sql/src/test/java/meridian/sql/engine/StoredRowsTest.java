@@ -161,6 +161,20 @@ class StoredRowsTest {
   }
 
   @Test
+  void computedIndexesHaveTheSameEntries() throws SQLException {
+    inOld(
+        "CREATE TABLE t (id int PRIMARY KEY, s text, n numeric(5,2))",
+        "CREATE UNIQUE INDEX ON t (lower(s))",
+        "CREATE INDEX ON t (n) WHERE id > 1",
+        "CREATE UNIQUE INDEX ON t (n, s) NULLS NOT DISTINCT");
+    assertSameBytes(
+        "t",
+        "INSERT INTO t VALUES (1, 'A', 1), (2, 'B', 2.5), (3, NULL, NULL)",
+        "UPDATE t SET id = 4 WHERE id = 1");
+    assertEquals("2", client.rows("SELECT id FROM t WHERE id > 1 AND n = 2.5"));
+  }
+
+  @Test
   void rowsSurviveAddedAndDroppedColumns() throws SQLException {
     inOld(
         "CREATE TABLE t (a int, b text, c int)",

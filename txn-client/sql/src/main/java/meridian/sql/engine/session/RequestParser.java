@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.sql.copy.CopyOptions;
@@ -88,9 +89,7 @@ final class RequestParser {
       case "SHOW" -> show();
       case "PREPARE" -> prepare();
       case "EXECUTE" ->
-          new Request.Execute(
-              name(),
-              in.is("(") ? in.enclosedList(() -> StatementParser.expression(in)) : List.of());
+          new Request.Execute(name(), optionalList(() -> StatementParser.expression(in)));
       case "DEALLOCATE" -> {
         in.take("PREPARE");
         yield new Request.Deallocate(nameOrAll());
@@ -234,7 +233,7 @@ final class RequestParser {
         "PREPARE TRANSACTION",
         "commit the transaction");
     String name = name();
-    List<TypeName> types = in.is("(") ? in.enclosedList(() -> TypeName.parse(in)) : List.of();
+    List<TypeName> types = optionalList(() -> TypeName.parse(in));
     in.expect("AS");
     return new Request.Prepare(name, types, data(tokens.size() - 1));
   }
@@ -298,8 +297,7 @@ final class RequestParser {
     }
     in.refuse("BINARY", "write WITH (FORMAT binary)");
     var table = new From.Table(in.offset(), in.qualifiedName(), new From.Alias(Optional.empty()));
-    List<Expr.Name> columns =
-        in.is("(") ? in.enclosedList(() -> new Expr.Name(in.offset(), List.of(name()))) : List.of();
+    List<Expr.Name> columns = optionalList(() -> new Expr.Name(in.offset(), List.of(name())));
     if (in.expectAny("FROM", "TO").equals("FROM")) {
       return new Request.CopyIn(table, columns, options());
     }
@@ -311,6 +309,16 @@ final class RequestParser {
 
   private CopyOptions options() {
     return SqlError.unchecked(() -> CopyOptions.parse(in));
+  }
+
+  /// Reads a list in parentheses, which can be left out but cannot be empty.
+  private <T> List<T> optionalList(Supplier<T> item) {
+    if (!in.take("(")) {
+      return List.of();
+    }
+    List<T> items = in.list(item);
+    in.expect(")");
+    return items;
   }
 
   private Optional<String> nameOrAll() {

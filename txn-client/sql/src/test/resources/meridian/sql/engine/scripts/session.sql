@@ -115,6 +115,7 @@ PREPARE put AS SELECT 1
 PREPARE everything AS SELECT * FROM t
 EXECUTE put (1.6 + 10, 'a')
 EXECUTE put (1)
+EXECUTE everything ()
 EXECUTE put (true, 'a')
 EXECUTE everything
 ALTER TABLE t ADD COLUMN w int
