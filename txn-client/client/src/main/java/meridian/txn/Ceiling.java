@@ -38,9 +38,10 @@ record Ceiling(
         false);
   }
 
-  /// Returns a proven ceiling of the same keys.
+  /// Returns a proven ceiling of the keys that were asked for. A demanded proof says nothing about
+  /// the other keys of a leaderless or federated shard (rule S24).
   Ceiling provenAt(Timestamp other) {
-    return new Ceiling(other, true, clock, ranges, shards, mapEpoch, isDistant);
+    return new Ceiling(other, true, clock, ranges, shards, OptionalLong.empty(), isDistant);
   }
 
   /// Whether the ceiling is about the keys of a page. Under another map, they may have migrated to

@@ -38,6 +38,14 @@ class CeilingTest {
   }
 
   @Test
+  void aDemandedProofCoversOnlyTheKeysThatWereAskedFor() {
+    Ceiling demanded = ceiling(MAP).provenAt(Timestamp.ofMillis(2));
+    assertTrue(demanded.concerns(page(ASKED, "a1"), MAP));
+    assertFalse(demanded.concerns(page(ASKED, "b"), MAP));
+    assertFalse(demanded.includes(ceiling(MAP)));
+  }
+
+  @Test
   void theKeysThatWereAskedForStayCoveredAfterAMigration() {
     assertTrue(ceiling(MAP).concerns(page(OTHER, "a1"), OptionalLong.of(8)));
   }
