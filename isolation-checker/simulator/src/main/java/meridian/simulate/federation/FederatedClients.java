@@ -56,6 +56,7 @@ final class FederatedClients {
     this.world = cluster.world();
     this.workload = workload;
     this.running = new SimClients(world, context, _ -> true);
+    running.demandCeilings();
     List<Member> members =
         cluster.plan().first().members().stream()
             .filter(member -> cluster.plan().isHonest(member.number()))

@@ -268,6 +268,7 @@ public final class Simulation {
         new FixedCluster(
             options.seed(), plan, ClusterProfile.draw(chance.split("profile")), workloads, trace);
     this.phases = cluster.clients().phases();
+    options.leaderless().ifPresent(_ -> cluster.clients().demandCeilings());
     if (options.includes(SimWatcher.WORKLOAD)) {
       cluster.addWatchers(mixed.isPresent() ? 1 : 2);
     }

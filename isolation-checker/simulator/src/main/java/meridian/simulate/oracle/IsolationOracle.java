@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.model.Isolation;
 import meridian.model.Key;
+import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.Write;
@@ -47,6 +49,14 @@ public final class IsolationOracle {
 
   public void add(Attempt attempt) {
     attempts.add(attempt);
+  }
+
+  /// Returns the highest timestamp of the acknowledged commits that wrote to a range, or zero.
+  public Timestamp newestCommit(KeyRange keys) {
+    return attempts.stream()
+        .filter(attempt -> Loops.any(attempt.writes(), write -> write.keys().overlaps(keys)))
+        .flatMap(attempt -> attempt.ts().stream())
+        .reduce(Timestamp.ZERO, Timestamp::max);
   }
 
   /// How many attempts have read a snapshot.

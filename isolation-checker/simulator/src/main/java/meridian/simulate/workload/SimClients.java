@@ -21,6 +21,7 @@ public final class SimClients implements Observer {
   private final SimClient.SharedContext context;
   private final Predicate<NodeId> breaksStreams;
   private final SortedMap<NodeId, SimClient> running = new TreeMap<>();
+  private boolean demandsCeilings;
 
   /// @param breaksStreams whether clients notice the crash of a machine
   public SimClients(World world, SimClient.SharedContext context, Predicate<NodeId> breaksStreams) {
@@ -28,6 +29,11 @@ public final class SimClients implements Observer {
     this.context = context;
     this.breaksStreams = breaksStreams;
     world.observe(this);
+  }
+
+  /// Gives a [CeilingProbe] to each client that starts from now on.
+  public void demandCeilings() {
+    demandsCeilings = true;
   }
 
   /// Starts the process of a client's machine.
@@ -43,6 +49,11 @@ public final class SimClients implements Observer {
             context,
             boot.chance(),
             runsErrands);
+    if (demandsCeilings) {
+      client.add(
+          new CeilingProbe(
+              client.session(), context.promises(), world.tally(), boot.chance().split("ceilings")));
+    }
     running.put(boot.id(), client);
     return client;
   }

@@ -11,6 +11,7 @@ import meridian.exit.ExitCode;
 import meridian.latency.LatencyRow;
 import meridian.simulate.SimulateCommand;
 import meridian.simulate.report.Summary;
+import meridian.simulate.workload.CeilingProbe;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ class FederatedSimulationTest {
   void aSeedPassesAndReproducesItsRun() {
     Summary first = FederatedSimulation.run(1, 4, true, Optional.empty());
     assertTrue(first.commits() > 5, first::line);
+    assertTrue(first.counts().containsKey(CeilingProbe.CHECKED), first::line);
     assertEquals(first, FederatedSimulation.run(1, 4, true, Optional.empty()));
   }
 
