@@ -52,7 +52,7 @@ public final class Tokens {
   /// Parses a session token.
   ///
   /// @throws IllegalArgumentException if the text is not a session token
-  static Timestamp parseSession(String text) {
+  public static Timestamp parseSession(String text) {
     try {
       if (text.startsWith(SESSION)) {
         return new Timestamp(Long.parseLong(text.substring(SESSION.length()), HEX));

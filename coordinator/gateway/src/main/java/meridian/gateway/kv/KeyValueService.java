@@ -23,10 +23,16 @@ import dev.meridian.v1.ScanRequest;
 import dev.meridian.v1.StatusResponse;
 import dev.meridian.v1.WatchRequest;
 import meridian.client.Database;
+import meridian.client.PermanentException;
+import meridian.client.Tokens;
 import meridian.gateway.access.CallerCredentials;
+import meridian.model.Timestamp;
 
 /// Executes a parsed call with its caller's rights, in a separate session. Execution blocks.
 record KeyValueService(Database connection, CallerCredentials claim, CallMemoryBudget allowance) {
+  /// The largest lead of a session token that is attributed to a clock that has jumped.
+  private static final long CLOCK_JUMP_MILLIS_MAX = 60_000;
+
   /// Executes a call that does not [wait][Rpc#waits].
   Message execute(Message request) {
     Database db = session(request);
@@ -90,10 +96,26 @@ record KeyValueService(Database connection, CallerCredentials claim, CallMemoryB
   /// Returns a new session with the request's token and timeout. This does not block.
   Database session(Message request) {
     Database db = connection.newSession(allowance).withReservedKeys();
-    MessageFields.text(request, "session").ifPresent(db::resume);
+    MessageFields.text(request, "session").ifPresent(token -> resume(db, token));
     return MessageFields.text(request, "timeout")
         .map(text -> MessageFields.shortDuration("timeout", text, 1))
         .map(db::withTimeout)
         .orElse(db);
+  }
+
+  /// Clients repeat the token of their last response. If a clock has jumped since, the token is
+  /// valid again once that clock has caught up, so the call is worth repeating.
+  private static void resume(Database db, String token) {
+    Timestamp seen = CallFailure.parsing("session", () -> Tokens.parseSession(token));
+    try {
+      db.saw(seen);
+    } catch (PermanentException inTheFuture) {
+      if (seen.isAfter(db.now().plusMillis(CLOCK_JUMP_MILLIS_MAX))) {
+        throw inTheFuture;
+      }
+      throw new CallFailure(
+          FailureReason.UNAVAILABLE,
+          "the session token is ahead of this gateway's time: try again, and compare the servers' clocks if this persists");
+    }
   }
 }

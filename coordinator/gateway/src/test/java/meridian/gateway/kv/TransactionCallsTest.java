@@ -21,6 +21,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.client.Batch;
 import meridian.client.Options;
+import meridian.client.Tokens;
 import meridian.model.ChangeCursor;
 import meridian.model.Key;
 import meridian.model.Value;
@@ -218,6 +219,16 @@ class TransactionCallsTest extends TwoGateways {
               assertEquals(
                   List.of(version), column(api.ok("get", "{'keys': ['0same']}"), "version"));
             });
+  }
+
+  @Test
+  void aSessionTokenFromBeforeAClockJumpIsWorthResending() {
+    String put = "{'key': 'jumped', 'value': '', 'session': '%s'}";
+    String jumped = Tokens.format(db.now().plusMillis(40_000));
+    assertEquals("resend", api.fails(503, "clocks", "put", put.formatted(jumped)).getString("retry"));
+    String foreign = Tokens.format(db.now().plusMillis(3_600_000));
+    api.fails(400, "this cluster", "put", put.formatted(foreign));
+    assertEquals(List.of(), column(api.ok("scan", "{'prefix': 'jumped'}"), "value"));
   }
 
   @Test
