@@ -225,7 +225,8 @@ class TransactionCallsTest extends TwoGateways {
   void aSessionTokenFromBeforeAClockJumpIsWorthResending() {
     String put = "{'key': 'jumped', 'value': '', 'session': '%s'}";
     String jumped = Tokens.format(db.now().plusMillis(40_000));
-    assertEquals("resend", api.fails(503, "clocks", "put", put.formatted(jumped)).getString("retry"));
+    assertEquals(
+        "resend", api.fails(503, "clocks", "put", put.formatted(jumped)).getString("retry"));
     String foreign = Tokens.format(db.now().plusMillis(3_600_000));
     api.fails(400, "this cluster", "put", put.formatted(foreign));
     assertEquals(List.of(), column(api.ok("scan", "{'prefix': 'jumped'}"), "value"));

@@ -52,7 +52,10 @@ public final class SimClients implements Observer {
     if (demandsCeilings) {
       client.add(
           new CeilingProbe(
-              client.session(), context.promises(), world.tally(), boot.chance().split("ceilings")));
+              client.session(),
+              context.promises(),
+              world.tally(),
+              boot.chance().split("ceilings")));
     }
     running.put(boot.id(), client);
     return client;
