@@ -32,6 +32,8 @@ import meridian.wire.WireWriter;
 
 /// Encodes and decodes the messages from replicas to coordinators, as cases of `NodeMessage`.
 final class CoordinatorCodec {
+  private static final ReadRefused.Damage[] DAMAGE = ReadRefused.Damage.values();
+
   private CoordinatorCodec() {}
 
   static void write(WireWriter out, CoordinatorMessage message) {
@@ -212,10 +214,24 @@ final class CoordinatorCodec {
     shard(out, 1, refused.shard());
     out.number(2, refused.id());
     out.text(3, refused.why());
+    out.choice(4, refused.damage());
   }
 
   private static ReadRefused readRefused(WireReader in) throws BadMessage {
-    return new ReadRefused(shard(in, 1), in.number(2), in.text(3));
+    ShardId shard = shard(in, 1);
+    long id = in.number(2);
+    String why = in.text(3);
+    return new ReadRefused(shard, id, why, in.has(4) ? in.choice(4, DAMAGE) : damageOf(why));
+  }
+
+  /// A replica of release 0.5.0 reports damage only in the text of its refusal.
+  private static ReadRefused.Damage damageOf(String why) {
+    return switch (why) {
+      case "a stored copy of these keys is damaged" -> ReadRefused.Damage.REPAIRABLE;
+      case "a stored copy of these keys is damaged, and no reachable replica can repair it" ->
+          ReadRefused.Damage.UNREPAIRABLE;
+      default -> ReadRefused.Damage.NONE;
+    };
   }
 
   private static void readAtVote(WireWriter out, ReadAtVote read) {

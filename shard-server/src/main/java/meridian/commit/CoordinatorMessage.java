@@ -179,25 +179,47 @@ public sealed interface CoordinatorMessage extends Message {
   }
 
   /// Reports that this replica cannot serve a read now. Another replica may be able to.
-  record ReadRefused(ShardId shard, long id, String why) implements CoordinatorMessage {
-    /// The reason of a refusal because of damage. Do not reword it: coordinators recognize it by
-    /// its text. It names no key, since the client may lack the right to read the keys near its
-    /// own.
+  record ReadRefused(ShardId shard, long id, String why, Damage damage)
+      implements CoordinatorMessage {
+    /// Whether the cause is a damaged record. The order defines the wire format.
+    public enum Damage {
+      NONE,
+
+      /// Another replica may still repair the record.
+      REPAIRABLE,
+
+      /// The leader has asked its peers for a repair in vain (rule M33).
+      UNREPAIRABLE
+    }
+
+    /// Describes damage. It names no key, since the client may lack the right to read the keys near
+    /// its own. Coordinators of release 0.5.0 match this text and the next.
     public static final String DAMAGED = "a stored copy of these keys is damaged";
 
-    /// The same, from a leader that has asked its peers for a repair in vain (rule M33).
-    public static final String UNREPAIRABLE = DAMAGED + ", and no reachable replica can repair it";
+    private static final String UNREPAIRABLE = DAMAGED + ", and no reachable replica can repair it";
 
     /// What a client is told about such damage.
     public static final String REMEDY =
         "no reachable replica has an intact copy, so start the shard's other servers, or restore a backup";
 
+    /// Creates a refusal that is not due to damage.
+    public ReadRefused(ShardId shard, long id, String why) {
+      this(shard, id, why, Damage.NONE);
+    }
+
+    /// Returns the refusal of a read that has met a damaged record.
+    public static ReadRefused damaged(ShardId shard, long id, boolean isUnrepairable) {
+      return isUnrepairable
+          ? new ReadRefused(shard, id, UNREPAIRABLE, Damage.UNREPAIRABLE)
+          : new ReadRefused(shard, id, DAMAGED, Damage.REPAIRABLE);
+    }
+
     public boolean isDamage() {
-      return why.equals(DAMAGED) || isUnrepairable();
+      return damage != Damage.NONE;
     }
 
     public boolean isUnrepairable() {
-      return why.equals(UNREPAIRABLE);
+      return damage == Damage.UNREPAIRABLE;
     }
   }
 

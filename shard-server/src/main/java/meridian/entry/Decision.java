@@ -40,7 +40,8 @@ public sealed interface Decision {
     /// Returns what a shard that has not refused the transaction logs. The reason's key may have to
     /// stay in other regions (rule C30).
     public AbortReason reasonForOthers() {
-      return new AbortReason(reason.kind(), Optional.empty(), reason.holder(), reason.detail());
+      return new AbortReason(
+          reason.kind(), Optional.empty(), reason.holder(), reason.detail(), reason.isQuotaSpent());
     }
   }
 

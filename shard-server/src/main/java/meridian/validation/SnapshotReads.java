@@ -207,7 +207,7 @@ public final class SnapshotReads {
       }
     } catch (CorruptRecord damaged) {
       damage = Optional.of(damaged);
-      refuse(request, from, CoordinatorMessage.ReadRefused.DAMAGED, out);
+      out.send(from, CoordinatorMessage.ReadRefused.damaged(shard, request.id(), false));
       return;
     }
     host.served(pages);

@@ -23,38 +23,45 @@ record FirstReconfigurationCheck(ControlPlaneHost host, LocalClusterMap local) {
   /// never start if it lost a member, so it is not enough that all members are connected now.
   void checkShardsHaveStarted() throws ChangeRefusedException {
     long due = host.monotonicNanos() + WAIT.toNanos();
-    for (Optional<String> why = complaint(); why.isPresent(); why = complaint()) {
+    for (Optional<ChangeRefusedException> why = complaint(); why.isPresent(); why = complaint()) {
       if (host.monotonicNanos() - due >= 0) {
-        throw ChangeRefusedException.temporary(why.get());
+        throw why.get();
       }
     }
   }
 
-  private Optional<String> complaint() throws ChangeRefusedException {
+  private Optional<ChangeRefusedException> complaint() throws ChangeRefusedException {
     ClusterMap map = local.map();
     var census = host.census().takeAll(host, map.shards().keySet(), local.servers(), false);
     for (ClusterMap.Shard shard : map.shards().values()) {
       ShardId id = shard.shard().id();
       Map<NodeId, Holding> answers = census.getOrDefault(id, Map.of());
       if (lacksLog(shard.members(), answers)) {
-        return Optional.of(remedy(id, shard.members(), answers));
+        return Optional.of(refusal(id, shard.members(), answers));
       }
     }
     return Optional.empty();
   }
 
-  private static String remedy(ShardId id, List<NodeId> members, Map<NodeId, Holding> answers) {
+  private static ChangeRefusedException refusal(
+      ShardId id, List<NodeId> members, Map<NodeId, Holding> answers) {
     List<NodeId> silent = members.stream().filter(any -> !answers.containsKey(any)).toList();
     if (members.size() > 1 && silent.equals(members)) {
-      return "no member of %s answers, and the cluster cannot change until one does: start %s"
-          .formatted(id, MapText.names(silent));
+      return ChangeRefusedException.temporary(
+          "no member of %s answers, and the cluster cannot change until one does: start %s"
+              .formatted(id, MapText.names(silent)));
     }
-    return silent.isEmpty()
-        ? ("%s has not started, and the cluster cannot change until then: check that its members"
-                + " reach each other, and repeat this command")
-            .formatted(id)
-        : "%1$s cannot start without %2$s, and the cluster cannot change until then: start %2$s %3$s"
-            .formatted(id, MapText.names(silent), ServerEnrollment.NEEDS_FOUNDER);
+    if (silent.isEmpty()) {
+      return ChangeRefusedException.temporary(
+          ("%s has not started, and the cluster cannot change until then: check that its members"
+                  + " reach each other, and repeat this command")
+              .formatted(id));
+    }
+    // A server of release 0.5.0 that has lost its disk matches the end of this text.
+    return ChangeRefusedException.untilFounderStarts(
+        ("%1$s cannot start without %2$s, and the cluster cannot change until then: start %2$s"
+                + " with --cluster and --node, on an empty disk if necessary")
+            .formatted(id, MapText.names(silent)));
   }
 
   /// Whether a shard may not have started, judging by its members' replies.

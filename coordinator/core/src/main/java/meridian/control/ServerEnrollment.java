@@ -13,11 +13,6 @@ import meridian.storage.Feature;
 
 /// Decides a new server's request to join, with or without `--replaces`.
 public record ServerEnrollment(ControlPlaneHost host, LocalClusterMap local) {
-  /// Ends the refusal of a join while a shard waits for a member's first start. Do not reword: a
-  /// server that has lost its disk matches this text.
-  public static final String NEEDS_FOUNDER =
-      "with --cluster and --node, on an empty disk if necessary";
-
   /// Adds the server to the map. A repeated request with the same disk id gets the same node
   /// number.
   ///

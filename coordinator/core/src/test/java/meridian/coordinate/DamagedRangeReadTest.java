@@ -56,9 +56,7 @@ class DamagedRangeReadTest {
         new ClientMessage.Read(1, ranges, Reading.Mode.STRICT, 30_000_000, fixture.clock()));
     NodeId leader = fixture.receivers(ReadRequest.class).getFirst();
     long id = fixture.takeOne(ReadRequest.class).id();
-    fixture.from(
-        leader,
-        new CoordinatorMessage.ReadRefused(LOW, id, CoordinatorMessage.ReadRefused.UNREPAIRABLE));
+    fixture.from(leader, CoordinatorMessage.ReadRefused.damaged(LOW, id, true));
     assertRefused(Code.DEADLINE_EXCEEDED, "other servers, or restore a backup");
   }
 
@@ -84,9 +82,7 @@ class DamagedRangeReadTest {
       for (NodeId replica : fixture.receivers(ReadRequest.class)) {
         long id = fixture.takeOne(ReadRequest.class).id();
         if (damaged.contains(replica)) {
-          fixture.from(
-              replica,
-              new CoordinatorMessage.ReadRefused(LOW, id, CoordinatorMessage.ReadRefused.DAMAGED));
+          fixture.from(replica, CoordinatorMessage.ReadRefused.damaged(LOW, id, false));
         } else if (serving.contains(replica)) {
           var pages = List.of(CoordinatorFixture.page("a"));
           fixture.from(

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import meridian.commit.CoordinatorMessage;
 import meridian.commit.ParticipantMessage;
+import meridian.model.AbortReason;
 import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
@@ -27,12 +28,17 @@ import meridian.txn.ClientMessage.Refused;
 import meridian.txn.Reading;
 import meridian.wire.BadMessage;
 import meridian.wire.ClientCodec;
+import meridian.wire.ModelCodec;
+import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 import org.junit.jupiter.api.Test;
 
 /// The SQL driver of release 0.5.0 finds the table of a missing right in the refusal's text, so
 /// that text must stay. Other refusals need only their reason.
 class RefusalCompatibilityTest {
+  private static final String QUOTA_TEXT =
+      "acme has used its quota of 9 bytes a day in s1: wait until 00:00 UTC, or approve a higher `quota`";
+
   private static final User ADA = new User("ada", "", false, new TreeSet<>());
   private static final Key ROW = SqlSpace.ROOT.next();
 
@@ -102,6 +108,8 @@ class RefusalCompatibilityTest {
                 ErrorReason.PERMISSION_DENIED,
                 "key " + ROW + ": acme may not write this key",
                 member),
+            new Complaint(
+                ErrorReason.RESOURCE_EXHAUSTED, QUOTA_TEXT, RefusalDetail.Plain.QUOTA_SPENT),
             RightsChecker.NO_USERS,
             LostReceipts.REFUSAL)) {
       assertEquals(complaint.detail(), withoutDetail(complaint.message(), 0).detail());
@@ -110,6 +118,23 @@ class RefusalCompatibilityTest {
           received(new Complaint(complaint.reason(), "other words", complaint.detail())));
       assertEquals(RefusalDetail.Plain.NONE, received(Complaint.invalid(complaint.message())));
     }
+  }
+
+  @Test
+  void anAbortForASpentQuotaArrivesFromBothReleases() throws BadMessage {
+    assertEquals(
+        AbortReason.quotaSpent("other words"), received(AbortReason.quotaSpent("other words")));
+    assertEquals(
+        AbortReason.quotaSpent(QUOTA_TEXT),
+        received(AbortReason.of(AbortReason.Kind.OVERLOADED, QUOTA_TEXT)));
+    var busy = AbortReason.of(AbortReason.Kind.OVERLOADED, "the disks are full");
+    assertEquals(busy, received(busy));
+  }
+
+  private static AbortReason received(AbortReason reason) throws BadMessage {
+    var out = new WireWriter();
+    ModelCodec.reason(out, reason);
+    return WireReader.readAll(out.toByteArray(), ModelCodec::reason);
   }
 
   private static RefusalDetail received(Complaint complaint) throws BadMessage {

@@ -1,5 +1,6 @@
 package meridian.admin;
 
+import java.net.http.HttpHeaders;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.model.ErrorReason;
@@ -7,18 +8,37 @@ import meridian.model.ErrorReason;
 /// A failed admin request. The reason travels in [#HEADER], and the message in the body.
 public final class AdminException extends Exception {
   public static final String HEADER = "meridian-error-reason";
+
+  /// The header that tells a missing health token from a missing login, and its value for the
+  /// token.
+  public static final String CHALLENGE_HEADER = "www-authenticate";
+
+  public static final String TOKEN_CHALLENGE = "Bearer";
+
   private static final long serialVersionUID = 1;
 
   private final ErrorReason reason;
+  private final boolean needsToken;
 
   public AdminException(ErrorReason reason, String message) {
+    this(reason, message, false);
+  }
+
+  private AdminException(ErrorReason reason, String message, boolean needsToken) {
     super(message);
     this.reason = reason;
+    this.needsToken = needsToken;
   }
 
   public AdminException(ErrorReason reason, String message, Throwable cause) {
     super(message, cause);
     this.reason = reason;
+    this.needsToken = false;
+  }
+
+  /// Returns the failure of a request that lacks the health token.
+  public static AdminException missingToken(String message) {
+    return new AdminException(ErrorReason.UNAUTHENTICATED, message, true);
   }
 
   /// Returns the failure for a request that may have been executed. A change is reported as an
@@ -33,8 +53,13 @@ public final class AdminException extends Exception {
 
   /// Decodes an error response. Proxies send no reason, so the status decides.
   public static AdminException ofResponse(
-      int status, Optional<String> header, String body, boolean isChange) {
+      int status, HttpHeaders headers, String body, boolean isChange) {
     String message = body.isBlank() ? "HTTP " + status : body.strip();
+    Optional<String> header = headers.firstValue(HEADER);
+    if (header.equals(Optional.of(ErrorReason.UNAUTHENTICATED.name()))
+        && headers.allValues(CHALLENGE_HEADER).contains(TOKEN_CHALLENGE)) {
+      return missingToken(message);
+    }
     return Stream.of(ErrorReason.values())
         .filter(known -> header.equals(Optional.of(known.name())))
         .findFirst()
@@ -54,6 +79,11 @@ public final class AdminException extends Exception {
 
   public ErrorReason reason() {
     return reason;
+  }
+
+  /// Whether the request lacked the health token, rather than a user's login.
+  public boolean needsToken() {
+    return needsToken;
   }
 
   /// Returns the HTTP status.

@@ -19,7 +19,7 @@ public record HealthToken(String hash) {
   /// login.
   public static final String HEADER = "meridian-health-token";
 
-  /// The error message for a missing token.
+  /// The error message for a missing token. Commands of release 0.5.0 look for the variable in it.
   public static final String REQUIRED_MESSAGE =
       "this address requires its token: send 'Authorization: Bearer TOKEN', or set " + VARIABLE;
 

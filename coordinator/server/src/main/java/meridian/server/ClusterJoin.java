@@ -20,13 +20,14 @@ import meridian.config.JoinOptions;
 import meridian.config.JoinRecord;
 import meridian.config.NodeConfig;
 import meridian.config.TlsConfig;
-import meridian.control.ServerEnrollment;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.net.HostPort;
 import meridian.runtime.Cluster;
+import meridian.runtime.JoinRefusedException;
 import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeAdmission.Replaces;
+import meridian.runtime.PeerRefusal;
 import meridian.runtime.grpc.JoinCall;
 import meridian.runtime.grpc.NodeServer;
 import meridian.server.host.HostedNode;
@@ -179,8 +180,8 @@ public record ClusterJoin(
             config.tls().certificates().map(Certificates::current));
     try {
       request.join();
-    } catch (IOException refused) {
-      if (!String.valueOf(refused.getMessage()).contains(ServerEnrollment.NEEDS_FOUNDER)) {
+    } catch (JoinRefusedException refused) {
+      if (refused.reason() != PeerRefusal.Reason.NEEDS_FOUNDER) {
         throw refused;
       }
       JoinRecord.keepNumber(request.data());
@@ -215,6 +216,7 @@ public record ClusterJoin(
   /// Tries each server in turn until one admits this server.
   private NodeAdmission.Welcome ask(NodeAdmission.Request wanted) throws IOException {
     List<String> refusals = new ArrayList<>();
+    var reason = PeerRefusal.Reason.OTHER;
     Vertx vertx = NodeServer.vertx(1);
     try {
       for (HostPort server : servers) {
@@ -229,14 +231,20 @@ public record ClusterJoin(
                   .map(Throwable::getMessage)
                   .orElse("no reason given");
           refusals.add("%s does not let this server join: %s".formatted(server, why));
+          if (refused.getCause() instanceof JoinRefusedException answer
+              && answer.reason() == PeerRefusal.Reason.NEEDS_FOUNDER) {
+            reason = answer.reason();
+          }
         }
       }
     } finally {
       vertx.close();
     }
-    throw new IOException(
-        refusals.isEmpty()
-            ? "there is no server to ask: name one with --join"
-            : String.join("; ", refusals));
+    throw new JoinRefusedException(
+        new PeerRefusal(
+            reason,
+            refusals.isEmpty()
+                ? "there is no server to ask: name one with --join"
+                : String.join("; ", refusals)));
   }
 }

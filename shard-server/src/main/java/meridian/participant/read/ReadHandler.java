@@ -454,13 +454,7 @@ public final class ReadHandler {
       // Other replicas answer a read at the nearest one for themselves.
       boolean isFinal =
           request.mode() != Reading.Mode.NEAREST && group.isUnrepairable(damaged.extent());
-      refuse(
-          request,
-          from,
-          isFinal
-              ? CoordinatorMessage.ReadRefused.UNREPAIRABLE
-              : CoordinatorMessage.ReadRefused.DAMAGED,
-          out);
+      out.send(from, CoordinatorMessage.ReadRefused.damaged(shard, request.id(), isFinal));
       return Timestamp.ZERO;
     }
     Timestamp newest = found.newest();

@@ -20,6 +20,7 @@ import meridian.client.grpc.LargePacketProbe;
 import meridian.net.NetworkErrors;
 import meridian.runtime.Meter;
 import meridian.runtime.Meters;
+import meridian.runtime.PeerRefusal;
 import meridian.vertx.Channels;
 import meridian.wire.BadMessage;
 
@@ -47,12 +48,12 @@ final class FrameStream {
   private final HttpConnection connection;
 
   /// Ends the stream with a status and a reason, which only the server end can send.
-  private final BiConsumer<GrpcStatus, String> end;
+  private final BiConsumer<GrpcStatus, PeerRefusal> end;
 
   private final SendBacklog backlog;
   private final Meters meters;
   private final Reader reader;
-  private final Consumer<String> whenOver;
+  private final Consumer<PeerRefusal> whenOver;
   private Optional<GrpcReadStream<Buffer>> in = Optional.empty();
   private boolean reading = true;
   private boolean over;
@@ -66,11 +67,11 @@ final class FrameStream {
   private FrameStream(
       GrpcWriteStream<Buffer> out,
       HttpConnection connection,
-      BiConsumer<GrpcStatus, String> end,
+      BiConsumer<GrpcStatus, PeerRefusal> end,
       SendBacklog backlog,
       Meters meters,
       Reader reader,
-      Consumer<String> whenOver) {
+      Consumer<PeerRefusal> whenOver) {
     this.out = out;
     this.connection = connection;
     this.end = end;
@@ -104,11 +105,11 @@ final class FrameStream {
         new FrameStream(
             response,
             request.connection(),
-            (status, why) -> endSoon(request, response.status(status).statusMessage(why).end()),
+            (status, why) -> refuse(request, status, why),
             backlog,
             meters,
             reader,
-            whenOver);
+            why -> whenOver.accept(why.message()));
     stream.listen(request);
     request.endHandler(
         ended -> {
@@ -122,7 +123,14 @@ final class FrameStream {
 
   /// Rejects a call with a reason, before a stream is created for it.
   static void refuse(GrpcServerRequest<Buffer, Buffer> request, GrpcStatus status, String why) {
-    endSoon(request, request.response().status(status).statusMessage(why).end());
+    refuse(request, status, PeerRefusal.other(why));
+  }
+
+  private static void refuse(
+      GrpcServerRequest<Buffer, Buffer> request, GrpcStatus status, PeerRefusal why) {
+    var response = request.response();
+    response.trailers().set(PeerRefusalCodec.TRAILER, why.reason().name());
+    endSoon(request, response.status(status).statusMessage(why.message()).end());
   }
 
   /// Closes the connection unless the stream's final status is sent in time. The status may be
@@ -137,7 +145,7 @@ final class FrameStream {
       SendBacklog backlog,
       Meters meters,
       Reader reader,
-      Consumer<String> whenOver) {
+      Consumer<PeerRefusal> whenOver) {
     var stream =
         new FrameStream(
             request,
@@ -158,12 +166,17 @@ final class FrameStream {
     return stream;
   }
 
-  private static String reasonOf(GrpcClientResponse<Buffer, Buffer> response) {
+  private static PeerRefusal reasonOf(GrpcClientResponse<Buffer, Buffer> response) {
     String message = response.statusMessage();
     if (message != null && !message.isEmpty()) {
-      return message;
+      // A response without frames has its trailers among its headers.
+      return PeerRefusalCodec.decode(
+          Optional.ofNullable(response.trailers().get(PeerRefusalCodec.TRAILER))
+              .or(() -> Optional.ofNullable(response.headers().get(PeerRefusalCodec.TRAILER))),
+          message);
     }
-    return response.status() == null ? "ended" : "ended with " + response.status().name();
+    return PeerRefusal.other(
+        response.status() == null ? "ended" : "ended with " + response.status().name());
   }
 
   /// Marks the remote end as a verified node.
@@ -228,6 +241,10 @@ final class FrameStream {
 
   /// Ends the stream, sending the reason if this is the server end. Does not call `whenOver`.
   void refuse(GrpcStatus status, String why) {
+    refuse(status, PeerRefusal.other(why));
+  }
+
+  void refuse(GrpcStatus status, PeerRefusal why) {
     if (!over) {
       meters.add(Meter.STREAMS_REFUSED, 1);
       end(status, why);
@@ -235,7 +252,7 @@ final class FrameStream {
   }
 
   /// Like [#refuse], but does not count a refusal.
-  void end(GrpcStatus status, String why) {
+  void end(GrpcStatus status, PeerRefusal why) {
     if (!over) {
       over = true;
       try {
@@ -266,7 +283,7 @@ final class FrameStream {
   void abort(String why) {
     if (!over) {
       cancel();
-      whenOver.accept(why);
+      whenOver.accept(PeerRefusal.other(why));
     }
   }
 
@@ -318,11 +335,15 @@ final class FrameStream {
     if (!over) {
       meters.add(Meter.BAD_FRAMES, 1);
       refuse(GrpcStatus.INVALID_ARGUMENT, "unreadable frame: " + what);
-      whenOver.accept("unreadable frame: " + what);
+      whenOver.accept(PeerRefusal.other("unreadable frame: " + what));
     }
   }
 
   private void over(String why) {
+    over(PeerRefusal.other(why));
+  }
+
+  private void over(PeerRefusal why) {
     if (!over) {
       over = true;
       whenOver.accept(why);

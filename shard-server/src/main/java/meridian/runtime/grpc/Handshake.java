@@ -8,6 +8,7 @@ import meridian.model.NodeId;
 import meridian.model.RegionId;
 import meridian.runtime.NodeAdmission;
 import meridian.runtime.NodeCertificateBinding;
+import meridian.runtime.PeerRefusal;
 import meridian.tls.Certificates;
 
 /// Builds the first frame of a stream between nodes, and runs the checks that precede the
@@ -16,13 +17,20 @@ import meridian.tls.Certificates;
 /// @param us the template of this node's hello; its greeting, proof and callee are set per stream
 record Handshake(
     PeerFrame.Hello us, Optional<Certificates> certificates, NodeCertificateBinding claims) {
-  /// The text that refuses a peer with a different cluster file. No release sends an error code
-  /// with it. Do not reword: [MisconfigurationDetector] and released servers match it.
+  /// Describes a peer with a different cluster file. Release 0.5.0 matches this text.
   static final String OTHER_FILE = "were started with different cluster files";
 
   /// The reason for ending a stream that has reached the right process, but the wrong node in it.
-  /// [PeerDialler] matches this text.
-  static final String OTHER_NODE = "another node of its server has answered";
+  /// Release 0.5.0 matches this text.
+  static final PeerRefusal OTHER_NODE =
+      new PeerRefusal(PeerRefusal.Reason.OTHER_NODE, "another node of its server has answered");
+
+  /// Refuses a process whose node number is already connected. Release 0.5.0 matches this text.
+  static PeerRefusal runningTwice(NodeId node) {
+    return new PeerRefusal(
+        PeerRefusal.Reason.RUNNING_TWICE,
+        node + " is running twice: stop the process that was started last");
+  }
 
   /// Builds this node's hello for a stream, with the proof that it owns its certificate.
   ///
@@ -48,19 +56,19 @@ record Handshake(
   /// Returns why a peer's hello is refused, or empty if it is accepted.
   ///
   /// @param shown the peer's TLS certificate
-  Optional<String> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+  Optional<PeerRefusal> complaintAbout(PeerFrame.Hello them, Optional<X509Certificate> shown) {
     NodeId server = claims.serverOf(them.node());
     return complaintAboutCertificate(
             named -> named == server.number() || claims.mayInheritCertificate(server),
             them.region(),
             shown)
-        .map(what -> refusal(them.node().toString(), what))
+        .map(what -> PeerRefusal.other(refusal(them.node().toString(), what)))
         .or(() -> complaintAbout(them))
         .or(
             () ->
                 shown
                     .flatMap(its -> claims.complaint(them.node(), them.region(), its, them.proof()))
-                    .map(what -> refusal(them.node().toString(), what)));
+                    .map(what -> PeerRefusal.other(refusal(them.node().toString(), what))));
   }
 
   /// Whether a probe or its answer comes from a node with this cluster file. Its number is not
@@ -98,19 +106,23 @@ record Handshake(
         ours -> ours.membership().complaintAboutNode(shown.orElseThrow(), region.name(), mayName));
   }
 
-  private Optional<String> complaintAbout(PeerFrame.Hello them) {
+  private Optional<PeerRefusal> complaintAbout(PeerFrame.Hello them) {
     if (them.protocol() != us.protocol()) {
       return Optional.of(
-          "%s speaks version %d of the protocol and %s version %d: run the same release on both"
-              .formatted(us.node(), us.protocol(), them.node(), them.protocol()));
+          PeerRefusal.other(
+              "%s speaks version %d of the protocol and %s version %d: run the same release on both"
+                  .formatted(us.node(), us.protocol(), them.node(), them.protocol())));
     } else if (them.cluster() != us.cluster()) {
       return Optional.of(
-          "%s and %s %s (%016x and %016x): give both the same"
-              .formatted(us.node(), them.node(), OTHER_FILE, us.cluster(), them.cluster()));
+          new PeerRefusal(
+              PeerRefusal.Reason.OTHER_CLUSTER_FILE,
+              "%s and %s %s (%016x and %016x): give both the same"
+                  .formatted(us.node(), them.node(), OTHER_FILE, us.cluster(), them.cluster())));
     } else if (them.node().equals(us.node())) {
-      return Optional.of(us.node() + " is already in use: give each node a unique number");
+      return Optional.of(
+          PeerRefusal.other(us.node() + " is already in use: give each node a unique number"));
     } else if (them.node().equals(NodeId.NONE)) {
-      return Optional.of("a node's number must not be 0");
+      return Optional.of(PeerRefusal.other("a node's number must not be 0"));
     }
     return Optional.empty();
   }

@@ -14,6 +14,7 @@ import meridian.identity.Greeting;
 import meridian.identity.NodeIdentity;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
+import meridian.runtime.JoinRefusedException;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
 import meridian.tls.Credentials;
@@ -62,7 +63,12 @@ public final class JoinCall {
 
   private void ask(GrpcClientRequest<Buffer, Buffer> request) {
     FrameStream stream =
-        FrameStream.clientEnd(request, Peers.backlog(), new Meters(), this::read, answer::tryFail);
+        FrameStream.clientEnd(
+            request,
+            Peers.backlog(),
+            new Meters(),
+            this::read,
+            why -> answer.tryFail(new JoinRefusedException(why)));
     var hello =
         new PeerFrame.Hello(
             PeerFrame.PROTOCOL,

@@ -7,15 +7,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import meridian.identity.NodeRejectedException;
 import meridian.model.NodeId;
+import meridian.runtime.PeerRefusal;
 import meridian.storage.StoreUnusable;
 
 /// Detects from peers' refusals that this process must stop: its node number is already running, or
 /// its cluster file differs from theirs. The checks end once any stream has opened.
 final class MisconfigurationDetector {
-  /// The text that refuses a process whose node number is already in use. Do not reword: released
-  /// servers send and match this text, not an error code.
-  static final String RUNNING_TWICE = "is running twice";
-
   /// How long a peer must keep refusing this process as a duplicate before it stops. After a quick
   /// restart, a peer notices within this time that the previous process is gone.
   static final long DUPLICATE_NANOS = 5_000_000_000L;
@@ -43,9 +40,10 @@ final class MisconfigurationDetector {
   ///
   /// @param dialled how many servers this node dials
   /// @return why this process must stop, or empty if it may run
-  Optional<RuntimeException> failed(NodeId server, String why, int dialled, long nowNanos) {
+  Optional<RuntimeException> failed(
+      NodeId server, PeerRefusal.Reason why, int dialled, long nowNanos) {
     withOtherFile.remove(server);
-    if (why.contains(RUNNING_TWICE) && !hasOpenedStream) {
+    if (why == PeerRefusal.Reason.RUNNING_TWICE && !hasOpenedStream) {
       return nowNanos - duplicateSinceNanos.computeIfAbsent(server, any -> nowNanos)
               < DUPLICATE_NANOS
           ? Optional.empty()
@@ -57,7 +55,7 @@ final class MisconfigurationDetector {
                       .formatted(server, self)));
     }
     duplicateSinceNanos.remove(server);
-    if (why.contains(Handshake.OTHER_FILE)) {
+    if (why == PeerRefusal.Reason.OTHER_CLUSTER_FILE) {
       withOtherFile.add(server);
     }
     return isNew && !hasOpenedStream && 2 * withOtherFile.size() > dialled + 1

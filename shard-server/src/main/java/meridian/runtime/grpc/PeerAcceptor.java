@@ -11,8 +11,10 @@ import java.util.function.Predicate;
 import meridian.identity.Gatekeeper;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
+import meridian.runtime.JoinRefusedException;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeAdmission;
+import meridian.runtime.PeerRefusal;
 import meridian.vertx.EventLoops;
 import meridian.wire.BadMessage;
 
@@ -136,8 +138,13 @@ final class PeerAcceptor {
     }
 
     private void refuse(String why) {
-      Level level = refusals.shouldLog(why, System.nanoTime()) ? Level.WARNING : Level.DEBUG;
-      LOG.log(level, "{0} refused a stream: {1}", us.node(), why);
+      refuse(PeerRefusal.other(why));
+    }
+
+    private void refuse(PeerRefusal why) {
+      Level level =
+          refusals.shouldLog(why.message(), System.nanoTime()) ? Level.WARNING : Level.DEBUG;
+      LOG.log(level, "{0} refused a stream: {1}", us.node(), why.message());
       stream.refuse(GrpcStatus.FAILED_PRECONDITION, why);
     }
 
@@ -155,7 +162,8 @@ final class PeerAcceptor {
           .onSuccess(welcome -> stream.offer(PeerFrame.ofAdmitted(welcome)))
           .onFailure(
               why ->
-                  stream.refuse(GrpcStatus.FAILED_PRECONDITION, String.valueOf(why.getMessage())));
+                  stream.refuse(
+                      GrpcStatus.FAILED_PRECONDITION, JoinRefusedException.refusalOf(why)));
     }
   }
 }

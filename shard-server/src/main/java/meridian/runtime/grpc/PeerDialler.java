@@ -18,6 +18,7 @@ import meridian.client.grpc.ReceiveTimeTracker;
 import meridian.node.RedialTimer;
 import meridian.runtime.Cluster;
 import meridian.runtime.Meters;
+import meridian.runtime.PeerRefusal;
 import meridian.tls.Certificates;
 import meridian.wire.BadMessage;
 
@@ -89,9 +90,10 @@ final class PeerDialler {
                 peers.refused(member);
               }
               failed(
-                  failure instanceof TimeoutException
-                      ? "it does not answer"
-                      : dial.whyNotReached(failure));
+                  PeerRefusal.other(
+                      failure instanceof TimeoutException
+                          ? "it does not answer"
+                          : dial.whyNotReached(failure)));
             });
   }
 
@@ -135,14 +137,14 @@ final class PeerDialler {
     }
   }
 
-  private void failed(String why) {
+  private void failed(PeerRefusal why) {
     attempt = Optional.empty();
     last.ifPresent(Dial::close);
     last = Optional.empty();
     if (closed) {
       return;
     }
-    if (why.equals(Handshake.OTHER_NODE)) {
+    if (why.reason() == PeerRefusal.Reason.OTHER_NODE) {
       // Another node on the same port has answered, so redial soon. Connections are assigned
       // round-robin, and without jitter several callers could keep reaching the wrong nodes.
       loop.owner()
@@ -225,9 +227,9 @@ final class PeerDialler {
         return;
       }
       loop.owner().cancelTimer(helloTimer);
-      Optional<String> complaint =
+      Optional<PeerRefusal> complaint =
           frame.hello().isEmpty()
-              ? Optional.of("it did not identify itself")
+              ? Optional.of(PeerRefusal.other("it did not identify itself"))
               : complaintAbout(frame.hello().get());
       if (complaint.isPresent()) {
         stream.refuse(GrpcStatus.FAILED_PRECONDITION, complaint.get());
@@ -239,22 +241,25 @@ final class PeerDialler {
       }
     }
 
-    private Optional<String> complaintAbout(PeerFrame.Hello them) {
+    private Optional<PeerRefusal> complaintAbout(PeerFrame.Hello them) {
       if (!them.node().equals(member.id())) {
         found = Optional.of(them).filter(_ -> peers.acceptsProbeAnswer(them, stream.certificate()));
         if (peers.isAuthenticServer(them, stream.certificate())) {
           peers.found(them, member);
         }
         return Optional.of(
-            "%s should be at %s:%d, but %s is"
-                .formatted(member.id(), member.host(), member.port(), them.node()));
+            PeerRefusal.other(
+                "%s should be at %s:%d, but %s is"
+                    .formatted(member.id(), member.host(), member.port(), them.node())));
       }
-      return peers.acceptHello(them, stream.certificate()).or(() -> peers.refusalOf(them));
+      return peers
+          .acceptHello(them, stream.certificate())
+          .or(() -> peers.refusalOf(them).map(PeerRefusal::other));
     }
 
-    private void over(String why) {
+    private void over(PeerRefusal why) {
       loop.owner().cancelTimer(helloTimer);
-      link.ifPresent(l -> peers.closedDialled(l, why));
+      link.ifPresent(l -> peers.closedDialled(l, why.message()));
       stream.cancel();
       failed(why);
     }

@@ -36,6 +36,7 @@ import meridian.runtime.Meter;
 import meridian.runtime.Meters;
 import meridian.runtime.NodeCertificateBinding;
 import meridian.runtime.NodeDriver;
+import meridian.runtime.PeerRefusal;
 import meridian.runtime.PeerStatus;
 import meridian.runtime.Wan;
 import meridian.storage.StoreUnusable;
@@ -368,14 +369,14 @@ final class Peers {
   ///
   /// @param shown the node's TLS certificate
   /// @return the reason, if the greeting was not recorded
-  Optional<String> acceptHello(PeerFrame.Hello them, Optional<X509Certificate> shown) {
+  Optional<PeerRefusal> acceptHello(PeerFrame.Hello them, Optional<X509Certificate> shown) {
     return handshake
         .complaintAbout(them, shown)
         .or(() -> complaintAboutDuplicate(them))
-        .or(() -> recordGreeting(them.node(), them.greeting()));
+        .or(() -> recordGreeting(them.node(), them.greeting()).map(PeerRefusal::other));
   }
 
-  private Optional<String> complaintAboutDuplicate(PeerFrame.Hello them) {
+  private Optional<PeerRefusal> complaintAboutDuplicate(PeerFrame.Hello them) {
     NodeIdentity theirs = them.greeting().identity();
     return links(them.node())
         .filter(link -> link.life() != them.life() && link.silenceNanos() < RUNNING_NANOS)
@@ -386,10 +387,7 @@ final class Peers {
                 !theirs.isConfirmed()
                     || link.greeting().identity().roster().cluster() == theirs.roster().cluster())
         .findAny()
-        .map(
-            link ->
-                "%s %s: stop the process that was started last"
-                    .formatted(them.node(), MisconfigurationDetector.RUNNING_TWICE));
+        .map(_ -> Handshake.runningTwice(them.node()));
   }
 
   /// Returns the gatekeeper's reason for refusing a node, if any. Call it after [#acceptHello].
@@ -433,13 +431,16 @@ final class Peers {
   }
 
   /// Records that a server was unreachable, or refused the stream.
-  void unreachable(NodeId node, String why) {
+  void unreachable(NodeId node, PeerRefusal refusal) {
+    String why = refusal.message();
     PeerStatus before = status.get(node);
     if (before != null && !before.trouble().equals(why)) {
       LOG.log(Level.INFO, "{0} has no stream to {1}: {2}", us.node(), node, why);
       status.put(node, new PeerStatus(node, before.region(), false, Optional.empty(), why));
     }
-    rejections.failed(node, why, diallers.size(), System.nanoTime()).ifPresent(this::stop);
+    rejections
+        .failed(node, refusal.reason(), diallers.size(), System.nanoTime())
+        .ifPresent(this::stop);
   }
 
   /// Reports a previously connected server as down after it refuses a connection, unless a stream

@@ -74,7 +74,7 @@ public final class ReleaseProbe {
                         Peers.backlog(),
                         new Meters(),
                         bytes -> answer.tryComplete(greetingIn(bytes)),
-                        answer::tryFail)
+                        why -> answer.tryFail(why.message()))
                     .offer(hello))
         .onFailure(answer::tryFail);
     return answer

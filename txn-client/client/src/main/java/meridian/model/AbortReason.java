@@ -8,7 +8,10 @@ import java.util.Optional;
 /// @param key the key, or the start of the range, that caused the abort, if any
 /// @param holder the conflicting transaction, if any
 /// @param detail a sentence that states the limit or the remedy; may be empty
-public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
+/// @param isQuotaSpent whether an [Kind#OVERLOADED] abort is due to the quota of a federation's
+///   member. That lasts for the rest of the day, so a retry would only delay the error
+public record AbortReason(
+    Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail, boolean isQuotaSpent) {
   /// The cause of an abort, which determines whether a retry can succeed.
   public enum Kind {
     /// Data that the transaction read has since been overwritten.
@@ -64,6 +67,16 @@ public record AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, 
     public boolean isOvertaken() {
       return this == READ_CONFLICT || this == WRITE_CONFLICT;
     }
+  }
+
+  /// Creates a reason that is not due to a quota.
+  public AbortReason(Kind kind, Optional<Key> key, Optional<TxnId> holder, String detail) {
+    this(kind, key, holder, detail, false);
+  }
+
+  /// Returns the reason for a member of a federation that has used its quota.
+  public static AbortReason quotaSpent(String detail) {
+    return new AbortReason(Kind.OVERLOADED, Optional.empty(), Optional.empty(), detail, true);
   }
 
   /// Returns a reason with no key and no conflicting transaction.

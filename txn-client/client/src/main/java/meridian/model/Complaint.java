@@ -12,6 +12,11 @@ public record Complaint(ErrorReason reason, String message, RefusalDetail detail
     return new Complaint(ErrorReason.INVALID_ARGUMENT, message);
   }
 
+  public static Complaint futureTimestamp(String message) {
+    return new Complaint(
+        ErrorReason.INVALID_ARGUMENT, message, RefusalDetail.Plain.FUTURE_TIMESTAMP);
+  }
+
   public static Complaint overLimit(String message) {
     return new Complaint(ErrorReason.LIMIT_EXCEEDED, message);
   }

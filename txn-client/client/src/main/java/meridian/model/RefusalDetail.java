@@ -12,7 +12,13 @@ public sealed interface RefusalDetail {
     NO_USERS,
 
     /// The request has an id whose earlier result a rebuild may have lost (rule N35).
-    LOST_RECEIPTS
+    LOST_RECEIPTS,
+
+    /// A member of a federation has used its quota for the day (rule J10).
+    QUOTA_SPENT,
+
+    /// The timestamp of a read or a watch is too far ahead of the coordinator's clock (rule K6).
+    FUTURE_TIMESTAMP
   }
 
   /// A user may not read or write a range.

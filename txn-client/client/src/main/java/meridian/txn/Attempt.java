@@ -858,8 +858,7 @@ public final class Attempt {
             fail(new InvalidRequest(refused));
           }
         }
-        case RESOURCE_EXHAUSTED ->
-            doom(AbortReason.of(AbortReason.Kind.OVERLOADED, refused.message()));
+        case RESOURCE_EXHAUSTED -> doom(refused.asOverload());
         case UNAVAILABLE, DEADLINE_EXCEEDED, CLOCK_SKEW ->
             doom(AbortReason.of(AbortReason.Kind.DEADLINE, refused.message()));
         case TOO_OLD -> {

@@ -3,6 +3,7 @@ package meridian.txn;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import meridian.model.AbortReason;
 import meridian.model.Access;
 import meridian.model.AccessChange;
 import meridian.model.ChangeCursor;
@@ -675,6 +676,17 @@ public sealed interface ClientMessage extends Message {
     public static Refused unconfirmed(long id, String cause) {
       String message = "the directory has not confirmed the change: do it again (" + cause + ")";
       return of(id, new Complaint(ErrorReason.OUTCOME_UNKNOWN, message), 0, Timestamp.ZERO);
+    }
+
+    boolean isQuotaSpent() {
+      return detail == RefusalDetail.Plain.QUOTA_SPENT;
+    }
+
+    /// Returns the reason of an attempt that ends with this refusal for lack of resources.
+    AbortReason asOverload() {
+      return isQuotaSpent()
+          ? AbortReason.quotaSpent(message)
+          : AbortReason.of(AbortReason.Kind.OVERLOADED, message);
     }
 
     boolean isUnconfirmed() {

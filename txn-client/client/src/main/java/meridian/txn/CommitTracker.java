@@ -205,8 +205,11 @@ final class CommitTracker {
   }
 
   private void abort(Kind kind, String detail) {
-    var aborted = new Outcome.Aborted(AbortReason.of(kind, detail));
-    listener.onOutcome(aborted, List.of(), Optional.empty());
+    abort(AbortReason.of(kind, detail));
+  }
+
+  private void abort(AbortReason reason) {
+    listener.onOutcome(new Outcome.Aborted(reason), List.of(), Optional.empty());
   }
 
   private void onReply(int endpoint, Reply reply) {
@@ -280,7 +283,7 @@ final class CommitTracker {
                     AbortReason.of(Kind.INVALID, refused.message()),
                     refused.reason(),
                     refused.detail()));
-        case RESOURCE_EXHAUSTED -> abort(Kind.OVERLOADED, refused.message());
+        case RESOURCE_EXHAUSTED -> abort(refused.asOverload());
         case UNAVAILABLE, DEADLINE_EXCEEDED -> abort(Kind.DEADLINE, refused.message());
         case TOO_OLD -> abort(Kind.TOO_OLD, refused.message());
       }

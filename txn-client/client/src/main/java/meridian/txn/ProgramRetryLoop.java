@@ -229,7 +229,7 @@ final class ProgramRetryLoop implements OperationHandle {
     boolean isOfAnother = reason.kind() == AbortReason.Kind.PROGRAM_OVER;
     boolean isOver =
         !reason.kind().isRetriable()
-            || QuotaErrors.matches(reason)
+            || reason.isQuotaSpent()
             || (attempts >= options.attemptsMax() && !isOfAnother)
             || nowMicros() + waitMicros >= deadlineMicros;
     if (isOver) {

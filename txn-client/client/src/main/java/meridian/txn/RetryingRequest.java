@@ -283,7 +283,7 @@ final class RetryingRequest {
   }
 
   private void onRefused(int endpoint, Refused refused) {
-    if (QuotaErrors.matches(refused) || (refused.isUnconfirmed() && !asker.isRepeatable())) {
+    if (refused.isQuotaSpent() || (refused.isUnconfirmed() && !asker.isRepeatable())) {
       close();
       asker.onRefused(refused, inDoubt);
       return;

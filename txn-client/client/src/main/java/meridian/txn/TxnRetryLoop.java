@@ -577,7 +577,7 @@ final class TxnRetryLoop implements OperationHandle {
     body.ended(attempt, end);
     if (end instanceof TxnEnd.Aborted(AbortReason reason, _, _)
         && reason.kind().isRetriable()
-        && !QuotaErrors.matches(reason)) {
+        && !reason.isQuotaSpent()) {
       if (isConflictOnKey(reason)) {
         session.conflicts().add(reason.key().get(), nowMicros());
       }

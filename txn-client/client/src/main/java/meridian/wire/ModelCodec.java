@@ -246,14 +246,19 @@ public final class ModelCodec {
     }
     out.optional(3, reason.holder(), ModelCodec::txnId);
     out.text(4, reason.detail());
+    out.flag(5, reason.isQuotaSpent());
   }
 
   public static AbortReason reason(WireReader in) throws BadMessage {
-    return new AbortReason(
-        in.choice(1, ABORT_KINDS),
-        in.has(2) ? Optional.of(key(in, 2)) : Optional.empty(),
-        in.optional(3, ModelCodec::txnId),
-        in.text(4));
+    AbortReason.Kind kind = in.choice(1, ABORT_KINDS);
+    Optional<Key> key = in.has(2) ? Optional.of(key(in, 2)) : Optional.empty();
+    Optional<TxnId> holder = in.optional(3, ModelCodec::txnId);
+    String detail = in.text(4);
+    boolean isQuotaSpent =
+        in.flag(5)
+            || (kind == AbortReason.Kind.OVERLOADED
+                && PreviousReleaseRefusals.isQuotaSpent(detail));
+    return new AbortReason(kind, key, holder, detail, isQuotaSpent);
   }
 
   /// Reads an error reason. Returns empty if the field is absent, or holds a reason added in a

@@ -26,12 +26,19 @@ final class PreviousReleaseRefusals {
     if (member.lookingAt()) {
       return new RefusalDetail.MissingMemberRight(member.group(2), key(member.group(1)));
     }
+    if (isQuotaSpent(message)) {
+      return RefusalDetail.Plain.QUOTA_SPENT;
+    }
     if (message.startsWith("this cluster has no users")) {
       return RefusalDetail.Plain.NO_USERS;
     }
     return message.startsWith("a rebuild may have lost the results of earlier requests")
         ? RefusalDetail.Plain.LOST_RECEIPTS
         : RefusalDetail.Plain.NONE;
+  }
+
+  static boolean isQuotaSpent(String message) {
+    return message.endsWith("wait until 00:00 UTC, or approve a higher `quota`");
   }
 
   private static Key key(String digits) {

@@ -28,7 +28,6 @@ import org.h2.value.ValueNull;
 /// transaction, runs in transactions of its own, and begins a new one.
 public final class LargeChanges {
   private static final String TOO_LARGE = "54000";
-  private static final String UNFINISHED = "the statement is unfinished, and ";
 
   /// A statement that scans no more than this many steps' rows stays atomic.
   private static final int ATOMIC_STEPS = 4;
@@ -89,8 +88,7 @@ public final class LargeChanges {
     try {
       return actions.run();
     } catch (SQLException failed) {
-      throw transaction.suspensions() == before
-              || String.valueOf(failed.getMessage()).startsWith(UNFINISHED)
+      throw transaction.suspensions() == before || failed instanceof Unfinished
           ? failed
           : unfinished("its earlier steps have been committed", failed);
     }
@@ -234,9 +232,18 @@ public final class LargeChanges {
 
   /// Returns an error that no framework takes for a rollback, which it would answer with a retry.
   static SQLException unfinished(String committed, SQLException cause) {
-    return new SQLException(
-        UNFINISHED + committed + ": " + cause.getMessage(),
-        "08007".equals(cause.getSQLState()) ? "08007" : "55000",
-        cause);
+    return new Unfinished(committed, cause);
+  }
+
+  /// The failure of a statement of which a part has been committed.
+  private static final class Unfinished extends SQLException {
+    private static final long serialVersionUID = 1;
+
+    Unfinished(String committed, SQLException cause) {
+      super(
+          "the statement is unfinished, and " + committed + ": " + cause.getMessage(),
+          "08007".equals(cause.getSQLState()) ? "08007" : "55000",
+          cause);
+    }
   }
 }

@@ -1,7 +1,6 @@
 package meridian.cli.admin;
 
 import meridian.admin.AdminException;
-import meridian.config.HealthToken;
 import meridian.exit.ExitCode;
 import meridian.model.ErrorReason;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,7 +38,6 @@ final class FailureReporter {
 
   /// Whether a request lacked a user's login, rather than the health token.
   static boolean needsLogin(AdminException failure) {
-    return failure.reason() == ErrorReason.UNAUTHENTICATED
-        && !failure.getMessage().contains(HealthToken.VARIABLE);
+    return failure.reason() == ErrorReason.UNAUTHENTICATED && !failure.needsToken();
   }
 }

@@ -35,7 +35,6 @@ import meridian.program.ProgramEnd;
 import meridian.state.ProgramEffects;
 import meridian.txn.ClientMessage;
 import meridian.txn.ClientMessage.Executed;
-import meridian.txn.QuotaErrors;
 import meridian.wire.ProgramCodec;
 
 /// Runs clients' programs. A single-shard program is sent alone, and waits at its leader for
@@ -327,7 +326,7 @@ public final class ProgramHandler implements TwoPhaseCommit.Owner {
           programs.size() == 1
               && (!reason.kind().isRetriable() || reason.kind() == AbortReason.Kind.OVERLOADED);
       program.refusal = isOver ? Optional.empty() : Optional.of(reason);
-      program.goesAlone |= !reason.kind().isRetriable() || QuotaErrors.matches(reason);
+      program.goesAlone |= !reason.kind().isRetriable() || reason.isQuotaSpent();
       program.endedCompanions += hasEnded ? 1 : 0;
       // A shard refuses a batch in which a program already has an outcome, but names only one such
       // program. A sequencer that crashed may have run hundreds of this batch's programs, and

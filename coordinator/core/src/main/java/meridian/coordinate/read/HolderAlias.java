@@ -36,7 +36,11 @@ public final class HolderAlias {
     }
     var shown =
         new AbortReason(
-            why.kind(), why.key(), why.holder().map(one -> of(one, m.txn())), why.detail());
+            why.kind(),
+            why.key(),
+            why.holder().map(one -> of(one, m.txn())),
+            why.detail(),
+            why.isQuotaSpent());
     return new ClientMessage.Ended(
         m.id(),
         m.txn(),

@@ -183,7 +183,7 @@ public final class ReadHandler {
     ClientMessage.Read m =
         asked.mode() == Reading.Mode.NOW ? withClockTimestamp(asked, now) : asked;
     Optional<Complaint> complaint =
-        complaint(m).or(() -> complaintAboutTime(m, now).map(Complaint::invalid));
+        complaint(m).or(() -> complaintAboutTime(m, now).map(Complaint::futureTimestamp));
     if (complaint.isPresent()) {
       out.send(
           client, ClientMessage.Refused.of(m.id(), complaint.get(), 0, hlc.peek(now.wallMicros())));

@@ -167,7 +167,7 @@ public final class Watches {
     Complaint why;
     if (start.isAfter(host.clock(now).plusMillis(Limits.AHEAD_MILLIS_MAX))) {
       why =
-          Complaint.invalid(
+          Complaint.futureTimestamp(
               "the watch starts at %s, more than %d ms after the clock (%s): start at a time in the past"
                   .formatted(start, Limits.AHEAD_MILLIS_MAX, host.clock(now)));
     } else if (waiting.size() >= WAITING_MAX) {

@@ -381,8 +381,8 @@ class ReadTest {
         if (send.message() instanceof ClientMessage.Refused refusal) {
           return refusal.code();
         } else if (send.message() instanceof ParticipantMessage.ReadRequest request) {
-          String why = CoordinatorMessage.ReadRefused.DAMAGED;
-          coordinator.from(send.to(), new CoordinatorMessage.ReadRefused(LOW, request.id(), why));
+          coordinator.from(
+              send.to(), CoordinatorMessage.ReadRefused.damaged(LOW, request.id(), false));
         }
       }
       coordinator.pass(100_000);

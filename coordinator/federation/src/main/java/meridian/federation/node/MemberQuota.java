@@ -11,6 +11,7 @@ import meridian.model.Complaint;
 import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.NodeId;
+import meridian.model.RefusalDetail;
 import meridian.model.ShardId;
 import meridian.model.Write;
 import meridian.txn.ClientMessage;
@@ -54,7 +55,11 @@ public record MemberQuota(String member, ShardId shard, long usedBytes, Optional
                         .anyMatch(rules.configuration().range(rules.shard())::contains))
         .findFirst()
         .map(
-            rules -> new Complaint(ErrorReason.RESOURCE_EXHAUSTED, rules.describeExhaustion(self)));
+            rules ->
+                new Complaint(
+                    ErrorReason.RESOURCE_EXHAUSTED,
+                    rules.describeExhaustion(self),
+                    RefusalDetail.Plain.QUOTA_SPENT));
   }
 
   private static Stream<Key> keysOf(ClientMessage.Request request) {

@@ -33,7 +33,6 @@ import meridian.state.ProgramEffects;
 import meridian.state.ShardState;
 import meridian.storage.ShardMetadata;
 import meridian.storage.TxnRecord;
-import meridian.txn.QuotaErrors;
 import meridian.validation.LogTail;
 import meridian.validation.PrepareTimeReads;
 
@@ -97,7 +96,7 @@ final class VoteProxy {
     if (part.participants().size() > TxnFormats.PARTICIPANTS_MAX) {
       // No block can hold this request or its cancellation, so the abort needs no logged NO.
       sendStatus(part.txn(), new TxnStatus.Settled(new Decision.Abort(refusal)), out);
-    } else if (refusal.kind() == AbortReason.Kind.INVALID || QuotaErrors.matches(refusal)) {
+    } else if (refusal.kind() == AbortReason.Kind.INVALID || refusal.isQuotaSpent()) {
       refusals.put(part.txn(), refusal);
       cancel(part.txn(), part.participants(), now);
     } else {
@@ -237,7 +236,9 @@ final class VoteProxy {
             .holder()
             .map(id -> MemberTxnIds.memberOf(id) == member ? MemberTxnIds.untag(id) : id);
     return new TxnStatus.Settled(
-        new Decision.Abort(new AbortReason(reason.kind(), reason.key(), holder, reason.detail())));
+        new Decision.Abort(
+            new AbortReason(
+                reason.kind(), reason.key(), holder, reason.detail(), reason.isQuotaSpent())));
   }
 
   /// Sends a prepared part's YES with the values that it read. Its locks keep those values

@@ -19,7 +19,6 @@ import meridian.model.ShardId;
 import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.model.TxnPart;
-import meridian.txn.QuotaErrors;
 import meridian.validation.LockTable;
 
 /// Keeps a member's requests out of a shard once it has used its quota. A NO would not help, since
@@ -99,17 +98,14 @@ public record QuotaRules(
   public Optional<AbortReason> refusal(NodeId server, Request request) {
     return allows(server, request)
         ? Optional.empty()
-        : Optional.of(AbortReason.of(AbortReason.Kind.OVERLOADED, describeExhaustion(server)));
+        : Optional.of(AbortReason.quotaSpent(describeExhaustion(server)));
   }
 
+  /// Servers and clients of release 0.5.0 recognize a spent quota by the remedy in this text.
   public String describeExhaustion(NodeId server) {
     Member member = configuration.memberOf(server).orElseThrow();
-    return "%s has used its quota of %d bytes a day in %s: %s"
-        .formatted(
-            member.name(),
-            configuration.quotas().of(member).orElseThrow(),
-            shard,
-            QuotaErrors.REMEDY);
+    return "%s has used its quota of %d bytes a day in %s: wait until 00:00 UTC, or approve a higher `quota`"
+        .formatted(member.name(), configuration.quotas().of(member).orElseThrow(), shard);
   }
 
   /// Refuses programs while the member's undecided ones could write the rest of its quota. Small

@@ -15,7 +15,14 @@ import meridian.sql.routine.Report;
 
 /// Turns exceptions into error messages.
 final class ErrorResponses {
-  static final String STALE_PLAN = "cached plan must not change result type";
+  /// The failure of a prepared statement whose result type has changed with the schema.
+  static final class StalePlan extends SQLException {
+    private static final long serialVersionUID = 1;
+
+    StalePlan() {
+      super("cached plan must not change result type", "0A000");
+    }
+  }
 
   /// The codes of the options of RAISE.
   private static final Map<String, Character> FIELDS =
@@ -56,7 +63,7 @@ final class ErrorResponses {
     Stream.of(failure.getSuppressed())
         .filter(Position.class::isInstance)
         .forEach(position -> fields.put('P', position.getMessage()));
-    if (error.message().equals(STALE_PLAN)) {
+    if (failure instanceof StalePlan) {
       fields.put(
           'R', "RevalidateCachedQuery"); // this name makes drivers prepare the statement again
     }

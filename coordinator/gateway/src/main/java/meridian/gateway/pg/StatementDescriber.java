@@ -133,7 +133,7 @@ record StatementDescriber(SqlSession sql, Planner planner, StatementRegistry nam
     revalidate(statement); // the execution may have found a newer schema
     List<Column> known = statement.description().orElseThrow().columns();
     if (actual.size() != known.size()) {
-      throw new SQLException(ErrorResponses.STALE_PLAN, "0A000");
+      throw new ErrorResponses.StalePlan();
     }
     return known;
   }
@@ -162,7 +162,7 @@ record StatementDescriber(SqlSession sql, Planner planner, StatementRegistry nam
     PgPreparedStatement.Description known = statement.description().orElseThrow();
     if (!known.columns().isEmpty() && known.schemaVersion() != sql.knownCatalog().version()) {
       if (!types(columns(statement)).equals(types(known.columns()))) {
-        throw new SQLException(ErrorResponses.STALE_PLAN, "0A000");
+        throw new ErrorResponses.StalePlan();
       }
       remember(statement, known.columns());
     }

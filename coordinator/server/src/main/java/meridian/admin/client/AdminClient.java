@@ -149,10 +149,7 @@ public final class AdminClient implements AutoCloseable {
     }
     if (response.statusCode() != HttpURLConnection.HTTP_OK) {
       throw AdminException.ofResponse(
-          response.statusCode(),
-          response.headers().firstValue(AdminException.HEADER),
-          response.body(),
-          isChange);
+          response.statusCode(), response.headers(), response.body(), isChange);
     }
     try {
       return route.answer().reader().apply(response.body());

@@ -8,7 +8,9 @@ import meridian.directory.ChangeRefusedException;
 import meridian.directory.ServerReplacement;
 import meridian.model.NodeId;
 import meridian.net.HostPort;
+import meridian.runtime.JoinRefusedException;
 import meridian.runtime.NodeAdmission;
+import meridian.runtime.PeerRefusal;
 
 /// Handles requests from new servers to join the cluster.
 record JoinRequestHandler(Vertx vertx, ClusterFile file, ControlPlaneService keeper)
@@ -22,14 +24,24 @@ record JoinRequestHandler(Vertx vertx, ClusterFile file, ControlPlaneService kee
     }
     var candidate =
         new ServerReplacement.Candidate(wanted.region(), address, wanted.disk(), number);
-    return vertx.executeBlocking(
-        () ->
-            new Granted(
-                keeper
-                    .enrollment()
-                    .admit(candidate, ReplacedServerResolver.namedBy(wanted.replaces(), address))
-                    .id(),
-                file.toYaml()),
-        false);
+    return vertx
+        .executeBlocking(
+            () ->
+                new Granted(
+                    keeper
+                        .enrollment()
+                        .admit(
+                            candidate, ReplacedServerResolver.namedBy(wanted.replaces(), address))
+                        .id(),
+                    file.toYaml()),
+            false)
+        .recover(failure -> Future.failedFuture(withReason(failure)));
+  }
+
+  private static Throwable withReason(Throwable failure) {
+    return failure instanceof ChangeRefusedException refused && refused.needsFounder()
+        ? new JoinRefusedException(
+            new PeerRefusal(PeerRefusal.Reason.NEEDS_FOUNDER, String.valueOf(refused.getMessage())))
+        : failure;
   }
 }

@@ -227,6 +227,9 @@ public final class ApiRouter {
 
   public static void fail(HttpServerRequest http, Throwable cause) {
     AdminException failure = Dispatcher.classify(cause, false);
+    if (failure.needsToken()) {
+      http.response().putHeader(AdminException.CHALLENGE_HEADER, AdminException.TOKEN_CHALLENGE);
+    }
     http.response()
         .setStatusCode(failure.status())
         .putHeader(AdminException.HEADER, failure.reason().name())

@@ -58,8 +58,7 @@ public final class HttpAuthenticator {
         && access != RouteAccess.GATEWAY
         && lacksToken
         && !hasUsers()) {
-      request.response().putHeader("www-authenticate", "Bearer");
-      return refuse(ErrorReason.UNAUTHENTICATED, HealthToken.REQUIRED_MESSAGE);
+      return Future.failedFuture(AdminException.missingToken(HealthToken.REQUIRED_MESSAGE));
     }
     return switch (access) {
       case PUBLIC -> Future.succeededFuture(lacksToken ? ANONYMOUS : UNRESTRICTED);

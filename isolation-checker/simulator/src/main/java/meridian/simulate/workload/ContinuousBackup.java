@@ -20,6 +20,7 @@ import meridian.model.Invariant;
 import meridian.model.KeyRange;
 import meridian.model.LeaseSpace;
 import meridian.model.Lifetime;
+import meridian.model.RefusalDetail;
 import meridian.model.Timestamp;
 import meridian.simulate.cluster.AdminCommandSender;
 import meridian.simulate.cluster.SimulatedCluster;
@@ -109,9 +110,8 @@ public final class ContinuousBackup {
     } catch (PermanentException refused) {
       if (refused.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD) {
         loseHistory(cluster, refused.toString());
-      } else if (!String.valueOf(refused.getMessage())
-          .contains("a time in the past")) { // A slow coordinator clock causes that error.
-        throw refused;
+      } else if (refused.detail() != RefusalDetail.Plain.FUTURE_TIMESTAMP) {
+        throw refused; // A slow coordinator clock explains only a future timestamp.
       }
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);

@@ -7,6 +7,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Invariant;
 import meridian.model.Key;
 import meridian.model.KeyRange;
+import meridian.model.RefusalDetail;
 import meridian.model.ShardMap;
 import meridian.model.Timestamp;
 import meridian.model.WatchSpec;
@@ -169,6 +170,6 @@ public final class SimWatcher implements ClientTask {
     }
     // A coordinator with a slow clock rejects the start timestamp as being in the future.
     return (watcher.isEmpty() || position.isInSnapshot())
-        && String.valueOf(refusal.getMessage()).contains("a time in the past");
+        && refusal.detail() == RefusalDetail.Plain.FUTURE_TIMESTAMP;
   }
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.Definition;
@@ -17,10 +18,21 @@ import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
 /// The catalog that one statement is editing, and what else it has decided so far.
 final class Draft {
+  /// The SQLSTATEs of an object that already exists, which the notice of IF NOT EXISTS keeps.
+  private static final List<String> DUPLICATES =
+      Stream.of(
+              SqlState.DUPLICATE_COLUMN,
+              SqlState.DUPLICATE_OBJECT,
+              SqlState.DUPLICATE_SCHEMA,
+              SqlState.DUPLICATE_TABLE)
+          .map(SqlState::code)
+          .toList();
+
   final BoundCatalog before;
   final Context context;
   final SchemaChange.Sizes sizes;
@@ -126,7 +138,7 @@ final class Draft {
     }
     notices.add(
         new SqlError(
-            String.valueOf(error.getMessage()).endsWith("already exists") ? error.state() : "00000",
+            DUPLICATES.contains(error.state()) ? error.state() : "00000",
             error.getMessage() + ", skipping"));
   }
 
