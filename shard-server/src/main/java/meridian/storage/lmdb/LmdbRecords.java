@@ -28,7 +28,7 @@ public final class LmdbRecords {
     StateFolder.ofRecords(Files.createDirectories(folder)).create();
   }
 
-  /// Opens an existing store, after any [StateFileConversion].
+  /// Opens an existing store, after any [meridian.storage.upgrade.StateFileConversion].
   ///
   /// @throws meridian.storage.StoreUnusable if the store is missing or damaged
   public static RecordStore open(Path folder, DataDirectory directory) {

@@ -8,11 +8,14 @@ import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import meridian.client.Version;
 import meridian.model.ShardId;
 import meridian.storage.Feature;
 import meridian.storage.LogStore;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
+import meridian.storage.upgrade.LogFileConversion;
+import meridian.storage.upgrade.LogUpgrade;
 import meridian.storage.wal.LogFiles;
 import meridian.storage.wal.LogOptions;
 import meridian.storage.wal.SegmentLog;
@@ -179,14 +182,16 @@ public final class LmdbStores {
     var files = new DiskLogFiles(directory.log(), channels);
     try {
       if (Files.notExists(directory.log())
-          || !(SegmentLog.hasFiles(files) || LogFileConversion.isDue(files))) {
+          || !(SegmentLog.hasFiles(files) || LogUpgrade.hasLmdbLog(files))) {
         throw new StoreUnusable(
             "The log in "
                 + directory.log()
                 + " is missing. Check that its disk is mounted, or "
                 + StoreUnusable.START_EMPTY);
       }
-      return LogFileConversion.open(directory, files, options, limits, storedSlot);
+      var source = new DiskSourceFolder(directory.log(), limits);
+      return new LogFileConversion(source, new LogDirectory(directory))
+          .open(files, options, storedSlot);
     } catch (StorageCipher.Undecryptable failure) {
       files.close();
       throw DataKey.mismatch(directory.log(), failure);
@@ -198,27 +203,48 @@ public final class LmdbStores {
     }
   }
 
+  private record LogDirectory(DataDirectory directory) implements LogFileConversion.Directory {
+    @Override
+    public boolean lists(String label) {
+      return directory.lists(label);
+    }
+
+    @Override
+    public boolean hasUsedSegments() {
+      return Files.exists(directory.log().resolve(SegmentLog.HEAD_FILE))
+          && isLogUsed(directory.log(), true);
+    }
+
+    @Override
+    public void recordVersion() {
+      if (!directory.uses(Feature.OLDEST_VERSION)) {
+        directory.use(Feature.OLDEST_VERSION, Version.CURRENT);
+      }
+    }
+  }
+
   /// Creates an empty log, in place of what an interrupted attempt has left.
   static void createLog(Path folder) throws IOException {
     try (var files =
         new DiskLogFiles(Files.createDirectories(folder), DiskLogFiles.Channels.REAL)) {
       files.delete(SegmentLog.HEAD_FILE);
-      LogFileConversion.deleteSource(files);
+      LogUpgrade.deleteLmdbLog(files);
       SegmentLog.create(files, logOptions(() -> 0, StorageCipher.NONE));
     } catch (LogStore.NoSpace | LogFiles.Failure failure) {
       throw new IOException("cannot create " + folder + ": " + failure.getMessage(), failure);
     }
   }
 
-  /// Whether a log has had a commit.
+  /// Whether a log has had a commit, which may be in the source of a [LogFileConversion].
   ///
   /// @param ifMissing the answer for a log that is missing or incomplete
   static boolean isLogUsed(Path folder, boolean ifMissing) {
+    var source = new LmdbFile(folder);
     if (Files.notExists(folder.resolve(SegmentLog.HEAD_FILE))) {
-      return LogFileConversion.isSourceUsed(folder, ifMissing);
+      return ifMissing ? source.mayBeUsed() : source.isUsed();
     }
     try (var files = new DiskLogFiles(folder, DiskLogFiles.Channels.REAL)) {
-      return !SegmentLog.isUnused(files) || LogFileConversion.isSourceUsed(folder, false);
+      return !SegmentLog.isUnused(files) || source.isUsed();
     } catch (LogFiles.Failure | StoreUnusable unreadable) {
       return true;
     }

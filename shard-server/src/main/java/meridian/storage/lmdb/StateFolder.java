@@ -10,7 +10,9 @@ import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
 import meridian.storage.cells.StorageCipher;
 import meridian.storage.tables.TableOptions;
+import meridian.storage.tables.TableStore;
 import meridian.storage.upgrade.Conversion;
+import meridian.storage.upgrade.StateFileConversion;
 
 /// The folder of a node's state, or of a federated server's records: the catalog and the tables.
 /// Until a [StateFileConversion] has run, the data may be in a single file instead.
@@ -25,7 +27,10 @@ final class StateFolder {
   private final Path folder;
   private final Path catalog;
   private final Path tables;
-  private final StateFileConversion conversion;
+  private final Conversion conversion;
+
+  /// The source of the conversion. The questions that precede it must count this file as data.
+  private final LmdbFile source;
 
   StateFolder(Path folder) {
     this(folder, Conversion.ofState(new WireRecordFormat(), StateFileConversion.BATCH_BYTES));
@@ -39,16 +44,17 @@ final class StateFolder {
     this.folder = folder;
     this.catalog = folder.resolve("catalog");
     this.tables = folder.resolve("tables");
-    this.conversion = new StateFileConversion(folder, this, conversion);
+    this.conversion = conversion;
+    this.source = new LmdbFile(folder);
   }
 
   /// Creates an empty store, in place of what an interrupted attempt has left.
   void create() throws IOException {
-    conversion.deleteSource();
+    source.delete();
     createTables();
   }
 
-  void createTables() throws IOException {
+  private void createTables() throws IOException {
     FileTrees.delete(tables);
     FileTrees.delete(catalog);
     Files.createDirectories(tables);
@@ -61,14 +67,14 @@ final class StateFolder {
   ///
   /// @param ifUnreadable the answer for a store that is missing or unreadable
   boolean isUsed(boolean ifUnreadable) {
-    LmdbFile root = conversion.source().orElseGet(() -> new LmdbFile(catalog));
+    LmdbFile root = source.exists() ? source : new LmdbFile(catalog);
     return ifUnreadable ? root.mayBeUsed() : root.isUsed();
   }
 
   /// Returns the size of the data on the disk.
   long bytesUsed() throws IOException {
-    if (conversion.source().isPresent() || Files.notExists(tables)) {
-      return conversion.sourceBytes();
+    if (source.exists() || Files.notExists(tables)) {
+      return source.bytesUsed();
     }
     try (var files = new DiskTableFiles(tables)) {
       return files.sizeBytes();
@@ -83,14 +89,17 @@ final class StateFolder {
   ///
   /// @throws StoreUnusable if it is missing or damaged, or cannot be converted
   DiskTableStore openIn(DataDirectory directory, MapLimits limits, long cacheBytes) {
+    var upgrade =
+        new StateFileConversion(
+            new DiskSourceFolder(folder, limits), new Target(directory, limits), conversion);
     try {
-      conversion.run(directory, limits);
+      upgrade.run();
       DiskTableStore store = openTables(limits, directory.cipher(), cacheBytes);
       try {
         directory.addLabel(LABEL, Version.CURRENT);
-        conversion.deleteLeftovers();
+        upgrade.deleteLeftovers();
         return store;
-      } catch (IOException | RuntimeException failure) {
+      } catch (RuntimeException failure) {
         store.close();
         throw failure;
       }
@@ -104,7 +113,7 @@ final class StateFolder {
     }
   }
 
-  DiskTableStore openTables(MapLimits limits, StorageCipher cipher, long cacheBytes)
+  private DiskTableStore openTables(MapLimits limits, StorageCipher cipher, long cacheBytes)
       throws IOException {
     NativeLibraries.load(folder);
     LmdbCells cells = LmdbCells.openChecked(catalog, limits);
@@ -123,8 +132,58 @@ final class StateFolder {
     }
   }
 
-  void deleteTables() throws IOException {
-    FileTrees.delete(catalog);
-    FileTrees.delete(tables);
+  /// This folder's tables, as the target of a conversion.
+  private final class Target implements StateFileConversion.Tables {
+    private final DataDirectory directory;
+    private final MapLimits limits;
+
+    Target(DataDirectory directory, MapLimits limits) {
+      this.directory = directory;
+      this.limits = limits;
+    }
+
+    @Override
+    public void create() {
+      try {
+        createTables();
+      } catch (IOException failure) {
+        throw DiskSourceFolder.unchecked(failure);
+      }
+    }
+
+    @Override
+    public boolean canOpen() {
+      StorageCipher cipher = directory.cipher();
+      try {
+        openTables(limits, cipher, 0).close();
+        return true;
+      } catch (IOException | StoreUnusable incomplete) {
+        return false;
+      }
+    }
+
+    @Override
+    public TableStore open(long cacheBytes) {
+      try {
+        return openTables(limits, directory.cipher(), cacheBytes);
+      } catch (IOException failure) {
+        throw DiskSourceFolder.unchecked(failure);
+      }
+    }
+
+    @Override
+    public void delete() {
+      try {
+        FileTrees.delete(catalog);
+        FileTrees.delete(tables);
+      } catch (IOException failure) {
+        throw DiskSourceFolder.unchecked(failure);
+      }
+    }
+
+    @Override
+    public void addLabel() {
+      directory.addLabel(LABEL, Version.CURRENT);
+    }
   }
 }

@@ -9,6 +9,6 @@
 /// - `state/tables` and `state/catalog`: the state, with one durable commit per flush
 ///
 /// A log or a state that is still a single LMDB file, `data.mdb`, is converted when it is opened.
-/// [LogFileConversion] and [StateFileConversion] run `meridian.storage.upgrade` on those files, and
-/// no other class here knows them.
+/// `meridian.storage.upgrade` does that through a [DiskSourceFolder]. The other classes here only
+/// count such a file as data, so that a directory that holds one is never taken for empty.
 package meridian.storage.lmdb;

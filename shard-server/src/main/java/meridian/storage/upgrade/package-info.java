@@ -1,4 +1,4 @@
 /// Migrates the stores of earlier releases at their first start. No other package reads an old
-/// format. Each migration can be repeated after a crash at any step. [LogUpgrade] converts the log,
-/// and [Conversion] the state.
+/// format. Each migration can be repeated after a crash at any step. [LogFileConversion] converts
+/// the log, and [StateFileConversion] the state. Both reach the disk through a [SourceFolder].
 package meridian.storage.upgrade;
