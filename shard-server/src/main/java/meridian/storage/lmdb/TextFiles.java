@@ -17,22 +17,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.stream.Stream;
 import java.util.zip.CRC32C;
-import meridian.storage.Feature;
 import meridian.storage.StoreUnusable;
+import meridian.storage.upgrade.TextFileUpgrade;
 
-/// Reads and writes the text files of a data directory, whose last line is a checksum (rule M26).
-/// The files get that line all at once: when a server first opens its log, or when its federation
-/// leaves `rules: 1`. It must not be added sooner, because release 0.5.0 follows the same rule, and
-/// after a rollback would write a file without the checksum that it then requires.
+/// Reads and writes the text files of a data directory, whose last line is a checksum (rule M26). A
+/// [TextFileUpgrade] adds that line to the files of a directory that lacks it.
 public final class TextFiles {
   static final String FORMAT_FILE = "FORMAT";
   static final String IDENTITY_FILE = "IDENTITY";
   static final String UNFINISHED = ".new";
 
-  /// `IDENTITY` comes last, so that its checksum shows that all must have one. `PROGRESS` has a
-  /// checksum in its own format.
+  /// `PROGRESS` has a checksum in its own format.
   private static final List<String> CHECKED =
       List.of(
           FORMAT_FILE,
@@ -42,6 +38,7 @@ public final class TextFiles {
           "REVOKED",
           "LEDGER_KEY",
           "PASSWORD_RESET",
+          DataKey.FILE,
           IDENTITY_FILE);
 
   private static final String LABEL = "\nchecksum ";
@@ -56,11 +53,10 @@ public final class TextFiles {
   ///
   /// @throws StoreUnusable if the checksum is wrong, or is required and missing
   public static String read(Path folder, String name) throws IOException {
-    boolean isRequired =
-        name.equals(DataKey.FILE) || (CHECKED.contains(name) && isConverted(folder));
+    boolean isRequired = CHECKED.contains(name) && !upgrade(folder).mayLackChecksum(name);
     String stored = readUnchecked(folder, name);
-    if (name.equals("LEDGER_KEY") && stored.matches("[0-9a-f]{64}\\s*")) {
-      return stored; // A copy from before the upgrade. Its length shows that it is complete.
+    if (TextFileUpgrade.isBareKey(name, stored)) {
+      return stored;
     }
     String text = withoutChecksum(stored);
     if ((isRequired || hasChecksum(stored)) && !stored.equals(withChecksum(text))) {
@@ -102,8 +98,7 @@ public final class TextFiles {
   public static void write(Path folder, String name, String text) throws IOException {
     CONVERSION.readLock().lock();
     try {
-      boolean isChecked =
-          name.equals(DataKey.FILE) || (CHECKED.contains(name) && allowsChecksums(folder));
+      boolean isChecked = CHECKED.contains(name) && !upgrade(folder).omitsChecksum(name);
       ByteBuffer bytes = StandardCharsets.UTF_8.encode(isChecked ? withChecksum(text) : text);
       Path unfinished = folder.resolve(name + UNFINISHED);
       try (var file =
@@ -135,19 +130,14 @@ public final class TextFiles {
     }
   }
 
-  /// Rewrites the files with checksums, if that is due. It can be repeated after a crash.
+  /// Runs the [TextFileUpgrade], if it is due.
   static void addChecksums(Path folder) throws IOException {
-    if (isConverted(folder) || !allowsChecksums(folder)) {
+    if (!upgrade(folder).isDue()) {
       return;
     }
     CONVERSION.writeLock().lock();
     try {
-      for (String name : CHECKED) {
-        if (Files.exists(folder.resolve(name))) {
-          keepPermissions(folder, name);
-          write(folder, name, read(folder, name));
-        }
-      }
+      upgrade(folder).run();
     } finally {
       CONVERSION.writeLock().unlock();
     }
@@ -163,20 +153,31 @@ public final class TextFiles {
     }
   }
 
-  /// Whether `FORMAT` lists a label that implies checksums.
-  private static boolean allowsChecksums(Path folder) throws IOException {
-    String format = storedOrEmpty(folder.resolve(FORMAT_FILE));
-    return Stream.of("sorted-runs", Feature.RECORD_JOURNAL.label())
-        .anyMatch(label -> format.contains("\n" + label + " "));
+  private static TextFileUpgrade<IOException> upgrade(Path folder) {
+    return new TextFileUpgrade<>(new DiskFolder(folder));
   }
 
-  private static boolean isConverted(Path folder) throws IOException {
-    return Files.exists(folder.resolve(FORMAT_FILE))
-        && hasChecksum(storedOrEmpty(folder.resolve(IDENTITY_FILE)));
-  }
+  private record DiskFolder(Path path) implements TextFileUpgrade.Folder<IOException> {
+    @Override
+    public boolean exists(String name) {
+      return Files.exists(path.resolve(name));
+    }
 
-  private static String storedOrEmpty(Path file) throws IOException {
-    return Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
+    @Override
+    public String stored(String name) throws IOException {
+      return exists(name) ? Files.readString(path.resolve(name), StandardCharsets.ISO_8859_1) : "";
+    }
+
+    @Override
+    public boolean hasChecksum(String name) throws IOException {
+      return TextFiles.hasChecksum(stored(name));
+    }
+
+    @Override
+    public void rewrite(String name) throws IOException {
+      keepPermissions(path, name);
+      write(path, name, read(path, name));
+    }
   }
 
   private static boolean hasChecksum(String stored) {
