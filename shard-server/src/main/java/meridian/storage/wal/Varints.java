@@ -5,8 +5,10 @@ import java.util.Arrays;
 /// Encodes and decodes sequences of zigzag-encoded variable-length integers. Callers verify a
 /// checksum before decoding.
 ///
-/// The bytes are those of protobuf's `sint64`. Protobuf's own streams cannot be used here, because
-/// this package is pure.
+/// The bytes are those of protobuf's `sint64`, but its streams do not fit. `CodedOutputStream`
+/// cannot grow an array, so each batch would need a second buffer and an `OutputStream`, and both
+/// streams throw `IOException`, which this pure package must not use. Its static helpers offer only
+/// the zigzag step, which does not justify making protobuf a dependency of this module.
 final class Varints {
   private static final int BYTES_MAX = 10;
 
