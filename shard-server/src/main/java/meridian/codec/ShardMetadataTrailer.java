@@ -2,6 +2,7 @@ package meridian.codec;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.codec.upgrade.ShortTrailer;
 import meridian.entry.Ballot;
 import meridian.entry.LeaderlessState;
 import meridian.storage.ChainState;
@@ -10,10 +11,8 @@ import meridian.wire.BadMessage;
 import meridian.wire.WireReader;
 import meridian.wire.WireWriter;
 
-/// The last field of encoded shard metadata. The origin alone is field 14, or field 15 if the shard
-/// has keys with lifetimes. With any further content, it is the nested message of field 20. These
-/// are cases of a `oneof`, so that a reader rejects a case that it does not know instead of
-/// skipping it.
+/// The last field of encoded shard metadata. It is always present, so that a truncated record is
+/// rejected.
 record ShardMetadataTrailer(
     Ballot origin,
     boolean hasLifetimes,
@@ -23,38 +22,17 @@ record ShardMetadataTrailer(
     long attachedSeal,
     long attachedSlot) {
   void write(WireWriter out) {
-    if (tombstones.isEmpty()
-        && chain.isEmpty()
-        && leaderless.isEmpty()
-        && attachedSeal == 0
-        && attachedSlot == 0) {
-      out.message(hasLifetimes ? 15 : 14, origin, RecordCodec::ballot);
-    } else {
-      out.message(20, this, ShardMetadataTrailer::fields);
-    }
+    out.message(20, this, ShardMetadataTrailer::fields);
   }
 
   static ShardMetadataTrailer read(WireReader in) throws BadMessage {
-    if (in.has(14)) {
-      return new ShardMetadataTrailer(
-          in.message(14, RecordCodec::ballot),
-          false,
-          List.of(),
-          Optional.empty(),
-          Optional.empty(),
-          0,
-          0);
-    }
-    return in.has(15)
-        ? new ShardMetadataTrailer(
-            in.message(15, RecordCodec::ballot),
-            true,
-            List.of(),
-            Optional.empty(),
-            Optional.empty(),
-            0,
-            0)
-        : in.message(20, ShardMetadataTrailer::fields);
+    Optional<ShortTrailer> found = ShortTrailer.read(in, RecordCodec::ballot);
+    return found.isPresent() ? of(found.get()) : in.message(20, ShardMetadataTrailer::fields);
+  }
+
+  private static ShardMetadataTrailer of(ShortTrailer end) {
+    return new ShardMetadataTrailer(
+        end.origin(), end.hasLifetimes(), List.of(), Optional.empty(), Optional.empty(), 0, 0);
   }
 
   private static void fields(WireWriter out, ShardMetadataTrailer end) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.Message;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,25 @@ class RecordCodecTest {
     }
     assertEquals(
         ShardMetadata.empty(), RecordCodec.decodeTables(RecordCodec.encode(ShardMetadata.empty())));
+  }
+
+  @Test
+  void aShortTrailerIsReadAndWrittenBackInFull() throws Exception {
+    Message empty = Contracts.parse("Tables", RecordCodec.encode(ShardMetadata.empty()));
+    byte[] entry = RecordCodec.encode(new LogEntry(1, BALLOT, samples.of(Command.class)));
+    Object origin = Contracts.field(Contracts.parse("LogEntry", entry), "origin");
+    for (String name : List.of("origin", "origin_with_lifetimes")) {
+      var field = empty.getDescriptorForType().findFieldByName(name);
+      ShardMetadata read =
+          RecordCodec.decodeTables(empty.toBuilder().setField(field, origin).build().toByteArray());
+      assertEquals(BALLOT, read.origin());
+      assertEquals(name.equals("origin_with_lifetimes"), read.hasLifetimes());
+
+      Message written = Contracts.parse("Tables", RecordCodec.encode(read));
+      assertEquals(origin, Contracts.field(written, "with_tombstones", "origin"));
+      assertEquals(
+          read.hasLifetimes(), Contracts.field(written, "with_tombstones", "has_lifetimes"));
+    }
   }
 
   @Test
