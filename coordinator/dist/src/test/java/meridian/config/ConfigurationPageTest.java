@@ -124,7 +124,7 @@ class ConfigurationPageTest {
   @Test
   void listsTheKeysOfTheClusterFile() throws Exception {
     ConfigSection top = section(CLUSTER);
-    var _ = ClusterFile.read(top, SplitSyntax.TUPLES, complaints);
+    var _ = ClusterFile.read(top, boundary -> boundary, complaints);
     collect(top);
     check("cluster", CLUSTER_KEYS);
   }

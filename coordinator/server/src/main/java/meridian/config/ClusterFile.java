@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Sha256;
+import meridian.config.upgrade.TextSplits;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.NodeId;
@@ -104,31 +106,29 @@ public record ClusterFile(
   public static ClusterFile read(Path file) throws BadConfig {
     List<String> complaints = new ArrayList<>();
     Optional<ClusterFile> read =
-        parse(file, complaints).flatMap(fields -> read(fields, SplitSyntax.TUPLES, complaints));
+        parse(file, complaints).flatMap(fields -> read(fields, complaints));
     if (read.isEmpty()) {
       throw new BadConfig(complaints);
     }
     return read.get();
   }
 
-  /// Reads a cluster file when only its name and nodes matter. Accepts shard boundaries in either
-  /// [SplitSyntax].
+  /// Reads a cluster file when only its name and nodes matter. Accepts [TextSplits] too.
   ///
   /// @throws BadConfig listing all errors in the file
   public static ClusterFile readForNodes(Path file) throws BadConfig {
     List<String> complaints = new ArrayList<>();
     return parse(file, complaints)
-        .flatMap(
-            fields -> withTextSplits(fields).or(() -> read(fields, SplitSyntax.TUPLES, complaints)))
+        .flatMap(fields -> withTextSplits(fields).or(() -> read(fields, complaints)))
         .orElseThrow(() -> new BadConfig(complaints));
   }
 
-  /// Reads a cluster whose boundaries are [SplitSyntax#TEXT]. Returns empty if the file is invalid
-  /// in that syntax.
+  /// Reads a cluster whose boundaries are [TextSplits]. Returns empty if the file is invalid in
+  /// that syntax.
   static Optional<ClusterFile> withTextSplits(Yaml.Fields fields) {
     return fields.fields().containsKey(FederationFormat.SECTION)
         ? Optional.empty()
-        : read(fields, SplitSyntax.TEXT, new ArrayList<>());
+        : read(fields, TextSplits::convert, new ArrayList<>());
   }
 
   static Optional<Yaml.Fields> parse(Path file, List<String> complaints) {
@@ -153,13 +153,18 @@ public record ClusterFile(
   }
 
   /// @return empty if any error was added to `complaints`
+  static Optional<ClusterFile> read(Yaml.Fields fields, List<String> complaints) {
+    return read(fields, UnaryOperator.identity(), complaints);
+  }
+
+  /// @param conversion is applied to each shard boundary before it is parsed
   static Optional<ClusterFile> read(
-      Yaml.Fields fields, SplitSyntax syntax, List<String> complaints) {
-    return read(new ConfigSection(fields, complaints), syntax, complaints);
+      Yaml.Fields fields, UnaryOperator<String> conversion, List<String> complaints) {
+    return read(new ConfigSection(fields, complaints), conversion, complaints);
   }
 
   static Optional<ClusterFile> read(
-      ConfigSection top, SplitSyntax syntax, List<String> complaints) {
+      ConfigSection top, UnaryOperator<String> conversion, List<String> complaints) {
     int before = complaints.size();
     Optional<String> name = top.required("cluster", "a cluster requires a name");
     name.filter(n -> !NAME.matcher(n).matches())
@@ -174,7 +179,7 @@ public record ClusterFile(
             : Optional.empty();
     List<Cluster.Member> nodes = nodes(top, federated);
     ConfigSection shards = top.subsection("shards");
-    List<Key> splits = splits(shards, syntax);
+    List<Key> splits = splits(shards, conversion);
     int replicas = replicas(shards, nodes.size());
     shards.rejectUnknownKeys();
     LeaderConfig leaders = LeaderConfig.read(top.subsection("leaders"));
@@ -251,7 +256,7 @@ public record ClusterFile(
 
   /// Returns the shard boundaries. A file must always yield the same boundaries, defaults included,
   /// because they are part of the identity stored in data directories.
-  private static List<Key> splits(ConfigSection shards, SplitSyntax syntax) {
+  private static List<Key> splits(ConfigSection shards, UnaryOperator<String> conversion) {
     List<String> texts = shards.texts("split");
     List<String> said = Stream.of("spread", "split", "count").filter(shards::has).toList();
     if (said.size() > 1) {
@@ -268,7 +273,7 @@ public record ClusterFile(
     List<Key> splits = new ArrayList<>();
     for (String text : texts) {
       try {
-        Key key = syntax.key(text);
+        Key key = SplitSyntax.key(conversion.apply(text));
         Limits.complaintAbout(key).ifPresent(why -> shards.addError("split", why));
         if (!splits.isEmpty() && splits.getLast().compareTo(key) >= 0) {
           shards.addError("split", "'" + text + "' must be greater than the previous key");

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import meridian.config.upgrade.TextSplits;
 import meridian.coordinate.routing.CoordinatorLimits;
 import meridian.model.NodeId;
 import meridian.model.RegionId;
@@ -76,7 +77,6 @@ public record NodeConfig(
     NodeCount nodeCount,
     EnrollmentConfig enrollment,
     String effective) {
-  private static final System.Logger LOG = System.getLogger("meridian.cluster");
   private static final List<String> SHARED =
       List.of(
           "cluster",
@@ -311,7 +311,7 @@ public record NodeConfig(
         Yaml.Fields kept = Yaml.parse(joined.clusterFile(), "the cluster file", Path.of(""));
         return top.has("cluster")
             ? configuredCluster(ClusterFile.withTextSplits(kept).map(ClusterFile::identity))
-            : ClusterFile.read(kept, SplitSyntax.TEXT, complaints);
+            : ClusterFile.read(kept, TextSplits::convert, complaints);
       } catch (BadConfig bad) {
         complaints.addAll(bad.errors());
         return Optional.empty();
@@ -323,25 +323,12 @@ public record NodeConfig(
     /// @param stored the cluster's identity in the data directory
     private Optional<ClusterFile> configuredCluster(Optional<String> stored) {
       Optional<Yaml.Fields> fields = clusterFields();
-      Optional<ClusterFile> earlier = fields.flatMap(ClusterFile::withTextSplits);
-      Optional<String> earlierIdentity = earlier.map(ClusterFile::identity);
-      if (stored.isPresent() && stored.equals(earlierIdentity)) {
-        return earlier;
-      }
-      Optional<ClusterFile> current =
-          fields.flatMap(found -> ClusterFile.read(found, SplitSyntax.TUPLES, complaints));
-      if (earlier.isPresent() && !earlierIdentity.equals(current.map(ClusterFile::identity))) {
-        String remedy =
-            "shards.split: if this cluster was created before boundaries could be tuples,"
-                + " they were read as text. In that case, give this process "
-                + earlier.get().splitYaml();
-        if (current.isEmpty()) {
-          complaints.add(remedy);
-        } else if (stored.isEmpty()) {
-          LOG.log(System.Logger.Level.WARNING, remedy);
-        }
-      }
-      return current;
+      return new TextSplits<>(ClusterFile::identity, ClusterFile::splitYaml)
+          .choose(
+              stored,
+              fields.flatMap(ClusterFile::withTextSplits),
+              () -> fields.flatMap(found -> ClusterFile.read(found, complaints)),
+              complaints::add);
     }
 
     private Optional<Yaml.Fields> clusterFields() {

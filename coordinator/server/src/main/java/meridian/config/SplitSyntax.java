@@ -7,20 +7,15 @@ import java.util.stream.Stream;
 import meridian.model.Key;
 import meridian.model.TupleParser;
 
-/// How the boundaries in `shards.split` are read.
-public enum SplitSyntax {
-  /// Tuples, hexadecimal bytes or text.
-  TUPLES,
-
-  /// Hexadecimal bytes or text, even if it looks like a tuple. It applies to a cluster whose stored
-  /// identity has such boundaries.
-  TEXT;
+/// The syntax of the boundaries in `shards.split`: tuples, hexadecimal bytes or text.
+public final class SplitSyntax {
+  private SplitSyntax() {}
 
   /// Reads one boundary.
   ///
   /// @throws IllegalArgumentException if it is invalid
-  public Key key(String text) {
-    Optional<Key> tuple = this == TUPLES ? tuple(text) : Optional.empty();
+  public static Key key(String text) {
+    Optional<Key> tuple = tuple(text);
     try {
       return tuple.orElseGet(() -> ClusterFile.key(text));
     } catch (IllegalArgumentException notHex) {

@@ -245,7 +245,7 @@ public final class FederationSection implements FederationFormat.SectionReader {
     List<Key> prefixes = new ArrayList<>();
     for (String text : section.texts("write")) {
       try {
-        Key prefix = text.equals("*") ? Key.EMPTY : SplitSyntax.TUPLES.key(text);
+        Key prefix = text.equals("*") ? Key.EMPTY : SplitSyntax.key(text);
         if (!text.equals("*") && Limits.complaintAbout(prefix).isPresent()) {
           section.addError(
               "write",
