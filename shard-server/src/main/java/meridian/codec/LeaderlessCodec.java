@@ -106,16 +106,12 @@ final class LeaderlessCodec {
     out.number(2, m.generation());
     out.number(3, m.id());
     out.bytes(4, m.key().unsafeBytes());
-    out.flag(5, m.acceptsUnlogged());
+    out.flag(5, true); // without it, a replica of release 0.5.0 waits for the log
   }
 
   private static LeaderlessMessage.QuorumRead quorumRead(WireReader in) throws BadMessage {
     return new LeaderlessMessage.QuorumRead(
-        ModelCodec.shard(in, 1),
-        in.smallNatural(2),
-        in.number(3),
-        ModelCodec.key(in, 4),
-        in.flag(5));
+        ModelCodec.shard(in, 1), in.smallNatural(2), in.number(3), ModelCodec.key(in, 4));
   }
 
   private static void proven(WireWriter out, LeaderlessMessage.Proven m) {

@@ -74,7 +74,7 @@ final class MigrationCodec {
     out.number(3, copy.id());
     out.number(4, copy.migrations());
     out.message(5, copy.piece(), MigrationCodec::piece);
-    copy.ballot().ifPresent(ballot -> out.message(6, ballot, RecordCodec::ballot));
+    out.message(6, copy.ballot(), RecordCodec::ballot);
   }
 
   static CopyKeys copyKeys(WireReader in) throws BadMessage {
@@ -84,7 +84,7 @@ final class MigrationCodec {
         in.number(3),
         in.smallNatural(4),
         in.message(5, MigrationCodec::piece),
-        in.optional(6, RecordCodec::ballot));
+        in.message(6, RecordCodec::ballot));
   }
 
   static void attachKeys(WireWriter out, AttachKeys attach) {
@@ -94,7 +94,7 @@ final class MigrationCodec {
     out.number(4, attach.migrations());
     out.number(5, attach.parcel());
     ModelCodec.nodes(out, 6, attach.holders());
-    out.optional(7, attach.ballot(), RecordCodec::ballot);
+    out.message(7, attach.ballot(), RecordCodec::ballot);
   }
 
   static AttachKeys attachKeys(WireReader in) throws BadMessage {
@@ -105,7 +105,7 @@ final class MigrationCodec {
         in.smallNatural(4),
         in.number(5),
         ModelCodec.nodes(in, 6),
-        in.optional(7, RecordCodec::ballot));
+        in.message(7, RecordCodec::ballot));
   }
 
   static void parcelStored(WireWriter out, ParcelStored stored) {
@@ -123,7 +123,7 @@ final class MigrationCodec {
     out.number(3, ceded.id());
     out.message(4, ceded.map(), ModelCodec::shardMap);
     ts(out, 5, ceded.floor());
-    ceded.ballot().ifPresent(ballot -> out.message(6, ballot, RecordCodec::ballot));
+    out.message(6, ceded.ballot(), RecordCodec::ballot);
   }
 
   static KeysMigrated keysMigrated(WireReader in) throws BadMessage {
@@ -133,7 +133,7 @@ final class MigrationCodec {
         in.number(3),
         in.message(4, ModelCodec::shardMap),
         ts(in, 5),
-        in.optional(6, RecordCodec::ballot));
+        in.message(6, RecordCodec::ballot));
   }
 
   static void targetReply(WireWriter out, TargetReply reply) {

@@ -76,11 +76,9 @@ public sealed interface LeaderlessMessage extends Message {
     }
   }
 
-  /// A coordinator asks every replica for one key (rule O12).
-  ///
-  /// @param acceptsUnlogged whether the answer may show a commit that has no slot yet (rule O20)
-  record QuorumRead(ShardId shard, int generation, long id, Key key, boolean acceptsUnlogged)
-      implements ToReplica {}
+  /// A coordinator asks every replica for one key (rule O12). The answer may show a commit that has
+  /// no slot yet (rule O20).
+  record QuorumRead(ShardId shard, int generation, long id, Key key) implements ToReplica {}
 
   /// Tells the coordinator that a majority has voted for the part, which is the shard's YES (rule
   /// O3).

@@ -273,22 +273,18 @@ public sealed interface ParticipantMessage extends Message {
     /// Returns the sender's ballot. The target uses it to reject a leader that was elected before
     /// the source shard was rebuilt, and could otherwise complete a migration that the rebuilt
     /// shard has withdrawn (rule N23).
-    Optional<Ballot> ballot();
+    Ballot ballot();
   }
 
   /// A chunk of versions of the migrating keys.
   ///
   /// @param migrations the number of migrations before this one
   record CopyKeys(
-      ShardId shard,
-      ShardId from,
-      long id,
-      int migrations,
-      Command.Import piece,
-      Optional<Ballot> ballot)
+      ShardId shard, ShardId from, long id, int migrations, Command.Import piece, Ballot ballot)
       implements ToTarget {
+    /// Creates a request from a source that has never been rebuilt.
     public CopyKeys(ShardId shard, ShardId from, long id, int migrations, Command.Import piece) {
-      this(shard, from, id, migrations, piece, Optional.empty());
+      this(shard, from, id, migrations, piece, Ballot.ZERO);
     }
   }
 
@@ -306,7 +302,7 @@ public sealed interface ParticipantMessage extends Message {
       int migrations,
       long parcel,
       List<NodeId> holders,
-      Optional<Ballot> ballot)
+      Ballot ballot)
       implements ToTarget {
     public AttachKeys {
       holders = List.copyOf(holders);
@@ -318,10 +314,11 @@ public sealed interface ParticipantMessage extends Message {
   /// @param floor an upper bound for the timestamps of all reads and writes of the keys at the
   ///   source. The target votes above it (rule H5)
   record KeysMigrated(
-      ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor, Optional<Ballot> ballot)
+      ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor, Ballot ballot)
       implements ToTarget {
+    /// Creates a request from a source that has never been rebuilt.
     public KeysMigrated(ShardId shard, ShardId from, long id, ShardMap map, Timestamp floor) {
-      this(shard, from, id, map, floor, Optional.empty());
+      this(shard, from, id, map, floor, Ballot.ZERO);
     }
   }
 

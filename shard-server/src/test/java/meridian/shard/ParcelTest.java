@@ -296,7 +296,7 @@ class ParcelTest {
     deliverTo(
         A,
         new ParticipantMessage.AttachKeys(
-            TARGET, SHARD, 7, 0, parcel, List.of(A, B, new NodeId(4)), Optional.empty()));
+            TARGET, SHARD, 7, 0, parcel, List.of(A, B, new NodeId(4)), Ballot.ZERO));
     fixture.run(200_000, A, B, C);
 
     assertEquals(0, target(A).shardState().attachedSeal());

@@ -215,7 +215,7 @@ class BulkDataTest {
               Timestamp.ZERO);
       Command.Import packed =
           decoded(
-                  new ParticipantMessage.CopyKeys(SHARD, SHARD, 1, 0, piece, Optional.empty()),
+                  new ParticipantMessage.CopyKeys(SHARD, SHARD, 1, 0, piece),
                   ParticipantMessage.CopyKeys.class)
               .piece();
       assertEquals(rows.tail.withoutRepeats(piece), blocks.tail.withoutRepeats(packed));

@@ -30,7 +30,6 @@ import meridian.directory.SiblingMapOperations;
 import meridian.directory.SplitPlanner;
 import meridian.directory.SurvivingReplicas;
 import meridian.entry.Configuration;
-import meridian.model.AbortReason;
 import meridian.model.NodeId;
 import meridian.model.ShardId;
 import meridian.paxos.PaxosMessage;
@@ -216,19 +215,7 @@ public final class ClusterAdmin {
     if (!isBehind && PendingMemberChanges.with(known, order).equals(known)) {
       return;
     }
-    try {
-      local.change(map -> PendingMemberChanges.with(map, order));
-    } catch (MeridianException failure) {
-      // If the directory's disks are full, its leader may refuse this write. Ignore that failure
-      // when moving the directory's own replicas, or they could never leave the full disks. This is
-      // safe: the record only prevents retirements, and a full directory cannot write a retirement
-      // either.
-      boolean isFull =
-          failure.reason().filter(why -> why.kind() == AbortReason.Kind.OVERLOADED).isPresent();
-      if (!isFull || !order.shard().equals(ShardId.DIRECTORY)) {
-        throw failure;
-      }
-    }
+    local.change(map -> PendingMemberChanges.with(map, order));
   }
 
   /// Drains a server, undoes a drain, or retires a server.

@@ -57,7 +57,7 @@ public record MapView(
       Optional<Long> bytes,
       Optional<Long> load,
       Optional<SortedMap<String, Long>> copies,
-      Optional<Boolean> isLed,
+      boolean isLed,
       Optional<String> unmet,
       @JsonProperty("cession") Optional<String> migration) {
     public SortedMap<String, Long> copying() {

@@ -105,16 +105,13 @@ final class QuorumReader {
       return true;
     }
     read.writers().removeIf(txn -> votes.of(txn).isEmpty() && !log.unsettled().contains(txn));
-    boolean acceptsUnlogged = read.read().acceptsUnlogged();
-    if (acceptsUnlogged) {
-      read.writers().removeIf(commits::contains);
-    }
+    read.writers().removeIf(commits::contains);
     if (!read.writers().isEmpty()) {
       return false;
     }
     int members = group.configuration().members().size();
     LeaderlessMessage.QuorumRead m = read.read();
-    Optional<Version> unlogged = acceptsUnlogged ? commits.newest(m.key()) : Optional.empty();
+    Optional<Version> unlogged = commits.newest(m.key());
     unlogged
         .map(version -> replyWith(version, m.key(), m.generation(), m.id(), true))
         .or(() -> reply(m))

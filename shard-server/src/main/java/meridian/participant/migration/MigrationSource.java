@@ -185,7 +185,12 @@ final class MigrationSource {
     Migrations.Plan plan = planned.plan().orElseThrow();
     targetClient.ask(
         new ParticipantMessage.CopyKeys(
-            plan.target(), plan.from(), random.nextLong(), planned.count(), piece, group.leading()),
+            plan.target(),
+            plan.from(),
+            random.nextLong(),
+            planned.count(),
+            piece,
+            group.leading().orElseThrow()),
         now,
         out);
   }
@@ -398,7 +403,7 @@ final class MigrationSource {
     ShardId target = map.owner(made.keys().start()).id();
     targetClient.ask(
         new ParticipantMessage.KeysMigrated(
-            target, made.from(), random.nextLong(), map, floor, group.leading()),
+            target, made.from(), random.nextLong(), map, floor, group.leading().orElseThrow()),
         now,
         out);
   }

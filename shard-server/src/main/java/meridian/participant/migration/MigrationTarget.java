@@ -86,8 +86,8 @@ final class MigrationTarget {
           voter.append(new Command.ClosedTimestamp(m.floor()), out);
           voter.append(new Command.Remap(m.map()), out);
         } else if (lacksMigration(m.map().migrations())) {
-          // Do not acknowledge a migration that the log lacks: the sender could take that as a
-          // reason to stop repeating it (rule N23).
+          // Do not acknowledge a migration that the log lacks. Once the directory has recorded it,
+          // the sender repeats only a request that is still unacknowledged (rule N23).
           return false;
         }
       }
@@ -122,8 +122,7 @@ final class MigrationTarget {
   }
 
   private static boolean isFenced(ParticipantMessage.ToTarget request, Migrations.Plan plan) {
-    return plan.from().equals(request.from())
-        && rebuildOf(request).orElse(plan.fence()) < plan.fence();
+    return plan.from().equals(request.from()) && rebuildOf(request) < plan.fence();
   }
 
   /// Returns whether the sender reports a completed migration that this log lacks. A withdrawal
@@ -138,7 +137,7 @@ final class MigrationTarget {
   /// target's later leaders must reject them too (rule N23).
   private void raiseFence(ParticipantMessage.ToTarget request, Effects out) {
     ShardMap map = voter.tail().ownership().map().orElseThrow();
-    int fence = rebuildOf(request).orElse(0);
+    int fence = rebuildOf(request);
     if (fence > map.migrations().plan().orElseThrow().fence()) {
       voter.append(
           new Command.Remap(ShardMap.of(map.epoch(), map.all(), map.migrations().withFence(fence))),
@@ -147,9 +146,9 @@ final class MigrationTarget {
   }
 
   /// Returns the lowest configuration number that the source shard can have had since its last
-  /// rebuild, judging by the request's ballot. Empty if the request has no ballot.
-  private static Optional<Integer> rebuildOf(ParticipantMessage.ToTarget request) {
-    return request.ballot().map(ballot -> Configuration.rebuildFence(ballot.configuration()));
+  /// rebuild, judging by the request's ballot.
+  private static int rebuildOf(ParticipantMessage.ToTarget request) {
+    return Configuration.rebuildFence(request.ballot().configuration());
   }
 
   /// Whether an empty chunk may be the check after which a source closes its keys for a parcel.

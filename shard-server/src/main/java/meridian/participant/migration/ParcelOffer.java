@@ -54,6 +54,6 @@ final class ParcelOffer {
             seal.migrations(),
             seal.id(),
             List.copyOf(holders),
-            source.leading()));
+            source.leading().orElseThrow()));
   }
 }

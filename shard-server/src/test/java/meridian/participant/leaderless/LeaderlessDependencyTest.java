@@ -56,7 +56,7 @@ class LeaderlessDependencyTest {
   }
 
   private List<Value> readStrictly() {
-    fixture.send(new LeaderlessMessage.QuorumRead(SHARD, 0, 1, KEY, true), C);
+    fixture.send(new LeaderlessMessage.QuorumRead(SHARD, 0, 1, KEY), C);
     var answer = fixture.delivered(LeaderlessMessage.QuorumReadReply.class).getLast();
     return answer.reply().pages().getFirst().rows().stream().map(Reading.Row::value).toList();
   }
@@ -148,13 +148,6 @@ class LeaderlessDependencyTest {
     assertEquals(List.of(Value.utf8("2")), readStrictly());
     commitWithoutLeader(new Write.Delete(KEY));
     assertEquals(List.of(), readStrictly());
-  }
-
-  @Test
-  void aCoordinatorOfAnEarlierReleaseWaitsForTheLog() {
-    commitWithoutLeader(put("1"));
-    fixture.send(new LeaderlessMessage.QuorumRead(SHARD, 0, 1, KEY, false), C);
-    assertEquals(List.of(), fixture.delivered(LeaderlessMessage.QuorumReadReply.class));
   }
 
   @Test

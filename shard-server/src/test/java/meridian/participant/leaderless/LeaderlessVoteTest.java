@@ -188,7 +188,7 @@ class LeaderlessVoteTest {
   void aStrictReadWaitsForAVoteAndThenForItsDecision() {
     var fixture = LeaderlessFixture.inPeriod(3);
     TxnPart part = fixture.prove(fixture.ofTwoShards(put("1")), B, C);
-    fixture.send(new QuorumRead(SHARD, 0, 1, KEY, true), C);
+    fixture.send(new QuorumRead(SHARD, 0, 1, KEY), C);
     fixture.query(part, fixture.all);
     fixture.run(200, fixture.all);
     assertEquals(List.of(), fixture.delivered(QuorumReadReply.class));

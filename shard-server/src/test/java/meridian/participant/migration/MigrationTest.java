@@ -137,7 +137,7 @@ class MigrationTest {
   /// N23: without the ballot, the target could not reject a leader from before a rebuild.
   @Test
   void aMigrationNamesItsSendersBallot() {
-    assertEquals(Optional.of(fixture.ballot()), cede(PLANNED).ballot());
+    assertEquals(fixture.ballot(), cede(PLANNED).ballot());
   }
 
   /// H15.
@@ -656,8 +656,8 @@ class MigrationTest {
     assertEquals(Optional.empty(), fixture.shardState().latest(Key.utf8("b")), "a late piece");
   }
 
-  private static Optional<Ballot> ballotIn(int configuration) {
-    return Optional.of(new Ballot(Ballot.before(configuration).round() + 1, PEER));
+  private static Ballot ballotIn(int configuration) {
+    return new Ballot(Ballot.before(configuration).round() + 1, PEER);
   }
 
   private boolean acceptsPiece(int configuration) {
@@ -667,7 +667,7 @@ class MigrationTest {
     return fixture.take(TargetReply.class).getLast().isDone();
   }
 
-  private boolean inherits(ShardMap planned, ShardId from, Optional<Ballot> sender) {
+  private boolean inherits(ShardMap planned, ShardId from, Ballot sender) {
     ShardMap made = planned.ceded(Timestamp.ZERO);
     fixture.from(PEER, new KeysMigrated(SHARD, from, 2, made, Timestamp.ZERO, sender));
     fixture.chooseAll();
@@ -723,14 +723,6 @@ class MigrationTest {
     awaitKeys();
     begin(withdrawn);
     assertEquals(withdrawn.migrations(), fixture.shardState().ownership().migrations());
-  }
-
-  /// N23: the rebuilt source's next leader may run an earlier release, which sends no ballot.
-  @Test
-  void aFenceAdmitsASenderWithoutABallot() {
-    ShardMap planned = awaitKeys();
-    assertTrue(acceptsPiece(1_000));
-    assertTrue(inherits(planned, TARGET, Optional.empty()));
   }
 
   /// N23: a rebuilt directory may reuse the number of a lost plan. Accepting the wrong plan's

@@ -70,9 +70,7 @@ final class RebuildCommand extends ShardCommands.BackgroundChange {
             "rebuilding " + name,
             map ->
                 map.shard(name)
-                    .filter(
-                        now ->
-                            now.configuration() >= done.configuration() && now.isLed().orElse(true))
+                    .filter(now -> now.configuration() >= done.configuration() && now.isLed())
                     .isPresent());
     printResult(
         "%s %s on %s alone, and regains its replicas as servers join"

@@ -64,7 +64,7 @@ final class QuorumReads {
     ShardMap.Shard shard = question.shard();
     var request =
         new LeaderlessMessage.QuorumRead(
-            shard.id(), shard.generation(), id, question.ranges().getFirst().keys().start(), true);
+            shard.id(), shard.generation(), id, question.ranges().getFirst().keys().start());
     shard.replicas().forEach(replica -> out.send(replica, request));
   }
 

@@ -232,15 +232,11 @@ public final class Router {
     return false;
   }
 
-  /// Records a ballot and its electorate. A later report may replace an empty electorate, which
-  /// disables the fast path. An empty one is thus never final: a replica whose damaged log lacks
-  /// the ballot's first entry does not know the electorate (rule M2).
+  /// Records a ballot and its electorate, which never changes.
   public void observeBallot(ShardId shard, Ballot ballot, Electorate electorate) {
     observeBallot(shard, ballot);
     Electors known = electors.get(shard);
-    if (known == null
-        || ballot.isAbove(known.ballot())
-        || (ballot.equals(known.ballot()) && known.electorate().isEmpty())) {
+    if (known == null || ballot.isAbove(known.ballot())) {
       electors.put(shard, new Electors(ballot, electorate));
     }
   }

@@ -92,7 +92,7 @@ final class MapRoutes {
         report.map(last -> last.bytes().total()),
         report.map(last -> last.load().total()),
         report.map(MapRoutes::copies),
-        Optional.of(isLed),
+        isLed,
         planner.unmet(shard).map(what -> "its policy " + what),
         map.cuts()
             .migrations()
