@@ -74,6 +74,7 @@ class SecureClusterIT {
     monitor(page("monitoring"));
     // The diagnostics page uses n2, so it must run before the scaling page retires that server.
     runner.run(page("diagnostics").takeRest());
+    runner.run(page("storage").takeRest());
     scale(page("scaling"));
     backUp(page("backup"));
     runner.run(page("upgrades").takeRest());
