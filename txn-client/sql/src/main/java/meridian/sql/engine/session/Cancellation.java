@@ -19,6 +19,9 @@ final class Cancellation {
   /// Identifies the running statement, so that a late timer does not cancel the next one.
   private @Nullable Object statement;
 
+  private Duration timeout = Duration.ZERO;
+  private Optional<Future<?>> timer = Optional.empty();
+
   /// Runs a statement, or the fetch of a batch of its rows.
   ///
   /// @param timeout zero for none
@@ -27,21 +30,40 @@ final class Cancellation {
     if (!begin(own)) {
       return work.get();
     }
-    Optional<Future<?>> timer =
-        timeout.isZero()
-            ? Optional.empty()
-            : Optional.of(
-                ForkJoinPool.commonPool()
-                    .schedule(
-                        () -> cancel(own, "statement timeout"),
-                        timeout.toNanos(),
-                        TimeUnit.NANOSECONDS));
+    this.timeout = timeout;
+    restartTimeout();
     try {
       return work.get();
     } finally {
-      timer.ifPresent(one -> one.cancel(false));
+      stopTimer();
       end();
     }
+  }
+
+  /// Gives the running statement its whole time again.
+  synchronized void restartTimeout() {
+    stopTimer();
+    Object own = statement;
+    if (own != null && !timeout.isZero()) {
+      timer =
+          Optional.of(
+              ForkJoinPool.commonPool()
+                  .schedule(
+                      () -> cancel(own, "statement timeout"),
+                      timeout.toNanos(),
+                      TimeUnit.NANOSECONDS));
+    }
+  }
+
+  private void stopTimer() {
+    timer.ifPresent(one -> one.cancel(false));
+    timer = Optional.empty();
+  }
+
+  /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
+  synchronized void resume() {
+    cause = null;
+    restartTimeout();
   }
 
   /// Runs a part of the statement that has no effect if it fails.

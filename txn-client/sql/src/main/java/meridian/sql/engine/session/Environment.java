@@ -21,6 +21,7 @@ import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.coordination.SharedSequences;
+import meridian.sql.engine.Steps;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.SqlError;
 
@@ -33,6 +34,7 @@ final class Environment {
   final Session.Options options;
   final Settings settings = new Settings();
   final Cancellation cancellation = new Cancellation();
+  final Steps steps = new Steps(this::afterStep, cancellation::check);
   final Catalogs catalogs;
   final Statistics statistics;
   final SharedSequences sequences;
@@ -60,6 +62,13 @@ final class Environment {
     return Setting.schemas(searchPath).stream()
         .map(name -> name.equals("$user") ? options.user() : name)
         .toList();
+  }
+
+  /// A statement that may commit in pieces has the whole `statement_timeout` for each of them.
+  private void afterStep() {
+    if (settings.find("meridian.large_changes").equals(Optional.of("pieces"))) {
+      cancellation.restartTimeout();
+    }
   }
 
   Instant now() {

@@ -12,6 +12,7 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.copy.CopyFormat;
 import meridian.sql.copy.CopyReader;
 import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.Steps;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.types.Context;
@@ -105,6 +106,11 @@ public final class Session implements AutoCloseable {
         .block()
         .map(block -> block.hasFailed ? Status.FAILED : Status.IN_TRANSACTION)
         .orElse(Status.IDLE);
+  }
+
+  /// Returns the size of the steps of long statements, and the listener for their progress.
+  public Steps steps() {
+    return environment.steps;
   }
 
   /// Cancels the running statement, if there is one.
