@@ -25,6 +25,7 @@ final class FormerFunctions {
       List.of(
           text("former_lower", TEXT, value -> value.toLowerCase(Locale.ROOT)),
           text("former_upper", TEXT, value -> value.toUpperCase(Locale.ROOT)),
+          text(FormerStrings.FUNCTION, TEXT, FormerStrings::unescaped),
           text("former_text", FLOAT4, Object::toString),
           text("former_text", FLOAT8, Object::toString),
           text(

@@ -2,8 +2,10 @@ package meridian.sql.engine.system;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Domains;
 import meridian.sql.engine.schema.Oids;
@@ -12,7 +14,6 @@ import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
-import meridian.sql.syntax.Identifiers;
 
 /// Adds the user's objects to the system tables. It lists the simple kinds itself.
 record DefinitionRows(Contents rows, BoundCatalog catalog) {
@@ -44,9 +45,16 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     return catalog.names().of(definition).name();
   }
 
-  String qualifiedNameOf(Definition definition) {
-    QualifiedName name = catalog.names().of(definition);
-    return Identifiers.quoteIdent(name.schema()) + "." + Identifiers.quoteIdent(name.name());
+  ObjectTexts texts() {
+    return new ObjectTexts(catalog);
+  }
+
+  /// Whether a table's primary key is listed among its options, instead of its constraints.
+  /// `pg_dump`, which empties its search path, adds constraints after the rows, but these need the
+  /// key to find their tablespaces.
+  boolean hasKeyAmongOptions(TableDefinition table) {
+    return table.placement() instanceof Placement.ByColumn
+        && catalog.names().searchPath().stream().allMatch(Set.of("", "pg_catalog")::contains);
   }
 
   /// Prints a stored expression, and makes `owner` depend on the objects that it names.
@@ -79,10 +87,6 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
   void check(Row row, String stored) {
     String condition = expression(stored, row);
     row.set("contype", "c").set("conbin", "(" + condition + ")").set("connoinherit", false);
-    rows.define(
-        Text.CONSTRAINT,
-        row.oid(),
-        isPretty -> (isPretty ? "CHECK (%s)" : "CHECK ((%s))").formatted(condition));
   }
 
   /// Adds the type of a definition, and its array type.
@@ -177,7 +181,9 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     int oid = type.oid();
     for (Definition.Domain.Check check : domain.checks()) {
       Row row = rows.constraint(++oid, schemaOf(domain), check.name()).set("contypid", type.oid());
-      check(row, check.condition().sql());
+      String condition = check.condition().sql();
+      check(row, condition);
+      rows.define(Text.CONSTRAINT, row.oid(), isPretty -> texts().check(condition, isPretty));
       rows.dependency(row, "a", "pg_type", type.oid());
     }
   }

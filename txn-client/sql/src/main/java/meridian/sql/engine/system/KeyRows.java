@@ -31,17 +31,17 @@ import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.Identifiers;
-import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
-import meridian.sql.syntax.Token;
-import meridian.sql.syntax.Tokens;
 
 /// Adds the indexes and constraints of one table to the system tables.
 record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) {
   private Contents rows() {
     return definitions.rows();
+  }
+
+  private KeyTexts texts() {
+    return new KeyTexts(definitions.catalog(), table);
   }
 
   void addAll() {
@@ -51,13 +51,16 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
           table.name(), Oids.PER_DEFINITION);
     }
     for (IndexDefinition index : table.indexes()) {
-      definitions.catalog().names().indexName(table, index).ifPresent(name -> index(index, name));
+      if (!isAmongOptions(index.number())) {
+        definitions.catalog().names().indexName(table, index).ifPresent(name -> index(index, name));
+      }
     }
     int oid = relation.oid() + Oids.PER_DEFINITION;
     for (ConstraintDefinition constraint : table.constraints()) {
       // A guard may yet be withdrawn, so a dump must not make it permanent.
       if (SchemaChangeGuards.isGuard(constraint.name())
-          || (constraint instanceof Unique key && key.isImplied())) {
+          || (constraint instanceof Unique key
+              && (key.isImplied() || isAmongOptions(key.index())))) {
         continue;
       }
       Row row =
@@ -67,12 +70,19 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
               .set("condeferrable", constraint.timing().isDeferrable())
               .set("condeferred", constraint.timing() == ConstraintTiming.DEFERRED);
       rows().dependency(row, "a", "pg_class", relation.oid());
+      rows()
+          .define(Text.CONSTRAINT, row.oid(), isPretty -> texts().constraint(constraint, isPretty));
       switch (constraint) {
         case Check check -> check(row, check);
         case Unique key -> unique(row, key);
         case ForeignKey key -> foreignKey(row, key);
       }
     }
+  }
+
+  /// A dump would add this index's key a second time.
+  private boolean isAmongOptions(int index) {
+    return index == IndexDefinition.ROWS && definitions.hasKeyAmongOptions(table);
   }
 
   /// A key of an index.
@@ -89,7 +99,6 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
 
   private Key key(IndexExpressions.Term term, Row index) {
     String text = definitions.expression(term.sql(), index);
-    Optional<String> function = calledFunction(text);
     return table.visibleColumns().stream()
         .filter(column -> Identifiers.quoteIdent(column.name()).equals(text))
         .findFirst()
@@ -97,18 +106,9 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .orElseGet(
             () ->
                 new Key(
-                    function.isPresent() ? text : "(" + text + ")",
+                    texts().key(term),
                     0,
-                    new Field(function.orElse("expr"), typeOf(term))));
-  }
-
-  /// An expression that is one call needs no parentheses in an index, and gives its key a name.
-  private static Optional<String> calledFunction(String text) {
-    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
-    Token first = in.next();
-    return first.isName() && !first.is("NOT") && in.skipGroup() && in.isAtEnd()
-        ? Optional.of(first.value())
-        : Optional.empty();
+                    new Field(KeyTexts.calledFunction(text).orElse("expr"), typeOf(term))));
   }
 
   /// A table whose expressions cannot be bound is still listed, so that it can be repaired.
@@ -127,7 +127,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
 
   private void index(IndexDefinition index, String name) {
     IndexDeclaration shown = index.shown();
-    String method = shown.method().isEmpty() ? "btree" : shown.method();
+    String method = KeyTexts.method(index);
     Row own =
         rows()
             .relation(oidOf(table, index.number()), relation.number("relnamespace"), name, "i")
@@ -155,7 +155,7 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
             .set("indnkeyatts", keys.size())
             .set("indisunique", isUnique)
             .set("indisprimary", index.kind() == IndexDefinition.Kind.PRIMARY)
-            .set("indnullsnotdistinct", !nulls(index).isEmpty())
+            .set("indnullsnotdistinct", index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL)
             .set("indisvalid", index.isFilled() && !SchemaChangeGuards.isGuard(name))
             .set("indkey", keys.stream().map(Key::column).toList())
             .set("indoption", Collections.nCopies(keys.size(), 0))
@@ -181,26 +181,8 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .reduce((a, b) -> a + ", " + b)
         .ifPresent(text -> row.set("indexprs", text));
 
-    List<String> texts = keys.stream().map(Key::text).toList();
-    rows().defineKeys(own.oid(), texts);
-    rows()
-        .define(
-            Text.INDEX,
-            own.oid(),
-            isPretty ->
-                "CREATE %sINDEX %s ON %s USING %s (%s)%s%s"
-                    .formatted(
-                        isUnique ? "UNIQUE " : "",
-                        Identifiers.quoteIdent(name),
-                        isPretty
-                            ? definitions.catalog().printer().name(table)
-                            : definitions.qualifiedNameOf(table),
-                        method,
-                        shown.keyList(texts),
-                        nulls(index),
-                        predicate
-                            .map((isPretty ? " WHERE %s" : " WHERE (%s)")::formatted)
-                            .orElse("")));
+    rows().defineKeys(own.oid(), texts().keys(index));
+    rows().define(Text.INDEX, own.oid(), isPretty -> texts().index(index, name, "", isPretty));
   }
 
   private int operatorClass(Type<?> type, String declared) {
@@ -216,10 +198,6 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .map(Row::oid)
         .findFirst()
         .orElse(0);
-  }
-
-  private static String nulls(IndexDefinition index) {
-    return index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL ? " NULLS NOT DISTINCT" : "";
   }
 
   private void check(Row row, Check check) {
@@ -241,11 +219,6 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .set("conkey", numbers(table, key.places()))
         .set("conindid", index);
     rows().dependency(new Row("pg_class").set("oid", index), "i", "pg_constraint", row.oid());
-    String kind =
-        key.isPrimary() ? "PRIMARY KEY" : "UNIQUE" + nulls(table.index(key.index()).orElseThrow());
-    rows()
-        .define(
-            Text.CONSTRAINT, row.oid(), _ -> kind + " (" + columnList(table, key.places()) + ")");
   }
 
   private void foreignKey(Row row, ForeignKey key) {
@@ -261,23 +234,6 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .set("confmatchtype", "s");
     rows().dependency(row, "n", "pg_class", Oids.of(parent));
     rows().dependency(row, "n", "pg_class", index);
-    rows()
-        .define(
-            Text.CONSTRAINT,
-            row.oid(),
-            _ ->
-                "FOREIGN KEY (%s) REFERENCES %s(%s)%s%s%s"
-                    .formatted(
-                        columnList(table, key.places()),
-                        definitions.catalog().printer().name(parent),
-                        columnList(parent, key.parentPlaces()),
-                        clause("UPDATE", key.onUpdate()),
-                        clause("DELETE", key.onDelete()),
-                        key.timing().clause()));
-  }
-
-  private static String clause(String event, Action action) {
-    return action == Action.NO_ACTION ? "" : " ON " + event + " " + action.name().replace('_', ' ');
   }
 
   private static String code(Action action) {
@@ -292,10 +248,6 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
 
   private static int oidOf(TableDefinition table, int index) {
     return Oids.of(table) + 1 + table.indexes().indexOf(table.index(index).orElseThrow());
-  }
-
-  private static String columnList(TableDefinition table, List<Integer> places) {
-    return table.columnList(places, Identifiers::quoteIdent);
   }
 
   private static List<Integer> numbers(TableDefinition table, List<Integer> places) {

@@ -6,6 +6,7 @@ import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,22 +14,20 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.engine.bind.Binder;
-import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.schema.BoundCatalog;
-import meridian.sql.engine.schema.NeutralContext;
+import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Token;
 
 /// Adds the user's sequences, tables and views to the system tables.
 final class RelationRows {
@@ -137,7 +136,7 @@ final class RelationRows {
     Row rule = rows.add("pg_rewrite").set("oid", relation.oid()).set("ev_class", relation.oid());
     rows.dependency(rule, "i", "pg_class", relation.oid());
     definitions.addDependencies(view.query(), rule);
-    rows.define(Text.VIEW, relation.oid(), _ -> " " + queryOf(view) + ";");
+    rows.define(Text.VIEW, relation.oid(), _ -> " " + definitions.texts().query(view) + ";");
     String name =
         Identifiers.quoteIdent(
                 rows.only("pg_namespace", "oid", relation.get("relnamespace")).text("nspname"))
@@ -148,21 +147,7 @@ final class RelationRows {
         rule.oid(),
         _ ->
             "CREATE RULE \"_RETURN\" AS\n    ON SELECT TO %s DO INSTEAD  %s;"
-                .formatted(name, queryOf(view)));
-  }
-
-  /// A dump has no list of a view's columns, so the query itself must give them their names.
-  private String queryOf(ViewDefinition view) {
-    String query = catalog.printer().view(view);
-    View bound = catalog.view(view);
-    List<Field> fields =
-        new Binder(bound.scope(), NeutralContext.INSTANCE, List.of()).query(bound.query()).fields();
-    if (fields.stream().map(Field::name).toList().equals(view.columns())) {
-      return query;
-    }
-    String names =
-        view.columns().stream().map(Identifiers::quoteIdent).collect(Collectors.joining(", "));
-    return "SELECT %s FROM (%s) query (%1$s)".formatted(names, query);
+                .formatted(name, definitions.texts().query(view)));
   }
 
   private Row table(TableDefinition table) {
@@ -174,11 +159,7 @@ final class RelationRows {
       case Placement.Copies copies when copies.primary() != Placement.DEFAULT_TABLESPACE ->
           relation.set("reltablespace", Oids.of(catalog.stored().get(copies.primary())));
       case Placement.Copies _ -> {}
-      case Placement.ByColumn _ ->
-          relation.set(
-              "reloptions",
-              List.of(
-                  "tablespace_column=" + Placement.ByColumn.column(table).orElseThrow().name()));
+      case Placement.ByColumn _ -> relation.set("reloptions", rowPlacement(table));
     }
     if (MaterializedViews.hasQuery(catalog.stored(), table)) {
       relation
@@ -189,6 +170,17 @@ final class RelationRows {
     table.visibleColumns().forEach(column -> column(relation, column));
     new KeyRows(definitions, table, relation).addAll();
     return relation;
+  }
+
+  private List<String> rowPlacement(TableDefinition table) {
+    var options = new ArrayList<String>();
+    options.add("tablespace_column=" + Placement.ByColumn.column(table).orElseThrow().name());
+    if (definitions.hasKeyAmongOptions(table)) {
+      ConstraintDefinition.Unique key = table.primaryKey().orElseThrow();
+      options.add("primary_key=" + Names.of(key));
+      table.columnNames(key.places()).forEach(name -> options.add("key_column=" + name));
+    }
+    return options;
   }
 
   private Row attribute(Row relation, Field column) {
@@ -235,7 +227,7 @@ final class RelationRows {
 
   private String nextValue(Definition sequence, Row owner) {
     rows.dependency(owner, "n", "pg_class", Oids.of(sequence));
-    return "nextval(" + Token.literal(catalog.printer().name(sequence)) + "::regclass)";
+    return definitions.texts().nextValue(sequence);
   }
 
   private void filling(Row attribute, Function<Row, String> text) {

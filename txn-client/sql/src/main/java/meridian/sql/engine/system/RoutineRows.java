@@ -15,11 +15,9 @@ import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.tree.Relation;
-import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.FunctionSource;
-import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.TriggerSource;
 
 /// Adds the user's functions and triggers to the system tables.
@@ -64,7 +62,7 @@ record RoutineRows(DefinitionRows definitions) {
         .distinct()
         .forEach(type -> definitions.addDependency(type, row));
     rows.comment(row, 0, function.comment());
-    FunctionSource shown = source.mapTypes(this::shownType);
+    FunctionSource shown = definitions.texts().source(function);
     if (!source.resultColumns().isEmpty()) {
       List<FunctionSource.Parameter> all =
           Relation.concat(source.parameters(), source.resultColumns());
@@ -79,20 +77,9 @@ record RoutineRows(DefinitionRows definitions) {
                   .toList());
     }
     rows.define(
-        Text.FUNCTION, row.oid(), _ -> shown.sql(definitions.qualifiedNameOf(function)) + "\n");
+        Text.FUNCTION, row.oid(), _ -> shown.sql(definitions.texts().qualified(function)) + "\n");
     rows.define(Text.ARGUMENTS, row.oid(), _ -> shown.arguments(type -> type));
     rows.define(Text.RESULT, row.oid(), _ -> shown.result());
-  }
-
-  private String shownType(String stored) {
-    if (FunctionTypes.isBuiltIn(stored)) {
-      return stored;
-    }
-    BoundCatalog catalog = definitions.catalog();
-    Type<?> type = catalog.typeOfText(stored);
-    return Oids.owner(catalog.stored(), type.oid())
-        .map(own -> catalog.printer().name(own) + (type instanceof ArrayType ? "[]" : ""))
-        .orElse(stored);
   }
 
   private void trigger(Definition.Trigger trigger) {
@@ -116,18 +103,11 @@ record RoutineRows(DefinitionRows definitions) {
             .set("tgnargs", source.arguments().size())
             .set("tgattr", List.of())
             .set("tgargs", arguments.getBytes(StandardCharsets.UTF_8));
-    TriggerSource shown = source.mapCondition(stored -> definitions.expression(stored, row));
-    shown.condition().ifPresent(text -> row.set("tgqual", text));
+    source.condition().ifPresent(stored -> row.set("tgqual", definitions.expression(stored, row)));
     rows.only("pg_class", "oid", Oids.of(table)).set("relhastriggers", true);
     rows.dependency(row, "a", "pg_class", Oids.of(table));
     rows.dependency(row, "n", "pg_proc", Oids.of(function));
     rows.define(
-        Text.TRIGGER,
-        row.oid(),
-        isPretty ->
-            (isPretty ? shown : shown.mapCondition(text -> "(" + text + ")"))
-                .sql(
-                    isPretty ? catalog.printer().name(table) : definitions.qualifiedNameOf(table),
-                    catalog.printer().name(function)));
+        Text.TRIGGER, row.oid(), isPretty -> definitions.texts().trigger(trigger, isPretty));
   }
 }

@@ -1,0 +1,110 @@
+package meridian.sql.engine.system;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.ConstraintDefinition.Action;
+import meridian.sql.catalog.ConstraintDefinition.Check;
+import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
+import meridian.sql.catalog.ConstraintDefinition.Unique;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
+
+/// Prints the indexes and constraints of one table, for the system catalogs and for dumps. A text
+/// that is not *pretty* has PostgreSQL's extra parentheses.
+public record KeyTexts(BoundCatalog catalog, TableDefinition table) {
+  /// Returns the CREATE INDEX statement.
+  ///
+  /// @param options the clauses before WHERE, each after a blank
+  public String index(IndexDefinition index, String name, String options, boolean isPretty) {
+    return "CREATE %sINDEX %s ON %s USING %s (%s)%s%s%s"
+        .formatted(
+            index.kind() == IndexDefinition.Kind.PLAIN ? "" : "UNIQUE ",
+            Identifiers.quoteIdent(name),
+            isPretty ? catalog.printer().name(table) : new ObjectTexts(catalog).qualified(table),
+            method(index),
+            index.shown().keyList(keys(index)),
+            nulls(index),
+            options,
+            index
+                .computed()
+                .flatMap(IndexExpressions::predicate)
+                .map(term -> catalog.printer().expression(term.sql()))
+                .map((isPretty ? " WHERE %s" : " WHERE (%s)")::formatted)
+                .orElse(""));
+  }
+
+  static String method(IndexDefinition index) {
+    return index.shown().method().isEmpty() ? "btree" : index.shown().method();
+  }
+
+  List<String> keys(IndexDefinition index) {
+    return index
+        .computed()
+        .map(all -> all.keys().stream().map(this::key).toList())
+        .orElseGet(
+            () -> table.columnNames(index.places()).stream().map(Identifiers::quoteIdent).toList());
+  }
+
+  String key(IndexExpressions.Term term) {
+    String text = catalog.printer().expression(term.sql());
+    boolean isColumn =
+        table.columns().stream().anyMatch(one -> Identifiers.quoteIdent(one.name()).equals(text));
+    return isColumn || calledFunction(text).isPresent() ? text : "(" + text + ")";
+  }
+
+  /// An expression that is one call needs no parentheses in an index, and gives its key a name.
+  static Optional<String> calledFunction(String text) {
+    var in = new Tokens(Lexer.tokens(text, Profile.EXACT), Profile.EXACT);
+    Token first = in.next();
+    return first.isName() && !first.is("NOT") && in.skipGroup() && in.isAtEnd()
+        ? Optional.of(first.value())
+        : Optional.empty();
+  }
+
+  /// Returns a constraint without its name.
+  public String constraint(ConstraintDefinition constraint, boolean isPretty) {
+    return switch (constraint) {
+      case Check check -> new ObjectTexts(catalog).check(check.expression(), isPretty);
+      case Unique key ->
+          (key.isPrimary()
+                  ? "PRIMARY KEY"
+                  : "UNIQUE" + nulls(table.index(key.index()).orElseThrow()))
+              + " ("
+              + columnList(table, key.places())
+              + ")";
+      case ForeignKey key -> foreignKey(key);
+    };
+  }
+
+  private String foreignKey(ForeignKey key) {
+    TableDefinition parent = catalog.stored().table(key.parent()).orElseThrow();
+    return "FOREIGN KEY (%s) REFERENCES %s(%s)%s%s%s"
+        .formatted(
+            columnList(table, key.places()),
+            catalog.printer().name(parent),
+            columnList(parent, key.parentPlaces()),
+            clause("UPDATE", key.onUpdate()),
+            clause("DELETE", key.onDelete()),
+            key.timing().clause());
+  }
+
+  private static String clause(String event, Action action) {
+    return action == Action.NO_ACTION ? "" : " ON " + event + " " + action.name().replace('_', ' ');
+  }
+
+  private static String nulls(IndexDefinition index) {
+    return index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL ? " NULLS NOT DISTINCT" : "";
+  }
+
+  private static String columnList(TableDefinition table, List<Integer> places) {
+    return table.columnList(places, Identifiers::quoteIdent);
+  }
+}

@@ -1,0 +1,81 @@
+package meridian.sql.engine.system;
+
+import java.util.List;
+import java.util.stream.Collectors;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.catalog.View;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.NeutralContext;
+import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.types.ArrayType;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.FunctionSource;
+import meridian.sql.syntax.FunctionTypes;
+import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Token;
+
+/// Prints views, functions, triggers and types, for the system catalogs and for dumps. A text that
+/// is not *pretty* has PostgreSQL's extra parentheses.
+public record ObjectTexts(BoundCatalog catalog) {
+  /// Returns the name of a relation, a type or a function with its schema.
+  public String qualified(Definition definition) {
+    QualifiedName name = catalog.names().of(definition);
+    return Identifiers.quoteIdent(name.schema()) + "." + Identifiers.quoteIdent(name.name());
+  }
+
+  public String check(String stored, boolean isPretty) {
+    return (isPretty ? "CHECK (%s)" : "CHECK ((%s))")
+        .formatted(catalog.printer().expression(stored));
+  }
+
+  /// Returns the default of a serial column.
+  public String nextValue(Definition sequence) {
+    return "nextval(" + Token.literal(catalog.printer().name(sequence)) + "::regclass)";
+  }
+
+  /// Returns a view's query, which gives the columns their names.
+  public String query(ViewDefinition view) {
+    String query = catalog.printer().view(view);
+    View bound = catalog.view(view);
+    List<Field> fields =
+        new Binder(bound.scope(), NeutralContext.INSTANCE, List.of()).query(bound.query()).fields();
+    if (fields.stream().map(Field::name).toList().equals(view.columns())) {
+      return query;
+    }
+    String names =
+        view.columns().stream().map(Identifiers::quoteIdent).collect(Collectors.joining(", "));
+    return "SELECT %s FROM (%s) query (%1$s)".formatted(names, query);
+  }
+
+  /// Returns the source of a function with the present names of its types.
+  public FunctionSource source(Definition.Routine function) {
+    return function.source().mapTypes(this::shownType);
+  }
+
+  private String shownType(String stored) {
+    if (FunctionTypes.isBuiltIn(stored)) {
+      return stored;
+    }
+    Type<?> type = catalog.typeOfText(stored);
+    return Oids.owner(catalog.stored(), type.oid())
+        .map(own -> catalog.printer().name(own) + (type instanceof ArrayType ? "[]" : ""))
+        .orElse(stored);
+  }
+
+  /// Returns the CREATE TRIGGER statement.
+  public String trigger(Definition.Trigger trigger, boolean isPretty) {
+    TableDefinition table = catalog.stored().table(trigger.table()).orElseThrow();
+    return trigger
+        .source()
+        .mapCondition(catalog.printer()::expression)
+        .mapCondition(text -> isPretty ? text : "(" + text + ")")
+        .sql(
+            isPretty ? catalog.printer().name(table) : qualified(table),
+            catalog.printer().name(catalog.stored().get(trigger.function())));
+  }
+}
