@@ -91,20 +91,21 @@ public enum Feature {
   /// The cluster version of a new cluster, and of one whose upgrade is finished.
   public static final Feature NEWEST_VERSION = VERSION_6;
 
-  private final String label;
+  @SuppressWarnings("ImmutableEnumChecker") // an unmodifiable list
+  private final List<String> labels;
 
   Feature(String... labels) {
-    this.label = String.join(",", labels);
+    this.labels = List.of(labels);
   }
 
   /// Returns the name for messages.
   public String label() {
-    return label;
+    return String.join(",", labels);
   }
 
   /// Returns the names used on disk and in greetings.
   public List<String> labels() {
-    return List.of(label.split(",", -1));
+    return labels;
   }
 
   /// Returns the features whose labels are all among the given ones.
