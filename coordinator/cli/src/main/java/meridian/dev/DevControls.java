@@ -24,7 +24,7 @@ record DevControls(DevCluster cluster, SampleWorkload workload) implements Fault
         .distinct()
         .forEach(region -> addRegion(controls, region));
     if (!cluster.wan().cuts().isEmpty()) {
-      controls.add(new Control("Regions", "Heal network", cluster.wan()::heal));
+      controls.add(new Control("Regions", "Heal network", _ -> cluster.wan().heal()));
     }
     nodes(_ -> true).forEach(node -> addServer(controls, node));
     return controls;
@@ -36,10 +36,10 @@ record DevControls(DevCluster cluster, SampleWorkload workload) implements Fault
       return;
     }
     boolean isHot = workload.hasHotKey();
-    controls.add(new Control("Load", "Stop workload", workload::stop));
+    controls.add(new Control("Load", "Stop workload", _ -> workload.stop()));
     controls.add(
         new Control(
-            "Load", isHot ? "Remove hot key" : "Add hot key", () -> workload.setHotKey(!isHot)));
+            "Load", isHot ? "Remove hot key" : "Add hot key", _ -> workload.setHotKey(!isHot)));
   }
 
   private void addRegion(List<Control> controls, RegionId region) {
@@ -50,7 +50,7 @@ record DevControls(DevCluster cluster, SampleWorkload workload) implements Fault
         new Control(
             "Regions",
             "Cut off " + region,
-            () -> inside.forEach(a -> outside.forEach(b -> cluster.wan().partition(a, b)))));
+            _ -> inside.forEach(a -> outside.forEach(b -> cluster.wan().partition(a, b)))));
   }
 
   private void addServer(List<Control> controls, NodeId id) {
@@ -63,17 +63,17 @@ record DevControls(DevCluster cluster, SampleWorkload workload) implements Fault
                 controls.add(
                     driver.syncDelay().isZero()
                         ? new Control(
-                            "Servers", "Slow disk on " + id, () -> driver.delaySyncs(SLOW_SYNC))
+                            "Servers", "Slow disk on " + id, _ -> driver.delaySyncs(SLOW_SYNC))
                         : new Control(
                             "Servers",
                             "Normal disk on " + id,
-                            () -> driver.delaySyncs(Duration.ZERO))));
+                            _ -> driver.delaySyncs(Duration.ZERO))));
   }
 
   private Control killOrRestart(String group, String name, List<NodeId> nodes) {
     return nodes.stream().anyMatch(node -> cluster.node(node).isPresent())
-        ? new Control(group, "Kill " + name, () -> nodes.forEach(cluster::kill))
-        : new Control(group, "Restart " + name, () -> restart(nodes));
+        ? new Control(group, "Kill " + name, _ -> nodes.forEach(cluster::kill))
+        : new Control(group, "Restart " + name, _ -> restart(nodes));
   }
 
   private void restart(List<NodeId> nodes) throws IOException {

@@ -26,9 +26,12 @@ final class SampleWorkload {
     this.cluster = cluster;
   }
 
-  synchronized void start() {
+  /// @param login that of the console's user, which is needed if `init-users` has run since the
+  ///   start
+  synchronized void start(String login) {
     stop();
-    Database database = Meridian.connect(Banner.uri(cluster));
+    String uri = Banner.uri(cluster);
+    Database database = Meridian.connect(uri.contains("://") ? uri : "meridian://" + login + uri);
     running = Optional.of(database);
     for (int i = 0; i < CLIENTS; i++) {
       Thread.startVirtualThread(() -> run(database));

@@ -5,9 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +28,7 @@ import meridian.model.KeyRange;
 import meridian.model.NodeId;
 import meridian.model.Value;
 import meridian.net.HostPort;
+import meridian.server.host.HostedNode;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,33 +116,82 @@ class ConsoleBrowserTest {
       DevCredentials.of(folder).orElseThrow().addUsers(cluster.nodes().getFirst());
       try (Database root = Meridian.connect(Banner.uri(cluster))) {
         root.put(Key.utf8("price/" + HOSTILE), Value.utf8(HOSTILE));
+        root.put(Key.utf8("price/long"), Value.utf8("x".repeat(600)));
         root.put(Key.utf8("salary/bob"), Value.utf8("secret"));
       }
       browser.open(console.url());
-      logIn(browser, "wrong");
+      logIn(browser, "ada", "wrong");
       browser.await("#error", "password is wrong");
       assertEquals("", browser.text("main"));
-      logIn(browser, Files.readString(folder.resolve("certs/ada.password")));
+      logIn(browser, "ada", Files.readString(folder.resolve("certs/ada.password")));
       browser.await("#servers", "n2 iowa healthy");
       browser.press("Shards");
       browser.await("#shard-list", "s1 hidden");
 
       browser.press("Data");
-      browser.type("prefix", "price/");
       browser.press("Browse");
-      browser.await("#result", Pattern.quote("price/" + HOSTILE + " " + HOSTILE));
+      browser.await("#result-status", "ada may not read all keys");
+      browser.press("price/");
+      browser.await("#result", Pattern.quote("price/" + HOSTILE) + "\\s+" + Pattern.quote(HOSTILE));
+      browser.press("Expand");
+      browser.await("#result", "x{600}\\s+600 bytes, text");
       browser.screenshot("data");
       browser.type("prefix", "salary/");
       browser.press("Browse");
       browser.await("#result-status", "ada");
       assertEquals("", browser.text("#result") + browser.text("#controls"));
+      browser.press("Tables");
+      browser.await("#table-list", "No tables");
+
+      browser.reload();
+      browser.await("#logout", "Log out ada");
+      browser.press("Log out");
+      browser.await("#login", "Log in");
+      browser.reload();
+      browser.await("#login", "Log in");
       assertEquals(List.of(), browser.errors());
     }
   }
 
-  private static void logIn(Browser browser, String password) throws InterruptedException {
+  @Test
+  void aPageThatIsOlderThanTheUsersAsksForALoginAndRunsTheWorkload() throws Exception {
+    try (var browser = new Browser();
+        var cluster = DevCluster.start(plan("oregon"), _ -> {});
+        var console = new DevConsole(cluster, Optional.of(0))) {
+      browser.open(console.url());
+      browser.await("#servers", "n1 oregon healthy");
+      HostedNode node = cluster.nodes().getFirst();
+      node.addUser("root", "the right password", true, List.of());
+      logIn(browser, "root", "wrong");
+      browser.await("#error", "password is wrong");
+      logIn(browser, "root", "the right password");
+      browser.press("Start workload");
+      browser.await("#totals", "Commits/s\\s+[1-9]\\d");
+      browser.await("#logout", "Log out root");
+      changePassword(console.url(), "the right password");
+      browser.await("#login", "Log in");
+      browser.await("#error", "password is wrong");
+      assertEquals(List.of(), browser.errors());
+    }
+  }
+
+  private static void changePassword(String console, String old) throws Exception {
+    String login =
+        Base64.getEncoder().encodeToString(("root:" + old).getBytes(StandardCharsets.UTF_8));
+    var request =
+        HttpRequest.newBuilder(URI.create(console).resolve("/users/root/password"))
+            .header("authorization", "Basic " + login)
+            .POST(HttpRequest.BodyPublishers.ofString("{\"password\": \"another password\"}"));
+    try (var client = HttpClient.newHttpClient()) {
+      assertEquals(
+          200, client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode());
+    }
+  }
+
+  private static void logIn(Browser browser, String user, String password)
+      throws InterruptedException {
     browser.await("#login", "Log in");
-    browser.type("user", "ada");
+    browser.type("user", user);
     browser.type("secret", password);
     browser.press("Log in");
   }
@@ -164,9 +220,9 @@ class ConsoleBrowserTest {
           "begin",
           "select \"<img src=x>\" from orders where city = 'Oslo'");
       browser.open(console.url());
-      browser.await("#resources", "n3 [\\d,.]+ .iB of .* \\d+% of \\d+ core.* s");
+      browser.await("#resources", "n3 [\\d,.]+ .B of .* \\d+% of \\d+ core.* s");
       browser.await("#verdict", "^healthy");
-      browser.await("#storage", "n3 [\\d,.]+ \\w*B \\d+ .* complete pass(es)? 0 no");
+      browser.await("#storage", "n3 [\\d,.]+ \\w*B \\d+ .* complete pass(es)? 0 0 no");
       browser.screenshot("resources");
       browser.press("Statements");
       browser.await(
@@ -185,8 +241,10 @@ class ConsoleBrowserTest {
       browser.press("Browse");
       browser.await("#result", "orders\\(id=1\\)");
       browser.press("Tables");
-      browser.await("#table-list", "orders \\d+ KiB pg_default s\\d id, city, <img src=x> by_city");
+      browser.await("#table-list", "orders \\d+ KB pg_default s\\d id, city, <img src=x> by_city");
       browser.screenshot("tables");
+      browser.press("orders");
+      browser.await("#result-status", "200 rows; more exist");
 
       browser.press("Events");
       browser.await("#event-list", "n3 has restarted after a crash");

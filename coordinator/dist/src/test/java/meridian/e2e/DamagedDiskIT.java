@@ -148,6 +148,9 @@ class DamagedDiskIT {
     Look.await(
         "it is counted", () -> Look.count(health, "meridian_damaged_versions_met_total") > 0);
     Look.await("it is repaired", () -> Look.count(health, "meridian_repairs_stored_total") > 0);
+    assertTrue(Look.page(health, "/status").contains("Repairs of damaged data on n" + DAMAGED));
+    Look.await(
+        "it is an event", () -> Look.page(health, "/map/events").contains("found damaged data"));
     kill(1);
     kill(3);
     everyValueIsRight(); // only its own replica is left

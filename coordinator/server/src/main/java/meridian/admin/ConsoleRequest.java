@@ -7,9 +7,15 @@ import java.util.Optional;
 public sealed interface ConsoleRequest extends Request {
   /// Requests a page of keys.
   ///
-  /// @param prefix the key prefix: text, or a tuple such as `("user", 7)`
+  /// @param prefix the key prefix: text, hexadecimal, a tuple, or the name of an SQL key
   /// @param after the position that the previous page has returned
   record Keys(String prefix, Optional<String> after) implements ConsoleRequest {}
+
+  /// Requests the whole value of a key that a page has listed.
+  record Value(String position) implements ConsoleRequest {}
+
+  /// Ends the session of a ticket.
+  record Logout(String ticket) implements ConsoleRequest {}
 
   record Sql(String text) implements ConsoleRequest {}
 

@@ -22,13 +22,15 @@ public record NodeReport(
   ///
   /// @param runs the most sorted runs of any shard, which grow while merges lag
   /// @param damagedRanges the key ranges that await repair
+  /// @param repairs how often damaged data has been replaced by a peer's copy
   public record Storage(
       long fileBytes,
       long runs,
       long scrubbedBytes,
       long scrubPasses,
       long damagedRanges,
-      boolean encrypted) {}
+      boolean encrypted,
+      Optional<Long> repairs) {}
 
   /// What the node's process uses.
   ///

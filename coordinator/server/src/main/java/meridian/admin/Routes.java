@@ -104,11 +104,11 @@ public final class Routes {
       add(
           "POST",
           "/sql/tables",
-          RouteAccess.PEER_ADMIN,
+          RouteAccess.PEER,
           READ_ONLY,
           SqlRequest.Tables.class,
           ResponseFormat.list(TableInfo.class),
-          "SQL tables and their sizes");
+          "The SQL tables that the user may read, and their sizes");
   public static final Route<SqlRequest.KeyNames, SortedMap<String, String>> SQL_KEY_NAMES =
       add(
           "POST",

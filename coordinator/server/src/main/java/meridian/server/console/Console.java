@@ -20,6 +20,7 @@ import meridian.admin.RouteAccess;
 import meridian.admin.Routes;
 import meridian.client.MeridianException;
 import meridian.model.ErrorReason;
+import meridian.server.auth.Caller;
 import meridian.server.host.HostedNode;
 import meridian.server.http.ApiRouter;
 import meridian.server.http.VirtualThreads;
@@ -33,8 +34,33 @@ public final class Console {
   /// The labels of the controls, by group.
   public record Buttons(SortedMap<String, List<String>> groups) {}
 
-  private static final Route<ConsoleRequest.Keys, Rows> KEYS =
-      route("keys", RouteAccess.USER, ConsoleRequest.Keys.class, Rows.FORMAT);
+  /// The answer to a login.
+  ///
+  /// @param ticket see [Tickets]
+  public record Login(String ticket) {}
+
+  private static final Route<Request.None, Login> LOGIN =
+      route("login", RouteAccess.USER, Request.None.class, ResponseFormat.compact(Login.class));
+  private static final Route<ConsoleRequest.Logout, Login> LOGOUT =
+      route(
+          "logout",
+          RouteAccess.USER,
+          ConsoleRequest.Logout.class,
+          ResponseFormat.compact(Login.class));
+  private static final Route<Request.None, KeyBrowser.Readable> READABLE =
+      route(
+          "readable",
+          RouteAccess.USER,
+          Request.None.class,
+          ResponseFormat.compact(KeyBrowser.Readable.class));
+  private static final Route<ConsoleRequest.Keys, KeyBrowser.Page> KEYS =
+      route(
+          "keys",
+          RouteAccess.USER,
+          ConsoleRequest.Keys.class,
+          ResponseFormat.compact(KeyBrowser.Page.class));
+  private static final Route<ConsoleRequest.Value, Bytes> VALUE =
+      route("value", RouteAccess.USER, ConsoleRequest.Value.class, Bytes.FORMAT);
   private static final Route<ConsoleRequest.Sql, Rows> SQL =
       route("sql", RouteAccess.USER, ConsoleRequest.Sql.class, Rows.FORMAT);
   private static final Route<ConsoleRequest.Control, Buttons> CONTROLS =
@@ -87,6 +113,12 @@ public final class Console {
   }
 
   private void serveApi(String name, HttpServerRequest http) {
+    try {
+      Tickets.redeem(http);
+    } catch (AdminException ended) {
+      ApiRouter.fail(http, ended);
+      return;
+    }
     switch (name) {
       case "status" -> router.serve(Routes.STATUS, http);
       case "map" -> router.serve(Routes.MAP, http);
@@ -94,24 +126,44 @@ public final class Console {
       case "activity" -> router.serve(Routes.SQL_ACTIVITY, http);
       case "tables" -> router.serve(Routes.SQL_TABLES, http);
       case "key-names" -> router.serve(Routes.SQL_KEY_NAMES, http);
-      case "keys" ->
+      case "login" ->
           router.serve(
-              KEYS,
+              LOGIN, http, (_, _) -> Future.succeededFuture(new Login(Tickets.issue(http))));
+      case "logout" ->
+          router.serve(
+              LOGOUT,
               http,
-              keys ->
-                  read(() -> KeyBrowser.page(DataAccess.uri(node, http), keys, node.sqlSchema())));
+              (_, logout) -> {
+                Tickets.revoke(logout.ticket());
+                return Future.succeededFuture(new Login(""));
+              });
+      case "readable" ->
+          router.serve(
+              READABLE,
+              http,
+              (caller, _) -> VirtualThreads.call(() -> browser(caller, http).readable()));
+      case "keys" ->
+          router.serve(KEYS, http, (caller, keys) -> read(() -> browser(caller, http).page(keys)));
+      case "value" ->
+          router.serve(
+              VALUE, http, (caller, value) -> read(() -> browser(caller, http).value(value)));
       case "sql" ->
           router.serve(
               SQL,
               http,
-              sql -> read(() -> QueryProcess.run(DataAccess.uri(node, http), sql.text())));
+              (_, sql) -> read(() -> QueryProcess.run(DataAccess.uri(node, http), sql.text())));
       case "controls" ->
-          router.serve(CONTROLS, http, request -> VirtualThreads.call(() -> press(request)));
+          router.serve(
+              CONTROLS, http, (_, request) -> VirtualThreads.call(() -> press(request, http)));
       default -> ApiRouter.fail(http, new AdminException(ErrorReason.NOT_FOUND, "unknown path"));
     }
   }
 
-  private Future<Rows> read(Callable<Rows> work) {
+  private KeyBrowser browser(Caller caller, HttpServerRequest http) throws AdminException {
+    return new KeyBrowser(DataAccess.uri(node, http), caller.user(), node.sqlSchema());
+  }
+
+  private <T> Future<T> read(Callable<T> work) {
     if (!reader.tryAcquire()) {
       return Future.failedFuture(
           new AdminException(
@@ -128,7 +180,7 @@ public final class Console {
                         : failure));
   }
 
-  private Buttons press(ConsoleRequest.Control request) throws IOException {
+  private Buttons press(ConsoleRequest.Control request, HttpServerRequest http) throws IOException {
     if (request.id().isPresent()) {
       String label = request.id().get();
       controls.current().stream()
@@ -136,7 +188,7 @@ public final class Console {
           .findFirst()
           .orElseThrow(() -> new IllegalArgumentException("'" + label + "' is not available now"))
           .action()
-          .run();
+          .run(DataAccess.login(http).orElse(""));
     }
     return new Buttons(
         controls.current().stream()

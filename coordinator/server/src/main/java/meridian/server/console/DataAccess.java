@@ -57,18 +57,21 @@ final class DataAccess {
   }
 
   private static String userInfo(HttpServerRequest request) throws AdminException {
-    String[] login =
-        Optional.ofNullable(request.getHeader("authorization"))
-            .filter(header -> header.startsWith(BASIC))
-            .map(header -> Base64.getDecoder().decode(header.substring(BASIC.length()).strip()))
-            .map(bytes -> new String(bytes, StandardCharsets.UTF_8).split(":", 2))
-            .filter(parts -> parts.length == 2)
-            .orElseThrow(
-                () ->
-                    new AdminException(
-                        ErrorReason.UNAUTHENTICATED,
-                        "reading data requires a password or a token"));
-    return escape(login[0]) + ":" + escape(login[1]) + "@";
+    return login(request)
+        .orElseThrow(
+            () ->
+                new AdminException(
+                    ErrorReason.UNAUTHENTICATED, "reading data requires a password or a token"));
+  }
+
+  /// Returns the credentials of a request as a URI has them: `user:secret@`.
+  static Optional<String> login(HttpServerRequest request) {
+    return Optional.ofNullable(request.getHeader("authorization"))
+        .filter(header -> header.startsWith(BASIC))
+        .map(header -> Base64.getDecoder().decode(header.substring(BASIC.length()).strip()))
+        .map(bytes -> new String(bytes, StandardCharsets.UTF_8).split(":", 2))
+        .filter(parts -> parts.length == 2)
+        .map(parts -> escape(parts[0]) + ":" + escape(parts[1]) + "@");
   }
 
   private static String query(TlsFiles files) {

@@ -11,7 +11,8 @@ public interface FaultControls {
 
   /// What a button does. It may block.
   interface Action {
-    void run() throws IOException;
+    /// @param login the user's credentials as a URI has them, `user:secret@`; empty without any
+    void run(String login) throws IOException;
   }
 
   /// One button.

@@ -1,11 +1,14 @@
 package meridian.server.console;
 
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import meridian.admin.ConsoleRequest;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -16,37 +19,112 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.KeyText;
 import meridian.model.Timestamp;
-import meridian.model.TupleText;
+import meridian.rights.Grant;
+import meridian.rights.Right;
+import meridian.rights.Role;
+import meridian.rights.User;
 import meridian.server.monitor.SqlSchemaCache;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.SqlKeyNames;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.Names;
 import meridian.txn.Entry;
 
-/// Reads a page of keys.
-final class KeyBrowser {
+/// Reads keys and values for a user.
+///
+/// @param uri has the user's credentials, so the cluster checks the rights
+public record KeyBrowser(String uri, User user, SqlSchemaCache schema) {
   private static final int PAGE_ROWS = 25;
+  private static final int PREVIEW_BYTES = 500;
 
-  private KeyBrowser() {}
+  /// Some keys, in order.
+  ///
+  /// @param next the position of the next page, if there is one
+  public record Page(List<Item> items, Optional<String> next) {}
 
-  static Rows page(String uri, ConsoleRequest.Keys request, SqlSchemaCache schema) {
-    Key prefix = KeyText.parse(request.prefix());
+  /// A key, and the beginning of its value.
+  ///
+  /// @param position identifies the whole value
+  public record Item(String key, Bytes value, String position) {}
+
+  /// What a user may read.
+  ///
+  /// @param prefixes those outside SQL
+  /// @param tables the name of each table in a query, by its name in a key
+  public record Readable(List<String> prefixes, SortedMap<String, String> tables) {}
+
+  Readable readable() {
+    Catalog catalog = catalog();
+    var names = new Names(catalog, List.of());
+    var tables = new TreeMap<String, String>();
+    catalog.all(TableDefinition.class).stream()
+        .filter(table -> table.keys().rows().stream().allMatch(keys -> user.may(Right.READ, keys)))
+        .forEach(table -> tables.put(table.name(), names.of(table).sql()));
+    return new Readable(prefixes(), tables);
+  }
+
+  private List<String> prefixes() {
+    return Stream.concat(Stream.of(user.grants()), user.roles().stream().map(Role::grants))
+        .flatMap(grants -> grants.all().stream())
+        .map(Grant::prefix)
+        .filter(prefix -> !SqlKeyLayout.isReserved(prefix))
+        .distinct()
+        .sorted()
+        .map(KeyText::format)
+        .toList();
+  }
+
+  private Catalog catalog() {
+    return user.may(Right.READ, SqlKeyLayout.definitions()) ? schema.read() : Catalog.EMPTY;
+  }
+
+  Page page(ConsoleRequest.Keys request) {
+    String written = request.prefix();
+    Optional<Key> ofTable =
+        written.indexOf('(') > 0 ? new SqlKeyParser(catalog()).parse(written) : Optional.empty();
+    Key prefix = ofTable.orElseGet(() -> KeyText.parse(written));
     KeyRange all = KeyRange.prefix(prefix);
+    if (prefix.isEmpty() && !user.may(Right.READ, all)) {
+      throw new IllegalArgumentException(
+          user.name() + " may not read all keys: choose one of the listed prefixes or tables");
+    }
+    Page page = read(database -> page(database, all, request.after()));
+    if (page.items().isEmpty() && written.startsWith("(") && prefix.equals(Key.utf8(written))) {
+      throw new IllegalArgumentException(
+          "no key begins with this text, and it is not a tuple such as (\"user\", 7)");
+    }
+    return page;
+  }
+
+  private Page page(Database database, KeyRange all, Optional<String> after) {
+    Position from =
+        after
+            .map(Position::parse)
+            .orElseGet(() -> new Position(database.afterAllCommits(all), Key.EMPTY));
+    List<Item> found =
+        database
+            .scan(all.intersect(KeyRange.from(from.key())), ReadOptions.at(from.snapshot()))
+            .limit(PAGE_ROWS + 1)
+            .list()
+            .stream()
+            .map(entry -> item(entry, from.snapshot()))
+            .toList();
+    return new Page(
+        found.stream().limit(PAGE_ROWS).toList(),
+        found.stream().skip(PAGE_ROWS).findFirst().map(Item::position));
+  }
+
+  Bytes value(ConsoleRequest.Value request) {
+    Position at = Position.parse(request.position());
+    return read(database -> database.get(at.key(), ReadOptions.at(at.snapshot())))
+        .map(value -> Bytes.of(value.toByteArray(), Integer.MAX_VALUE))
+        .orElseThrow(() -> new IllegalArgumentException("the key has expired: search again"));
+  }
+
+  private <T> T read(Function<Database, T> reader) {
     try (Database database = Meridian.connect(uri)) {
-      Position from =
-          request
-              .after()
-              .map(Position::parse)
-              .orElseGet(() -> new Position(database.afterAllCommits(all), Key.EMPTY));
-      KeyRange rest = all.intersect(KeyRange.from(from.start()));
-      List<Entry> found =
-          database.scan(rest, ReadOptions.at(from.snapshot())).limit(PAGE_ROWS + 1).list();
-      boolean hasMore = found.size() > PAGE_ROWS;
-      return new Rows(
-          List.of("Key", "Value"),
-          found.stream().limit(PAGE_ROWS).map(entry -> row(entry, schema)).toList(),
-          hasMore,
-          hasMore
-              ? Optional.of(new Position(from.snapshot(), found.getLast().key()).format())
-              : Optional.empty());
+      return reader.apply(database);
     } catch (PermanentException failed) {
       throw failed.errorReason() == ErrorReason.SNAPSHOT_TOO_OLD
           ? new IllegalArgumentException(
@@ -55,12 +133,28 @@ final class KeyBrowser {
     }
   }
 
-  /// Where a listing continues. All its pages show the snapshot of the first.
-  private record Position(Timestamp snapshot, Key start) {
+  private Item item(Entry entry, Timestamp snapshot) {
+    return new Item(
+        name(entry.key()),
+        Bytes.of(entry.value().toByteArray(), PREVIEW_BYTES),
+        new Position(snapshot, entry.key()).format());
+  }
+
+  private String name(Key key) {
+    String hex = "0x" + HexFormat.of().formatHex(key.unsafeBytes());
+    if (SqlKeyLayout.isReserved(key) && SqlKeyNames.IN_TEXT.matcher(hex).matches()) {
+      return schema.rewrite(hex);
+    }
+    String text = KeyText.format(key);
+    return Bytes.isLegible(text) ? text : hex;
+  }
+
+  /// A key in a snapshot. All pages and values of a listing show the snapshot of its first page.
+  private record Position(Timestamp snapshot, Key key) {
     static Position parse(String text) {
       byte[] bytes = HexFormat.of().parseHex(text);
       if (bytes.length < Long.BYTES) {
-        throw new IllegalArgumentException("after: expected the position of an earlier page");
+        throw new IllegalArgumentException("expected a position from an earlier page");
       }
       return new Position(
           new Timestamp(ByteBuffer.wrap(bytes).getLong()),
@@ -69,23 +163,7 @@ final class KeyBrowser {
 
     String format() {
       return HexFormat.of().toHexDigits(snapshot.packed())
-          + HexFormat.of().formatHex(start.unsafeBytes());
+          + HexFormat.of().formatHex(key.unsafeBytes());
     }
-  }
-
-  private static List<String> row(Entry entry, SqlSchemaCache schema) {
-    String key = TupleText.of(entry.key()).orElseGet(() -> text(entry.key().toByteArray()));
-    return List.of(
-        Rows.cell(SqlKeyLayout.isReserved(entry.key()) ? schema.rewrite(key) : key),
-        Rows.cell(text(entry.value().toByteArray())));
-  }
-
-  /// Formats bytes as text, or in hexadecimal if the text would hide or reorder characters, or look
-  /// like hexadecimal.
-  private static String text(byte[] bytes) {
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    return text.matches("(?!0x)[\\P{C}\\n\\t&&[^\\uFFFD]]*")
-        ? text
-        : "0x" + HexFormat.of().formatHex(bytes);
   }
 }

@@ -156,6 +156,7 @@ final class HostedNodeFactory {
     if (!group.isSibling(self)) {
       stores.add(new RestartReporter(data.state(), self, hasTakenPart, server::directory));
     }
+    stores.add(new DamageReporter(self, monitored::damageTotals, server::directory));
     return new HostedNode(
         vertx,
         config,

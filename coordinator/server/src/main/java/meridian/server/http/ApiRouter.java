@@ -13,7 +13,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.regex.Pattern;
 import meridian.admin.AdminException;
 import meridian.admin.HealthReport;
@@ -121,8 +120,9 @@ public final class ApiRouter {
 
   /// Answers with a route that is not in the table, under the same access rules.
   public <Q extends Request, A> void serve(
-      Route<Q, A> route, HttpServerRequest http, Function<Q, Future<A>> handler) {
-    serve(new Handlers.Bound<>(route, (_, request, _) -> handler.apply(request)), http);
+      Route<Q, A> route, HttpServerRequest http, BiFunction<Caller, Q, Future<A>> handler) {
+    serve(
+        new Handlers.Bound<>(route, (caller, request, _) -> handler.apply(caller, request)), http);
   }
 
   private <Q extends Request, A> void serve(Handlers.Bound<Q, A> bound, HttpServerRequest http) {

@@ -101,7 +101,8 @@ final class StatusRoutes {
         tables.scrubbedBytes(),
         tables.scrubPasses(),
         tables.usage().damagedRanges(),
-        node.config().storageKeys().isPresent());
+        node.config().storageKeys().isPresent(),
+        Optional.of(node.damageTotals().repairsStored()));
   }
 
   private Future<ClusterStatus> status(

@@ -13,6 +13,8 @@ import meridian.admin.SqlRequest;
 import meridian.admin.TableInfo;
 import meridian.model.KeyRange;
 import meridian.model.NodeId;
+import meridian.rights.Right;
+import meridian.rights.User;
 import meridian.server.host.HostedNode;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
@@ -44,7 +46,8 @@ final class TableRoutes {
     handlers.raw(
         Routes.SQL_TABLES,
         (caller, request, http) -> {
-          var parts = new ArrayList<>(List.of(vertx.executeBlocking(this::measure, false)));
+          var parts =
+              new ArrayList<>(List.of(vertx.executeBlocking(() -> measure(caller.user()), false)));
           if (!request.local()) {
             peers.otherServers().forEach(id -> parts.add(ask(id, peers.headersFor(caller, http))));
           }
@@ -68,9 +71,13 @@ final class TableRoutes {
     return List.copyOf(byName.values());
   }
 
-  private List<TableInfo> measure() {
+  private List<TableInfo> measure(User user) {
     Catalog catalog = node.sqlSchema().read();
-    List<TableDefinition> tables = catalog.all(TableDefinition.class);
+    List<TableDefinition> tables =
+        catalog.all(TableDefinition.class).stream()
+            .filter(
+                table -> table.keys().rows().stream().allMatch(keys -> user.may(Right.READ, keys)))
+            .toList();
     return tables.stream()
         .map(
             table ->

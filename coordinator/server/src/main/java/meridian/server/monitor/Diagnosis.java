@@ -200,6 +200,7 @@ public final class Diagnosis {
       report.health().shards().orElse(List.of()).forEach(this::checkCommitMode);
       report.failingTasks().orElse(List.of()).forEach(task -> addFailingTask(server.node(), task));
       checkPeers(server.node(), report.stats().peers());
+      report.storage().ifPresent(storage -> checkStorage(server.node(), storage));
       report.recent().ifPresent(recent -> checkActivity(server.node(), recent));
       report
           .stats()
@@ -304,8 +305,7 @@ public final class Diagnosis {
     List<Long> offsets =
         peers.stream()
             .filter(NodeStats.Peer::connected)
-            .flatMap(peer -> peer.clockOffsetMicros().stream())
-            .map(Math::abs)
+            .flatMap(peer -> certainOffset(peer).stream())
             .sorted()
             .toList();
     // Use the lower median of this node's offsets from its peers. A node with a wrong clock differs
@@ -317,6 +317,22 @@ public final class Diagnosis {
           DEGRADED,
           "The clock of %s differs from the others by %d ms".formatted(node, offset / 1_000),
           "Check its time synchronization (NTP).");
+    }
+  }
+
+  /// An estimate can be wrong by half a round trip, which is long on an overloaded machine.
+  static Optional<Long> certainOffset(NodeStats.Peer peer) {
+    return peer.clockOffsetMicros()
+        .map(micros -> Math.abs(micros) - peer.roundTripMicros().orElse(0L) / 2);
+  }
+
+  private void checkStorage(String node, NodeReport.Storage storage) {
+    long repairs = storage.repairs().orElse(0L);
+    if (repairs > 0) {
+      add(
+          NOTICE,
+          "Repairs of damaged data on %s since it started: %d".formatted(node, repairs),
+          "Its disk may be failing. Check the device, and see docs/operate/storage.md.");
     }
   }
 

@@ -49,6 +49,9 @@ export function table(titles, rows, whenEmpty = "None.") {
 /** @param {string} text */
 export const code = (text) => html("code", "", text);
 
+/** @param {string} label */
+export const button = (label) => Object.assign(html("button", "", label), { type: "button", value: label });
+
 /** @type {(state: string, text: string) => HTMLElement} */
 export const badge = (state, text) => html("span", `badge ${state}`, text);
 

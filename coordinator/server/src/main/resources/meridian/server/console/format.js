@@ -9,8 +9,8 @@ export const time = (millis) => new Date(millis).toLocaleTimeString("en-GB");
 
 /** @param {number} count */
 export function bytes(count) {
-  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, count)) / 10));
-  return `${number(count / 1024 ** power)}\u00a0${["B", "KiB", "MiB", "GiB", "TiB"][power]}`;
+  const power = Math.min(4, Math.floor(Math.log10(Math.max(1, count)) / 3));
+  return `${number(count / 1000 ** power)}\u00a0${["B", "KB", "MB", "GB", "TB"][power]}`;
 }
 
 /** @param {number} millis since the epoch */

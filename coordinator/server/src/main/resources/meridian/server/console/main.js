@@ -1,9 +1,9 @@
 // Polls the status of the cluster, and shows the selected page.
 
-import { call, hasCredentials, setCredentials } from "./api.js";
+import { call, forgetLogin, hasCredentials, logIn, logOut } from "./api.js";
 import { backups } from "./backups.js";
 import { refreshControls } from "./controls.js";
-import "./data.js";
+import { data } from "./data.js";
 import { badge, byId, html, onSubmit, update } from "./dom.js";
 import { events } from "./events.js";
 import { overview } from "./overview.js";
@@ -14,7 +14,7 @@ import { tables } from "./tables.js";
 import { transactions } from "./transactions.js";
 
 const POLL_MILLIS = 2000;
-const PAGES = new Map(Object.entries({ overview, shards, transactions, statements, tables, backups, data: () => {}, events }));
+const PAGES = new Map(Object.entries({ overview, shards, transactions, statements, tables, backups, data, events }));
 
 const main = document.getElementsByTagName("main")[0];
 const login = /** @type {HTMLFormElement} */ (byId("login"));
@@ -58,14 +58,14 @@ async function refresh() {
     latest = [status, samples.add(status)];
     main.hidden = false;
     login.hidden = true;
-    byId("logout").hidden = !hasCredentials();
+    Object.assign(byId("logout"), { hidden: !hasCredentials(), textContent: `Log out ${sessionStorage.user ?? ""}` });
     showError("");
     showSummary(status);
     await showPage();
   } catch (error) {
     document.title = "Meridian";
     update(byId("verdict"));
-    showError(login.hidden || hasCredentials() ? String(error) : "");
+    if (login.hidden || hasCredentials()) showError(String(error));
   }
   if (login.hidden) await refreshControls();
 }
@@ -76,18 +76,31 @@ async function poll() {
 }
 
 addEventListener("hashchange", showPage);
-addEventListener("unauthenticated", () => {
-  // The next user must not find the keys of this one on the page.
-  if (latest && hasCredentials()) location.reload();
+addEventListener("unauthenticated", (event) => {
+  const hadCredentials = hasCredentials();
+  forgetLogin();
   main.hidden = true;
   login.hidden = false;
+  byId("logout").hidden = true;
   login.querySelector("input")?.focus();
+  if (!hadCredentials) return;
+  const reason = /** @type {CustomEvent<string>} */ (event).detail;
+  showError(reason);
+  if (latest) {
+    // The next user must not find the keys of this one on the page.
+    history.replaceState({ reason }, "");
+    location.reload();
+  }
 });
 period.addEventListener("change", refresh);
-byId("logout").addEventListener("click", () => location.reload());
+byId("logout").addEventListener("click", () => logOut().then(() => location.reload()));
 onSubmit("login", ({ user, secret }) => {
-  setCredentials(user, secret);
   login.reset();
-  refresh();
+  logIn(user, secret).then(refresh, (error) => showError(error.message));
 });
+if (history.state?.reason) {
+  login.hidden = false;
+  showError(history.state.reason);
+  history.replaceState(null, "");
+}
 poll();

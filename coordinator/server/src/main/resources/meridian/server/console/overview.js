@@ -81,14 +81,15 @@ function resourceRow({ node, report }) {
 
 /** @param {Server} server */
 function storageRow({ node, report }) {
-  if (!report?.storage) return [node, "–", "–", "–", "–", "–"];
-  const { fileBytes, runs, scrubbedBytes, scrubPasses, damagedRanges, encrypted } = report.storage;
+  if (!report?.storage) return [node, "–", "–", "–", "–", "–", "–"];
+  const { fileBytes, runs, scrubbedBytes, scrubPasses, damagedRanges, repairs, encrypted } = report.storage;
   return [
     node,
     bytes(fileBytes),
     String(runs),
     `${bytes(scrubbedBytes)}, ${scrubPasses} complete ${scrubPasses === 1 ? "pass" : "passes"}`,
     damagedRanges > 0 ? badge("degraded", String(damagedRanges)) : "0",
+    repairs ? badge("notice", String(repairs)) : String(repairs ?? "–"),
     encrypted ? "yes" : "no",
   ];
 }
@@ -100,7 +101,7 @@ export function overview({ servers, shards }, intervals) {
   update(byId("map"), regionMap(servers));
   update(byId("servers"), table(["Server", "Region", "State", "Leads", "Commits/s", "Log sync", "Version"], rows));
   update(byId("resources"), table(["Server", "Free disk", "CPU", "Memory", "Heap", "Uptime"], servers.map(resourceRow)));
-  const storageColumns = ["Server", "Tables", "Runs to merge", "Scrubbed", "Ranges to repair", "Encrypted"];
+  const storageColumns = ["Server", "Size", "Runs to merge", "Scrubbed", "Ranges to repair", "Repairs", "Encrypted"];
   update(byId("storage"), table(storageColumns, servers.map(storageRow)));
   drawThroughput(intervals);
   drawLatency(intervals);

@@ -7,7 +7,11 @@ type Peer = { node: string; region: string; connected: boolean; roundTripMicros?
 type LockWait = { key: string; transaction: string; user: string; holder?: string; waitedMicros: number };
 type KeyLoad = { key: string; accesses: number; conflicts: number };
 type Step = { name: string; node: string; region: string; startMicros: number; durationMicros: number };
-type Rows = { columns: string[]; rows: string[][]; isTruncated: boolean; last?: string };
+type Rows = { columns: string[]; rows: (string | null)[][]; isTruncated: boolean };
+type Bytes = { hex: string; text?: string; size: number };
+type KeyItem = { key: string; value: Bytes; position: string };
+type KeyPage = { items: KeyItem[]; next?: string };
+type Readable = { prefixes: string[]; tables: Record<string, string> };
 
 interface Sample {
   endMillis: number;
@@ -50,6 +54,7 @@ interface StateStorage {
   scrubbedBytes: number;
   scrubPasses: number;
   damagedRanges: number;
+  repairs?: number;
   encrypted: boolean;
 }
 

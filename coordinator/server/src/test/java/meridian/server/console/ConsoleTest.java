@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;
@@ -19,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import meridian.admin.ResponseFormat;
 import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.config.ConfigSources;
@@ -98,10 +103,11 @@ class ConsoleTest {
   }
 
   private static Rows read(String name, JsonObject request) throws IOException {
-    return Rows.FORMAT
-        .reader()
-        .apply(
-            send(200, "/console/api/" + name, OWN_PAGE, request.encode()).split("\r\n\r\n", 2)[1]);
+    return Rows.FORMAT.reader().apply(answer(name, request));
+  }
+
+  private static String answer(String name, JsonObject request) throws IOException {
+    return send(200, "/console/api/" + name, OWN_PAGE, request.encode()).split("\r\n\r\n", 2)[1];
   }
 
   @Test
@@ -149,12 +155,100 @@ class ConsoleTest {
               .forEach(i -> tx.put(Key.tuple("p", i), Value.of(new byte[] {(byte) i})));
         });
     JsonObject request = JsonObject.of("prefix", "(\"p\")");
-    Rows first = read("keys", request);
+    KeyBrowser.Page first = keys(request);
     database.delete(Key.tuple("p", 25)); // Later pages still show the first one's snapshot.
-    Rows second = read("keys", request.put("after", first.last().orElseThrow()));
-    assertEquals(List.of("(\"p\",24)", "0x18"), first.rows().getLast());
-    assertEquals(List.of("(\"p\",25)", "0x19"), second.rows().getFirst());
-    assertFalse(second.isTruncated());
+    KeyBrowser.Page second = keys(request.put("after", first.next().orElseThrow()));
+    assertEquals("(\"p\",24)", first.items().getLast().key());
+    assertEquals("(\"p\",25)", second.items().getFirst().key());
+    assertEquals(new Bytes("19", Optional.empty(), 1), second.items().getFirst().value());
+    assertEquals(Optional.empty(), second.next());
+  }
+
+  private static KeyBrowser.Page keys(JsonObject request) throws IOException {
+    return ResponseFormat.compact(KeyBrowser.Page.class).reader().apply(answer("keys", request));
+  }
+
+  private static List<String> keys(String prefix) throws IOException {
+    return keys(JsonObject.of("prefix", prefix)).items().stream()
+        .map(KeyBrowser.Item::key)
+        .toList();
+  }
+
+  @Test
+  void aLongValueIsCutBetweenCharactersAndCanBeReadWhole() throws IOException {
+    String text = "x".repeat(499) + "👩‍💻".repeat(100);
+    database.put(Key.utf8("long"), Value.utf8(text));
+    KeyBrowser.Item item = keys(JsonObject.of("prefix", "long")).items().getFirst();
+    assertEquals(Optional.of("x".repeat(499)), item.value().text());
+    assertEquals(1_599, item.value().size());
+    String whole = answer("value", JsonObject.of("position", item.position()));
+    assertEquals(Optional.of(text), Bytes.FORMAT.reader().apply(whole).text());
+  }
+
+  @Test
+  void onlyTextThatHidesNothingIsShownAsText() {
+    for (String text : List.of("a\r\nb\tc", "0x12", "a\u200Cb", "\uFFFD", "")) {
+      assertEquals(Optional.of(text), Bytes.of(Value.utf8(text).toByteArray(), 100).text());
+    }
+    for (String text : List.of("a\u202Eb", "a\0", "a\u200Bb")) {
+      assertEquals(Optional.empty(), Bytes.of(Value.utf8(text).toByteArray(), 100).text());
+    }
+    assertEquals(Optional.empty(), Bytes.of(new byte[] {'a', (byte) 0xc3}, 100).text());
+  }
+
+  @Test
+  @Tag("slow")
+  void eachShownKeyFindsItself() throws Exception {
+    try (Connection connection = MeridianDriver.connect(database);
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          """
+          create table kinds (a int, b text, c numeric(6, 2), d date, e timestamptz, f timestamp,
+            g uuid, h bytea, i boolean, j time, k float8, n text,
+            primary key (a, b, c, d, e, f, g, h, i, j, k))""");
+      statement.execute("create index by_n on kinds (n)");
+      statement.execute(
+          """
+          insert into kinds values (-9, 'it''s, (x=1)', 1.5, '2024-02-29', '1969-01-01 10:00:00.25+00',
+            '2024-01-01 00:00:00', '00000000-0000-0000-0000-000000000001', '\\x00ff', true, '10:30:00', 0.5, null)""");
+    }
+    database.put(Key.wrap(new byte[] {'k', 0, -1}), Value.utf8(""));
+    for (String prefix : List.of("kinds()", "kinds(a=-9)", "kinds@by_n(n=NULL)", "0x6b00")) {
+      List<String> found = keys(prefix);
+      assertEquals(1, found.size(), prefix);
+      assertEquals(found, keys(found.getFirst()));
+    }
+    assertTrue(keys("kinds()").getFirst().startsWith("kinds(a=-9, b='it''s, (x=1)', c=1.50,"));
+    assertEquals(List.of(), keys("kinds(a=1)"));
+    for (String invalid : List.of("kinds(a=x)", "kinds(b='x')", "kinds@no()", "(\"p\", x)")) {
+      send(400, "/console/api/keys", OWN_PAGE, JsonObject.of("prefix", invalid).encode());
+    }
+  }
+
+  /// Browsers use HTTP/2 over TLS, and Vert.x has another class for its headers.
+  @Test
+  void aTicketLastsUntilTheLogout() throws Exception {
+    String login = send(200, "/console/api/login", OWN_PAGE + "\r\nAuthorization: Bearer x", "{}");
+    String ticket = new JsonObject(login.split("\r\n\r\n", 2)[1]).getString("ticket");
+    var options =
+        new HttpClientOptions()
+            .setProtocolVersion(HttpVersion.HTTP_2)
+            .setHttp2ClearTextUpgrade(false);
+    HttpClientAgent client = VERTX.createHttpClient(options);
+    int status =
+        client
+            .request(HttpMethod.POST, port, "127.0.0.1", "/console/api/logout")
+            .compose(
+                request ->
+                    request
+                        .putHeader(BrowserGuard.HEADER, "1")
+                        .putHeader("authorization", ticket)
+                        .send(JsonObject.of("ticket", ticket).encode()))
+            .await()
+            .statusCode();
+    client.close().await();
+    assertEquals(200, status);
+    send(401, "/console/api/status", OWN_PAGE + "\r\nAuthorization: " + ticket, "");
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.admin.ClusterStatus;
+import meridian.admin.NodeStats;
 import org.junit.jupiter.api.Test;
 
 class DiagnosisTest {
@@ -22,6 +23,12 @@ class DiagnosisTest {
     assertTrue(remedy(Optional.empty()).contains("restart it"));
     String silent = remedy(Optional.of(true));
     assertTrue(silent.contains("running but cut off") && !silent.contains("restart"), silent);
+  }
+
+  @Test
+  void aLongRoundTripIsNotTakenForAWrongClock() {
+    var peer = new NodeStats.Peer("n2", "r", true, Optional.of(800_000L), Optional.of(-410_000L));
+    assertEquals(Optional.of(10_000L), Diagnosis.certainOffset(peer));
   }
 
   private static String remedy(Optional<Boolean> silent) {
