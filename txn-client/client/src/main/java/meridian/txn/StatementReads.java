@@ -143,6 +143,7 @@ public final class StatementReads {
   public void claimWithReads(Predicate<Key> selected, Turns.Terms how) {
     claimsWithRead = selected;
     terms = how;
+    waitsWithClaim = false;
   }
 
   /// Makes the first read that [claims][#claimWithReads] a turn wait for it, if it has one key.

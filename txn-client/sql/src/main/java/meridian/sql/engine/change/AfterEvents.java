@@ -78,7 +78,7 @@ final class AfterEvents {
 
   void addCheck(ForeignKey.Doubt doubt) {
     DeferredChecks deferred = context.storage().deferred();
-    if (deferred.defers(doubt.key())) {
+    if (deferred.defers(doubt)) {
       deferred.add(doubt);
     } else {
       queue.add(new Check(doubt, false));
@@ -88,8 +88,8 @@ final class AfterEvents {
   void addOfParent(ForeignKey.Doubt doubt, Optional<StoredRow> parent) {
     ConstraintDefinition.ForeignKey key = doubt.key().definition();
     Action action = parent.isPresent() ? key.onUpdate() : key.onDelete();
-    switch (action) {
-      case NO_ACTION -> addCheck(doubt);
+    switch (context.storage().deferred().isSuspended(doubt) ? Action.NO_ACTION : action) {
+ case NO_ACTION -> addCheck(doubt);
       case RESTRICT -> queue.add(new Check(doubt, true));
       case CASCADE, SET_NULL, SET_DEFAULT -> queue.add(new Cascade(doubt, action, parent));
     }
@@ -108,16 +108,16 @@ final class AfterEvents {
   }
 
   private void readAhead(List<Item> batch) {
-    var checks = new LinkedHashMap<ForeignKey, List<ForeignKey.Doubt>>();
+    var checks = new ArrayList<ForeignKey.Doubt>();
     var parents = new LinkedHashMap<ForeignKey, List<List<Object>>>();
     for (Item item : batch) {
       if (item instanceof Check(var doubt, _)) {
-        checks.computeIfAbsent(doubt.key(), _ -> new ArrayList<>()).add(doubt);
+        checks.add(doubt);
       } else if (item instanceof Cascade(var doubt, _, _)) {
         parents.computeIfAbsent(doubt.key(), _ -> new ArrayList<>()).add(doubt.values());
       }
     }
-    checks.forEach((key, doubts) -> key.readAhead(doubts, context.storage(), context));
+    ForeignKey.readAhead(checks, context.storage(), context);
     parents.forEach(
         (key, values) -> key.childrenOf(values, context.storage().forAction(), context));
   }
@@ -155,7 +155,7 @@ final class AfterEvents {
                   child ->
                       new RowWriter.Proposal(Optional.of(child), detached(child, cascade, changes)))
               .toList();
-      changes.writer.readAhead(updates, false);
+      changes.readAhead(updates, RowWriter.Expectation.FREE_KEYS);
       updates.forEach(one -> changes.update(one.old().orElseThrow(), one.values(), positions));
     }
     changes.end(event, positions);

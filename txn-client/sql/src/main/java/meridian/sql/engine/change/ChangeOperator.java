@@ -1,5 +1,7 @@
 package meridian.sql.engine.change;
 
+import meridian.sql.engine.eval.Memory;
+import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
 
 import java.util.LinkedHashMap;
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// A compiled [Change].
 final class ChangeOperator {
+  /// The keys of so many rows, or of rows of this size, are read ahead together.
+  private static final int LOT_ROWS = 8 * Batches.SIZE;
+
+  private static final long LOT_BYTES = 4 << 20;
+
   /// A compiled [Change.RowQuery].
   private record RowQuery(int[] slots, Operator rows) {
     static RowQuery of(Compiler compiler, Change.RowQuery query) {
@@ -46,6 +53,7 @@ final class ChangeOperator {
   private final Change change;
   private final KeyValueTable table;
   private final boolean callsRoutines;
+  private final boolean isKeyed;
   private final Operator source;
   private final Optional<Change.Upsert> upsert;
   private final Optional<RowQuery> upsertValues;
@@ -59,6 +67,7 @@ final class ChangeOperator {
     this.change = change;
     this.table = (KeyValueTable) change.table();
     this.callsRoutines = callsRoutines;
+    this.isKeyed = KeyedWrite.is(change);
     this.source = compiler.compile(change.source());
     this.upsert = change.conflict().flatMap(Change.Conflict::update);
     this.upsertValues = upsert.map(one -> RowQuery.of(compiler, one.values()));
@@ -81,20 +90,21 @@ final class ChangeOperator {
     }
     var changes = new TableChanges(table, context.storage(), context, after);
     events.forEach(changes::begin);
+    if (isKeyed) {
+      context.storage().expectKeyedWrite();
+    }
     long count = 0;
-    // A function in the source must see the changes of all earlier rows, and their triggers'.
-    int batchSize = callsRoutines ? 1 : Batches.SIZE;
     Batches rows = source.open(frame);
-    for (var batch = rows.next(batchSize); !batch.isEmpty(); batch = rows.next(batchSize)) {
+    for (var lot = nextLot(rows); !lot.isEmpty(); lot = nextLot(rows)) {
       List<Step> steps =
-          batch.stream().filter(row -> row[Change.ACTION] != null).map(this::step).toList();
-      changes.writer.readAhead(
+          lot.stream().filter(row -> row[Change.ACTION] != null).map(this::step).toList();
+      changes.readAhead(
           steps.stream()
               .filter(step -> step.action().event() != Event.DELETE)
               .map(Step::proposal)
               .toList(),
-          change.conflict().isPresent());
-      for (Step step : steps) {
+          expectation());
+  for (Step step : steps) {
         context.checkCanceled();
         Optional<StoredRow> row = apply(step, changes, frame);
         count += row.isPresent() ? 1 : 0;
@@ -111,6 +121,31 @@ final class ChangeOperator {
         .reversed()
         .forEach(event -> changes.end(event, requireNonNull(events.get(event))));
     return count;
+  }
+
+  private List<@Nullable Object[]> nextLot(Batches rows) {
+    if (callsRoutines) {
+      // A function in the source must see the changes of all earlier rows, and their triggers'.
+      return rows.next(1);
+    }
+    var lot = new ArrayList<@Nullable Object[]>();
+    for (long bytes = 0; lot.size() < LOT_ROWS && bytes < LOT_BYTES; ) {
+      List<@Nullable Object[]> batch = rows.next(Batches.SIZE);
+      if (!lot.addAll(batch)) {
+        break;
+      }
+      bytes += batch.stream().mapToLong(Memory::sizeOf).sum();
+    }
+    return lot;
+  }
+
+  private RowWriter.Expectation expectation() {
+    if (change.conflict().isPresent()) {
+      return RowWriter.Expectation.CONFLICTS;
+    }
+    return change.command().equals("COPY")
+        ? RowWriter.Expectation.FREE_RANGES
+        : RowWriter.Expectation.FREE_KEYS;
   }
 
   /// What to do for one row of the source.

@@ -1,5 +1,6 @@
 package meridian.sql.engine.change;
 
+import meridian.sql.engine.table.DeferredChecks;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Arrays;
@@ -59,6 +60,20 @@ final class TableChanges {
     matching(false, false, event, assigned)
         .filter(trigger -> isEnabled(trigger, null, null))
         .forEach(trigger -> after.addLast(new AfterEvents.OfStatement(trigger, event)));
+  }
+
+  /// Reads the keys that the constraints of some new versions of rows will need.
+  void readAhead(List<RowWriter.Proposal> proposals, RowWriter.Expectation expectation) {
+    DeferredChecks deferred = context.storage().deferred();
+    List<ForeignKey.Doubt> checks =
+        toParents.stream()
+            .flatMap(
+                key ->
+                    proposals.stream()
+                        .flatMap(one -> key.afterChildChange(one.old(), one.values()).stream()))
+            .filter(doubt -> !deferred.defers(doubt))
+            .toList();
+    writer.readAhead(proposals, expectation, checks);
   }
 
   /// Returns the complete row to insert, unless a trigger skips it.
@@ -145,7 +160,7 @@ final class TableChanges {
       }
     }
     if (row.isPresent()) {
-      toParents.forEach(key -> key.afterChildChange(old, row.get()).ifPresent(after::addCheck));
+      toParents.forEach(key -> key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck));
     }
     requireNonNull(byTurn.get(false)).forEach(after::add);
   }

@@ -1,5 +1,15 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.table.Rerun;
+import meridian.client.Transaction;
+import meridian.client.RetriableException;
+import meridian.client.Result;
+import meridian.client.Database;
+import java.util.function.Supplier;
+import java.util.function.BiConsumer;
+import java.time.InstantSource;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.ReadOptions;
@@ -11,39 +21,107 @@ import meridian.sql.engine.table.Isolation;
 /// client validates the reads of a failed statement too, so an error that stale reads have caused
 /// leads to a retry instead of being reported.
 record Autocommit(Environment environment) {
+  /// A wait for the store ends at the transaction's deadline, so a statement that is this much later
+  /// must have been computing.
+  private static final Duration LATENESS_MAX = Duration.ofMillis(500);
+
   private record Finished<T>(T result, TransactionState state) {}
 
   /// @param locksRows false for a schema change, which has all its reads validated instead
   <T> T write(Portal portal, boolean locksRows, boolean isQuery, Function<Running, T> work) {
-    Settings settings = environment.settings;
-    boolean isReadOnly = settings.isOn(Setting.TRANSACTION_READ_ONLY);
     Optional<Isolation> isolation = locksRows ? Optional.of(isolation()) : Optional.empty();
-    Runnable restoreSettings = settings.savepoint();
+    return transact(environment.store(), isolation, (_, _) -> {}, portal, isQuery, work);
+  }
+
+  /// Runs a statement that probably locks no existing row. Once the session has had to leave its
+  /// region, a [LockFreeAttempt] comes first.
+  <T> T withoutLocks(Portal portal, boolean isQuery, Function<Running, T> work) {
+    if (environment.kv.hasLeftRegion()) {
+      var attempt = new LockFreeAttempt(environment);
+      Optional<Isolation> isolation = Optional.of(Isolation.LOCK_FREE);
+      Optional<T> result =
+          attempt.run(once -> transact(once, isolation, attempt::begin, portal, isQuery, work));
+      if (result.isPresent()) {
+        return result.get();
+      }
+    }
+    return write(portal, true, isQuery, work);
+  }
+
+  /// @param begin prepares each attempt
+  private <T> T transact(
+      Database store,
+      Optional<Isolation> isolation,
+      BiConsumer<Transaction, TransactionState> begin,
+      Portal portal,
+      boolean isQuery,
+      Function<Running, T> work) {
+    boolean isReadOnly = environment.settings.isOn(Setting.TRANSACTION_READ_ONLY);
+    Runnable restoreSettings = environment.settings.savepoint();
     Runnable dropNotices = environment.noticesSavepoint();
     Catalog catalog = environment.catalogs.confirmed();
+    var attempts = new Attempts(environment.options.clock(), store.options().timeout());
     Work<Finished<T>, RuntimeException> attempt =
         tx -> {
           restoreSettings.run();
           dropNotices.run();
           var state = new TransactionState(portal.time, catalog);
+          begin.accept(tx, state);
+          Optional<Transaction> writer = isReadOnly ? Optional.empty() : Optional.of(tx);
+          var runner = new StatementRunner(environment, state, tx, writer, isolation);
           T result =
-              new StatementRunner(
-                      environment,
-                      state,
-                      tx,
-                      isReadOnly ? Optional.empty() : Optional.of(tx),
-                      isolation)
-                  .run(portal, isQuery, running -> withDeferredChecks(running, work));
+              attempts.timed(
+                  () -> runner.run(portal, isQuery, running -> withDeferredChecks(running, work)));
           state.finish(tx);
           return new Finished<>(result, state);
         };
     try {
-      Finished<T> finished = environment.store().execute(attempt).value();
-      environment.committed(finished.state());
-      return finished.result();
+      Result<Finished<T>> committed = store.execute(attempt);
+      portal.cost.countCommit(committed);
+      environment.committed(committed.value().state());
+      return committed.value().result();
     } catch (RuntimeException failed) {
       restoreSettings.run();
-      throw failed;
+      if (failed instanceof Rerun) {
+        dropNotices.run();
+      }
+      throw failed instanceof RetriableException late ? attempts.explained(late) : failed;
+    }
+  }
+
+  /// Tells a statement that is too slow for its transaction from a store that is too slow. Only the
+  /// second is worth a retry.
+  private static final class Attempts {
+    private final InstantSource clock;
+    private final Duration limit;
+    private final long startMillis;
+    private int count;
+    private boolean hasOverrun;
+
+    Attempts(InstantSource clock, Duration limit) {
+      this.clock = clock;
+      this.limit = limit;
+      this.startMillis = clock.millis();
+    }
+
+    <T> T timed(Supplier<T> attempt) {
+      Duration allowed = limit.plus(LATENESS_MAX);
+      try {
+        T result = attempt.get();
+        allowed = limit;
+        return result;
+      } finally {
+        // After the first attempt, conflicts have used up some of the time.
+        hasOverrun = ++count == 1 && clock.millis() - startMillis >= allowed.toMillis();
+      }
+    }
+
+    RuntimeException explained(RetriableException failed) {
+      return hasOverrun
+          ? SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+              "the statement ran longer than its transaction's limit of %d ms: split it into smaller statements",
+              limit.toMillis())
+          : failed;
     }
   }
 
@@ -59,7 +137,9 @@ record Autocommit(Environment environment) {
     if (how.equals(ReadOptions.STRICT)
         && (!isOneRequest || environment.settings.isReadCommitted())) {
       // Reading nearby replicas and validating once is cheaper than several strict reads.
-      return write(portal, true, true, work);
+      return isOneRequest || !environment.settings.isReadCommitted()
+          ? write(portal, true, true, work)
+          : withoutLocks(portal, true, work);
     }
     Catalog catalog = environment.catalogs.confirmed();
     Runnable dropNotices = environment.noticesSavepoint();
@@ -90,6 +170,7 @@ record Autocommit(Environment environment) {
         settings.isReadCommitted(),
         settings.duration(Setting.LOCK_TIMEOUT),
         true,
-        settings.isStronger());
+        settings.isStronger(),
+        false);
   }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.engine.session;
 
+import meridian.client.RetriableException;
+import java.time.Instant;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,8 +41,12 @@ final class Block {
   private final List<Savepoint> savepoints = new ArrayList<>();
 
   private @Nullable OpenTransaction open;
+  private Instant openedAt = Instant.EPOCH;
   private boolean isReadCommitted;
   private boolean beganReadOnly;
+
+  /// Whether it has imported or exported its snapshot.
+  private boolean hasSharedSnapshot;
 
   /// What a read-only transaction reads once a query has outgrown it, without limits of size or
   /// time.
@@ -66,14 +72,16 @@ final class Block {
           ReadLevel.parse(settings.get(Setting.READS)).how().equals(ReadOptions.SESSION);
       isReadCommitted = settings.isReadCommitted() && !allowsOlder;
       beganReadOnly = settings.isOn(Setting.TRANSACTION_READ_ONLY);
+      openedAt = environment.now();
       Database store = environment.store();
       if (isReadCommitted) {
         open = store.beginUnconfirmed(LIFETIME);
       } else if (allowsOlder && !isRetry) {
         // That snapshot may be a second old, so a retry that used it could conflict again.
         open = store.begin(LIFETIME, ReadOptions.SESSION);
-      } else if (allowsOlder || beganReadOnly) {
-        // Asking the whole tablespace at once keeps later queries from conflicting.
+      } else if (allowsOlder || beganReadOnly || settings.isStronger()) {
+        // Asking the whole tablespace at once keeps later queries from conflicting. As in
+        // PostgreSQL, this snapshot does not move for a lock.
         open = store.begin(LIFETIME, ReadOptions.current(SqlKeyLayout::wholeTablespace));
       } else {
         open = store.begin(LIFETIME);
@@ -87,7 +95,7 @@ final class Block {
     Settings settings = environment.settings;
     var isolation =
         new Isolation(
-            isReadCommitted, settings.duration(Setting.LOCK_TIMEOUT), false, settings.isStronger());
+            isReadCommitted, settings.duration(Setting.LOCK_TIMEOUT), false, settings.isStronger(), false);
     try {
       return new StatementRunner(
               environment,
@@ -104,7 +112,61 @@ final class Block {
         environment.store().validateReads(tx);
       }
       throw failed;
+    } catch (RetriableException failed) {
+      throw explained(failed);
     }
+  }
+
+  private RuntimeException explained(RetriableException failed) {
+    if (environment.now().isBefore(openedAt.plus(LIFETIME))) {
+      return failed;
+    }
+    SqlError tooOld =
+        SqlState.SERIALIZATION_FAILURE.error(
+            "the transaction is older than its limit of %d seconds: split it into shorter transactions",
+            LIFETIME.toSeconds());
+    tooOld.initCause(failed);
+    return tooOld;
+  }
+
+  /// Begins again at the store if it has neither read nor written, so that a wait does not count
+  /// towards its lifetime.
+  void restartIfUnused() {
+    if (open != null
+        && !hasSharedSnapshot
+        && savepoints.isEmpty()
+        && open.approximateSize() == 0) {
+      open.close();
+      open = null;
+    }
+  }
+
+  /// Makes the transaction read the snapshot of an earlier time.
+  void importSnapshot(Timestamp at) {
+    if (open != null) {
+      throw SqlState.ACTIVE_SQL_TRANSACTION.error(
+          "SET TRANSACTION SNAPSHOT must be called before any query");
+    }
+    environment.settings.fixModes();
+    beganReadOnly = environment.settings.isOn(Setting.TRANSACTION_READ_ONLY);
+    hasSharedSnapshot = true;
+    openedAt = environment.now();
+    open = environment.store().begin(LIFETIME, ReadOptions.at(at));
+    // The session may know definitions that are younger than the snapshot.
+    state.catalog = environment.catalogs.current(open, state.catalog);
+    if (beganReadOnly) {
+      held = Optional.of(environment.kv.snapshotAt(at));
+    }
+  }
+
+  /// Returns a timestamp at which other sessions see what this transaction sees, in any table. For
+  /// a transaction whose snapshot may change, that is the present.
+  Timestamp exportSnapshot() {
+    if (atStore().followsLocks() || isReadCommitted) {
+      return environment.store().afterAllCommits(keys());
+    }
+    hasSharedSnapshot = true;
+    return beganReadOnly ? snapshot() : fixedSnapshot();
   }
 
   /// Whether its queries can go on in a [#snapshot], because it cannot have written.
@@ -119,21 +181,26 @@ final class Block {
 
   /// Returns a timestamp at which every table is as this transaction sees it.
   Timestamp snapshot() {
-    KeyRange keys = SqlKeyLayout.keysOf(state.catalog.database());
     if (isReadCommitted) {
-      return environment.store().afterAllCommits(keys);
+      return environment.store().afterAllCommits(keys());
     }
     if (held.isEmpty()) {
-      Timestamp at =
-          atStore()
-              .fixSnapshot(keys)
-              .orElseThrow(
-                  () ->
-                      SqlState.SERIALIZATION_FAILURE.error(
-                          "rows that this transaction has read have changed, so its snapshot cannot be extended to all tablespaces: retry it"));
-      held = Optional.of(environment.kv.snapshotAt(at));
+      held = Optional.of(environment.kv.snapshotAt(fixedSnapshot()));
     }
     return held.orElseThrow().at();
+  }
+
+  private Timestamp fixedSnapshot() {
+    return atStore()
+        .fixSnapshot(keys())
+        .orElseThrow(
+            () ->
+                SqlState.SERIALIZATION_FAILURE.error(
+                    "rows that this transaction has read have changed, so its snapshot cannot be extended to all tablespaces: retry it"));
+  }
+
+  private KeyRange keys() {
+    return SqlKeyLayout.keysOf(state.catalog.database());
   }
 
   /// Loads the schema changes that the transaction can see, and returns whether there were any.
@@ -207,7 +274,7 @@ final class Block {
       }
     } catch (RuntimeException failed) {
       restoreSettings.run();
-      throw failed;
+      throw failed instanceof RetriableException aborted ? explained(aborted) : failed;
     } finally {
       end();
     }

@@ -67,7 +67,7 @@ final class Running extends Planning implements Definer.Step {
   @Override
   public Sequences sequences() {
     return new SequenceValues(
-        environment.kv, environment.sequences, environment.drawn, state, writer.isEmpty());
+        environment.kv, environment.sequences, environment.drawn, state, storage);
   }
 
   @Override
@@ -109,7 +109,7 @@ final class Running extends Planning implements Definer.Step {
     return StatementResult.of("DO");
   }
 
-  private Running nested() {
+  Running nested() {
     return new Running(environment, state, storage.nested(), writer, portal);
   }
 

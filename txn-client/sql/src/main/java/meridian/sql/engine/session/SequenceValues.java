@@ -1,5 +1,10 @@
 package meridian.sql.engine.session;
 
+import java.util.Objects;
+import meridian.client.ReadOptions;
+import java.util.Optional;
+import java.util.OptionalLong;
+import meridian.sql.engine.table.Storage;
 import java.math.BigInteger;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
@@ -22,7 +27,7 @@ record SequenceValues(
     SharedSequences shared,
     SequencedMap<Long, Long> drawn,
     TransactionState transaction,
-    boolean isReadOnly)
+    Storage storage)
     implements Sequences {
 
   /// A block has at most this fraction of a sequence's values, so that the unused blocks of idle
@@ -34,10 +39,7 @@ record SequenceValues(
     Definition.Sequence sequence = changeable(number, "nextval");
     Long own = transaction.counters.computeIfPresent(number, (_, taken) -> taken + 1);
     long taken = own != null ? own : reserve(sequence);
-    BigInteger value =
-        BigInteger.valueOf(taken - 1)
-            .multiply(BigInteger.valueOf(sequence.step()))
-            .add(BigInteger.valueOf(sequence.first()));
+    BigInteger value = valueAt(sequence, taken);
     if (value.bitLength() >= Long.SIZE || !isWithin(sequence, value.longValue())) {
       throw SqlState.SEQUENCE_GENERATOR_LIMIT_EXCEEDED.error(
           "nextval: reached %s value of sequence \"%s\" (%d)",
@@ -47,11 +49,20 @@ record SequenceValues(
     return value.longValue();
   }
 
+  /// Returns the value whose draw has left the counter at `taken`. It may be beyond the bounds.
+  private static BigInteger valueAt(Definition.Sequence sequence, long taken) {
+    return BigInteger.valueOf(taken - 1)
+        .multiply(BigInteger.valueOf(sequence.step()))
+        .add(BigInteger.valueOf(sequence.first()));
+  }
+
   private long reserve(Definition.Sequence sequence) {
     double all = ((double) sequence.most() - sequence.least()) / Math.abs((double) sequence.step());
     long blockMax = (long) Math.max(1, all / BLOCKS_MIN);
-    return shared
-        .takeReserved(sequence.number(), 1)
+    return transaction
+        .idleDraws
+        .flatMap(draws -> draws.take(shared, sequence.number(), 1))
+        .or(() -> shared.takeReserved(sequence.number(), 1))
         .orElseGet(
             () ->
                 outside(
@@ -103,6 +114,28 @@ record SequenceValues(
     }
   }
 
+  @Override
+  public OptionalLong lastReserved(long number) {
+    Definition.Sequence sequence = definition(number);
+    long taken = Objects.requireNonNullElseGet(transaction.counters.get(number), () -> stored(number));
+    return taken == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(
+            valueAt(sequence, taken)
+                .max(BigInteger.valueOf(sequence.least()))
+                .min(BigInteger.valueOf(sequence.most()))
+                .longValue());
+  }
+
+  /// A transaction that validated this read would conflict with every reservation.
+  private long stored(long number) {
+    Optional<Value> counter =
+        storage.isSnapshot()
+            ? storage.counter(number)
+            : kv.get(SqlKeyLayout.counter(number), ReadOptions.STRICT);
+    return counter.map(value -> value.asNumber().orElse(0)).orElse(0L);
+  }
+
   /// The unknown outcome of this separate write must not be taken for that of the statement.
   private static <T> T outside(Supplier<T> write) {
     try {
@@ -113,7 +146,7 @@ record SequenceValues(
   }
 
   private Definition.Sequence changeable(long number, String function) {
-    if (isReadOnly) {
+    if (storage.isReadOnly()) {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute %s() in a read-only transaction", function);
     }

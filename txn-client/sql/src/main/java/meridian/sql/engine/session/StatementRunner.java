@@ -29,8 +29,12 @@ record StatementRunner(
   <T> T run(Portal portal, boolean isQuery, Function<Running, T> work) {
     Optional<RowLocks> locks =
         isolation.map(
-            how -> new RowLocks(tx, how, isQuery, key -> StoreErrors.tableOf(key, state.catalog)));
-    try {
+            how ->
+                new RowLocks(
+                    tx, how, isQuery, key -> StoreErrors.tableOf(key, state.catalog), () -> 0));
+    Runnable abandon =
+        locks.isPresent() || portal.cost.limitsScans() ? RowLocks.abandonment(tx, locks) : () -> {};
+  try {
       boolean hasReloaded = false;
       while (true) {
         portal.release();
@@ -53,10 +57,16 @@ record StatementRunner(
         } catch (Rerun rerun) {
           undo.run();
           dropNotices.run();
+          if (rerun.reason() == Rerun.Cause.TOO_LARGE) {
+            abandon.run();
+          }
           prepareRerun(rerun, locks, hasReloaded);
           hasReloaded |= rerun.reason() == Rerun.Cause.DEFINITION_CHANGED;
         } catch (RuntimeException failed) {
           undo.run();
+          if (failed instanceof PermanentException limit && limit.isTransactionTooLarge()) {
+            abandon.run();
+          }
           throw failed;
         }
       }
@@ -121,7 +131,7 @@ record StatementRunner(
         }
         state.catalog = environment.catalogs.read(tx);
       }
-      case TOO_LARGE -> throw rerun;
+      case TOO_LARGE, LOCKS_NEEDED -> throw rerun;
     }
   }
 }

@@ -1,5 +1,7 @@
 package meridian.sql.engine.session;
 
+import meridian.sql.coordination.IdleSequenceDraws;
+import java.util.Optional;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,9 @@ final class TransactionState {
   Catalog catalog;
 
   boolean hasDefined;
+
+  /// Present in a [LockFreeAttempt], which draws from idle sequences within the transaction.
+  Optional<IdleSequenceDraws> idleDraws = Optional.empty();
 
   /// How many values are used up of each sequence that it has created or restarted. These counters
   /// commit with the definitions.
@@ -54,6 +59,7 @@ final class TransactionState {
 
   /// Writes the counters, just before the commit.
   void finish(Transaction tx) {
+    idleDraws.ifPresent(IdleSequenceDraws::write);
     counters.forEach(
         (sequence, taken) -> {
           if (taken == 0) {

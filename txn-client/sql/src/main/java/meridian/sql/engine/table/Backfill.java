@@ -28,13 +28,9 @@ public final class Backfill {
   ///
   /// @param from the least key to read, such as the successor of a [#key]; empty for the first row
   public List<StoredRow> page(Key from, int limit) {
-    TableKeys keys = table.description().definition().keys();
-    // The table may have moved since the key was chosen.
-    Key start = from.isEmpty() || table.homes.isPresent() ? from : keys.primary(from);
-    List<KeyRange> ranges =
-        keys.rows().stream().map(part -> part.intersect(KeyRange.from(start))).toList();
-    var entries = new EntryCursor(storage, List.of(ranges), false);
-    return new RowCursor(reader, table.rows, entries).next(limit, table.format::decode);
+    List<StoredRow> rows = reader.openAt(from).next(limit, table.format::decode);
+    storage.countScanned(rows.size());
+    return rows;
   }
 
   public Key key(StoredRow row) {
@@ -59,7 +55,8 @@ public final class Backfill {
     writer()
         .readAhead(
             rows.stream().map(row -> new RowWriter.Proposal(Optional.empty(), row)).toList(),
-            false);
+            RowWriter.Expectation.FREE_KEYS,
+            List.of());
     rows.forEach(row -> writer().insert(writer().complete(row)));
   }
 
@@ -75,7 +72,7 @@ public final class Backfill {
   public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
     var key = new ForeignKey(table, definition, context.catalog());
     ForeignKey.checkAll(
-        rows.stream().flatMap(row -> key.afterChildChange(Optional.empty(), row).stream()).toList(),
+        rows.stream().flatMap(row -> key.afterChildChange(Optional.empty(), row.values()).stream()).toList(),
         storage,
         context);
   }

@@ -1,5 +1,8 @@
 package meridian.sql.engine.table;
 
+import java.util.function.Supplier;
+import meridian.model.ShardId;
+import meridian.client.Result;
 import java.time.Duration;
 import java.util.List;
 import meridian.client.Known;
@@ -11,6 +14,12 @@ public final class Cost {
   private long rounds;
   private long keys;
   private long bytes;
+  private long rowsScanned;
+  private long scannedBeforeRun;
+  private int runs;
+  private int attempts = 1;
+  private List<ShardId> shards = List.of();
+  private long scannedMax = Long.MAX_VALUE;
   private long keysMax = Long.MAX_VALUE;
   private long deadlineNanos;
 
@@ -22,6 +31,45 @@ public final class Cost {
   /// The rows and index entries that were returned. A search that found none counts as one.
   public long keys() {
     return keys;
+  }
+
+  /// The rows that scans of tables have produced, also from the transaction's cache.
+  public long rowsScanned() {
+    return rowsScanned;
+  }
+
+  /// How often the statement has started, in all attempts.
+  public int runs() {
+    return runs;
+  }
+
+  /// The attempts of the statement's own transaction: one more than its conflicts.
+  public int attempts() {
+    return attempts;
+  }
+
+  /// The shards that took part in the statement's own transaction.
+  public List<ShardId> shards() {
+    return shards;
+  }
+
+  public void countCommit(Result<?> result) {
+    attempts = result.attempts();
+    shards = result.shards();
+  }
+
+  /// Runs some work, which ends with a [Rerun] if one of its runs scans more rows.
+  public <T> T limitingScans(long rows, Supplier<T> work) {
+    scannedMax = rows;
+    try {
+      return work.get();
+    } finally {
+      scannedMax = Long.MAX_VALUE;
+    }
+  }
+
+  public boolean limitsScans() {
+    return scannedMax < Long.MAX_VALUE;
   }
 
   /// Makes the run end with a [Rerun] once it has read or returned more, or taken longer.
@@ -45,6 +93,18 @@ public final class Cost {
 
   public void checkResult(long rows) {
     if (rows > keysMax) {
+      throw new Rerun(Rerun.Cause.TOO_LARGE);
+    }
+  }
+
+  void countRun() {
+    runs++;
+    scannedBeforeRun = rowsScanned;
+  }
+
+  void countScanned(int rows) {
+    rowsScanned += rows;
+    if (rowsScanned - scannedBeforeRun > scannedMax) {
       throw new Rerun(Rerun.Cause.TOO_LARGE);
     }
   }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.function.LongPredicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +20,27 @@ public final class DeferredChecks {
   /// Checking replaces the list, so that a savepoint can keep the old one.
   private List<ForeignKey.Doubt> pending = new ArrayList<>();
 
+  private LongPredicate isSuspended = _ -> false;
+
+  /// Names the tables whose changes neither cascade nor are checked before the commit, as after
+  /// DISABLE TRIGGER ALL.
+  public void suspendFor(LongPredicate tables) {
+    isSuspended = tables;
+  }
+
+  public boolean isSuspended(ForeignKey.Doubt doubt) {
+    return isSuspended.test(doubt.changedTable());
+  }
+
   public boolean isEmpty() {
     return pending.isEmpty();
   }
 
-  public boolean defers(ForeignKey key) {
+  public boolean defers(ForeignKey.Doubt doubt) {
+    return isSuspended(doubt) || defers(doubt.key());
+  }
+
+  private boolean defers(ForeignKey key) {
     ConstraintTiming timing = key.definition().timing();
     return timing.isDeferrable()
         && modes.reversed().stream()
@@ -49,7 +66,7 @@ public final class DeferredChecks {
     var due = new ArrayList<ForeignKey.Doubt>();
     var later = new ArrayList<ForeignKey.Doubt>();
     under(context.catalog())
-        .forEach(doubt -> (isFinal || !defers(doubt.key()) ? due : later).add(doubt));
+        .forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
     ForeignKey.checkAll(due, context.storage(), context);
     pending = later;
   }

@@ -24,7 +24,8 @@ final class Footprint {
   /// The rows that a query has selected for update.
   final Set<Key> selectedRows = new LinkedHashSet<>();
 
-  final Set<Key> written = new LinkedHashSet<>();
+  /// The keys that it has written, except in blocks that it has rolled back.
+  final Set<Key> written;
 
   /// The primary and unique keys that were checked for a duplicate.
   final Set<Key> uniqueKeys = new LinkedHashSet<>();
@@ -53,7 +54,8 @@ final class Footprint {
 
   private final UnaryOperator<KeyRange> gapOf;
 
-  Footprint(UnaryOperator<KeyRange> gapOf) {
+  Footprint(Set<Key> written, UnaryOperator<KeyRange> gapOf) {
+    this.written = written;
     this.gapOf = gapOf;
   }
 

@@ -1,5 +1,7 @@
 package meridian.sql.engine.table;
 
+import meridian.client.Wanted;
+import java.util.Map;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -70,13 +72,28 @@ public final class ForeignKey {
   /// A key that a change has put in doubt.
   ///
   /// @param isOfParent whether it is the old key of a parent, rather than the new key of a child
-  public record Doubt(ForeignKey key, List<Object> values, boolean isOfParent) {}
+  public record Doubt(ForeignKey key, List<Object> values, boolean isOfParent) {
+    /// The number of the table whose change has caused it.
+    long changedTable() {
+      return (isOfParent ? key.parent : key.child).number();
+    }
+
+    /// The search of the other table, which decides it if the constraint holds.
+    private KeySearch search() {
+      return isOfParent ? key.children : key.parents;
+    }
+
+    /// Returns the key for that search, unless the other table's types cannot hold it.
+    private List<List<Object>> sought(Context context) {
+      return converted(List.of(values), isOfParent ? key.parents : key.children, search(), context);
+    }
+  }
 
   /// Returns what must be checked after a child row was inserted or updated.
-  public Optional<Doubt> afterChildChange(Optional<StoredRow> old, StoredRow row) {
+  public Optional<Doubt> afterChildChange(Optional<StoredRow> old, @Nullable Object[] row) {
     Optional<List<Object>> before = old.flatMap(one -> children.keyOf(one.values()));
     return children
-        .keyOf(row.values())
+        .keyOf(row)
         .filter(key -> before.filter(other -> children.areEqual(key, other)).isEmpty())
         .map(key -> new Doubt(this, key, false));
   }
@@ -111,16 +128,34 @@ public final class ForeignKey {
     return children.rows(converted(parentKeys, parents, children, context), storage, true);
   }
 
-  /// Reads what the checks of some keys need if they pass, in one round of requests for each side.
-  public void readAhead(List<Doubt> doubts, Storage storage, Context context) {
-    for (boolean isOfParent : List.of(false, true)) {
-      List<List<Object>> keys =
-          doubts.stream().filter(one -> one.isOfParent() == isOfParent).map(Doubt::values).toList();
-      if (!keys.isEmpty()) {
-        KeySearch other = isOfParent ? children : parents;
-        other.exist(converted(keys, isOfParent ? parents : children, other, context), storage);
-      }
+  /// Reads what the checks of some keys need if they pass. That takes one round of requests, and
+  /// one more for each foreign key whose children have no index.
+  public static void readAhead(List<Doubt> doubts, Storage storage, Context context) {
+    storage.latest(Storage.Purpose.AHEAD).read(probes(doubts, storage, context));
+    bySearch(doubts, context)
+        .forEach(
+            (search, keys) -> {
+              if (!search.isIndexed()) {
+                search.exist(keys, storage);
+              }
+            });
+  }
+
+  /// Returns the reads of the indexes by which some keys are checked.
+  static List<Wanted> probes(List<Doubt> doubts, Storage storage, Context context) {
+    return bySearch(doubts, context).entrySet().stream()
+        .filter(entry -> entry.getKey().isIndexed())
+        .flatMap(entry -> entry.getKey().probes(entry.getValue(), storage).stream())
+        .distinct()
+        .toList();
+  }
+
+  private static Map<KeySearch, List<List<Object>>> bySearch(List<Doubt> doubts, Context context) {
+    var keys = new LinkedHashMap<KeySearch, List<List<Object>>>();
+    for (Doubt doubt : doubts) {
+      keys.computeIfAbsent(doubt.search(), _ -> new ArrayList<>()).addAll(doubt.sought(context));
     }
+    return keys;
   }
 
   /// Fails if a key is violated now.
@@ -146,10 +181,8 @@ public final class ForeignKey {
     for (int from = 0; from < doubts.size(); from += Batches.SIZE) {
       context.checkCanceled();
       List<Doubt> batch = doubts.subList(from, Math.min(doubts.size(), from + Batches.SIZE));
-      batch.stream()
-          .collect(Collectors.groupingBy(Doubt::key, LinkedHashMap::new, Collectors.toList()))
-          .forEach((key, ofKey) -> key.readAhead(ofKey, storage, context));
-      batch.forEach(doubt -> doubt.key().check(doubt, false, storage, context));
+      readAhead(batch, storage, context);
+  batch.forEach(doubt -> doubt.key().check(doubt, false, storage, context));
     }
   }
 

@@ -12,11 +12,16 @@ import meridian.txn.Turns;
 ///   repeats after a conflict
 /// @param validatesSkippedRows whether SKIP LOCKED must be serializable too, at the cost of
 ///   conflicts
+/// @param isLockFree whether the run must end instead of locking a row
 public record Isolation(
     boolean isReadCommitted,
     Duration lockTimeout,
     boolean isWholeTransaction,
-    boolean validatesSkippedRows) {
+    boolean validatesSkippedRows,
+    boolean isLockFree) {
+
+  /// A serializable transaction of one statement, which neither waits for a lock nor takes one.
+  public static final Isolation LOCK_FREE = new Isolation(false, Duration.ZERO, true, true, true);
 
   /// Whether the application relies even on the locks of writes, so that a wait for one does not
   /// end by itself.

@@ -79,25 +79,34 @@ final class KeySearch {
   /// Returns for each key whether a row has it, in one round of requests if an index has all its
   /// columns.
   List<Boolean> exist(List<List<Object>> keys, Storage storage) {
-    if (order.size() < positions.size()) {
+    if (!isIndexed()) {
       Storage contents = storage.latest(Storage.Purpose.CONTENTS);
       rows(keys, contents, false);
       return keys.stream().map(key -> !rows(List.of(key), contents, false).isEmpty()).toList();
     }
     Storage latest = storage.latest(Storage.Purpose.EXISTENCE);
+    latest.read(probes(keys, latest));
     var reader = new TableReader(table, latest, false);
-    List<List<List<KeyRange>>> streams =
-        keys.stream().map(key -> reader.streams(path, ranges(List.of(key)), false)).toList();
-    latest.read(
-        streams.stream()
-            .flatMap(List::stream)
-            .flatMap(List::stream)
-            .filter(range -> !range.isEmpty())
-            .distinct()
-            .map(range -> new Wanted(range, range.isPoint() ? 0 : 1, false))
-            .toList());
-    return streams.stream()
-        .map(ofKey -> !new EntryCursor(latest, ofKey, false).next(1).isEmpty())
+    return keys.stream()
+        .map(key -> reader.streams(path, ranges(List.of(key)), false))
+        .map(streams -> !new EntryCursor(latest, streams, false).next(1).isEmpty())
+        .toList();
+  }
+
+  /// Whether an index has all the searched columns first.
+  boolean isIndexed() {
+    return order.size() == positions.size();
+  }
+
+  /// Returns what [#exist] reads if the search [is indexed][#isIndexed].
+  List<Wanted> probes(List<List<Object>> keys, Storage storage) {
+    var reader = new TableReader(table, storage, false);
+    return keys.stream()
+        .distinct()
+        .flatMap(key -> reader.streams(path, ranges(List.of(key)), false).stream())
+        .flatMap(List::stream)
+        .filter(range -> !range.isEmpty())
+        .map(range -> new Wanted(range, range.isPoint() ? 0 : 1, false))
         .toList();
   }
 

@@ -229,6 +229,7 @@ public final class KeyValueTable implements ChangeableTable {
     long[] seen = {0};
     return max -> {
       List<@Nullable Object[]> batch = cursor.next(max, decoder::decode);
+      storage.countScanned(batch.size());
       seen[0] += batch.size();
       boolean isAll = batch.isEmpty() && !index.isPartial() && ranges.equals(List.of(Range.ALL));
       if (isAll || seen[0] >= Batches.SIZE) {
@@ -236,6 +237,16 @@ public final class KeyValueTable implements ChangeableTable {
       }
       return batch;
     };
+  }
+
+  /// Reads rows in the order of their keys, for a statement that changes them.
+  ///
+  /// @param from the least key to read, such as the successor of a [#lockKey]; empty for the first
+  ///   row
+  public Batches readFrom(Key from, List<Integer> columns, Storage storage) {
+    RowCursor cursor = new TableReader(this, storage, true).openAt(from);
+    RowFormat.Decoder decoder = format.new Decoder(columns);
+    return max -> cursor.next(max, decoder::decode);
   }
 
   /// Returns the key that holds the lock of a row, given its column [#VERSION].

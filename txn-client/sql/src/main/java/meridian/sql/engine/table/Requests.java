@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import meridian.txn.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,6 +40,22 @@ final class Requests {
 
   Optional<Concealment> concealment() {
     return concealment;
+  }
+
+  Cost cost() {
+    return cost;
+  }
+
+  /// Reads a key outside all tables, which needs no concealment.
+  Optional<Value> get(Key key) {
+    Wanted wanted = Wanted.key(key);
+    List<Known> found =
+        source.with(
+            tx -> {
+              tx.readAhead(List.of(wanted));
+              return List.of(tx.known(wanted));
+            });
+    return found.getFirst().rows().stream().findFirst().map(Entry::value);
   }
 
   void expect(Key stampKey, long stamp) {

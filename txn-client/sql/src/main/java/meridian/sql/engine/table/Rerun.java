@@ -12,7 +12,9 @@ public final class Rerun extends RuntimeException {
     /// A row that it has locked, or its snapshot, is newer than what it has read.
     ROW_CHANGED,
     /// It has exceeded the budget of its [Cost].
-    TOO_LARGE
+    TOO_LARGE,
+    /// It needs a row's lock, in an attempt that takes none.
+    LOCKS_NEEDED
   }
 
   private final Cause reason;

@@ -1,5 +1,7 @@
 package meridian.sql.engine.table;
 
+import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,7 +29,7 @@ public final class RowLocks implements AutoCloseable {
   private final Isolation isolation;
   private final LockClaims claims;
   private final Validation validation;
-  private Footprint footprint = new Footprint(UnaryOperator.identity());
+  private Footprint footprint = new Footprint(Set.of(), UnaryOperator.identity());
   private boolean hasSelection;
 
   /// The locks that the last run needs.
@@ -41,15 +43,23 @@ public final class RowLocks implements AutoCloseable {
   private boolean hasSucceeded;
 
   /// @param tableName names the table of a key for error messages
+  /// @param advisoryLocks counts the advisory locks that the session holds
   public RowLocks(
-      ReadTransaction tx, Isolation isolation, boolean isQuery, Function<Key, String> tableName) {
+      ReadTransaction tx,
+      Isolation isolation,
+      boolean isQuery,
+      Function<Key, String> tableName,
+      IntSupplier advisoryLocks) {
     this.scope = tx.beginStatement();
     this.isolation = isolation;
     this.claims = new LockClaims(scope, tableName);
-    this.validation = new Validation(scope, isolation);
-    if (isolation.isReadCommitted()) {
+    this.validation = new Validation(scope, isolation, advisoryLocks);
+    // The nearest replica may lack the writes of an advisory lock's previous holder.
+    if (isolation.isReadCommitted() || advisoryLocks.getAsInt() > 0) {
       scope.run(StatementReads::readAtLeaders);
-      scope.run(StatementReads::preferStrictReads);
+    }
+    if (isolation.isReadCommitted()) {
+  scope.run(StatementReads::preferStrictReads);
       if (isQuery) {
         // Reading the marks of earlier statements afterwards would cost a further validation.
         scope.readMarks();
@@ -69,8 +79,22 @@ public final class RowLocks implements AutoCloseable {
     scope.run(reads -> reads.beginRun(Validation::isOfTable));
   }
 
+  boolean isReadCommitted() {
+    return isolation.isReadCommitted();
+  }
+
+  /// Announces a change of the row that has a given key. If that row is locked, waiting with the
+  /// first read saves two of three. Only a wait that ends by itself may begin before the row is
+  /// known to exist.
+  void expectKeyedWrite() {
+    if (!isolation.isFirm() && !hasSelection) {
+      scope.run(StatementReads::waitWithFirstClaim);
+    }
+  }
+
   /// Announces a query with FOR UPDATE, before it reads.
   public void expect(Relation.Lock.Waiting waiting, List<KeyValueTable> tables) {
+    requireLocking();
     hasSelection = true;
     boolean skips = waiting == Relation.Lock.Waiting.SKIP_LOCKED;
     tables.forEach(
@@ -79,6 +103,13 @@ public final class RowLocks implements AutoCloseable {
       scope.run(StatementReads::claimNothingWithReads);
     } else {
       claimWithReads(Turns.Terms.FIRM);
+    }
+  }
+
+  /// Ends a lock-free attempt (rule L21).
+  private void requireLocking() {
+    if (isolation.isLockFree()) {
+      throw new Rerun(Rerun.Cause.LOCKS_NEEDED);
     }
   }
 
@@ -141,6 +172,9 @@ public final class RowLocks implements AutoCloseable {
   ///
   /// @param hasFailed whether the run has ended in an error, so that no commit validates its reads
   public boolean acquire(boolean hasFailed) {
+    if (!footprint.changedRows.isEmpty()) {
+      requireLocking();
+    }
     footprint.conceal();
     var keys = new TreeSet<>(footprint.selectedRows);
     if (isolation.locksWrites()) {
@@ -191,6 +225,15 @@ public final class RowLocks implements AutoCloseable {
       }
       scope.run(readsSnapshots ? StatementReads::readNewSnapshot : StatementReads::readAtLeaders);
     }
+  }
+
+  /// Returns an action that discards the reads of a statement which has been abandoned, because
+  /// its scan would make the transaction conflict with every writer.
+  ///
+  /// @param locks those of the statement, if it takes any
+  public static Runnable abandonment(ReadTransaction tx, Optional<RowLocks> locks) {
+    StatementScope scope = locks.map(all -> all.scope).orElseGet(tx::beginStatement);
+    return () -> scope.restart(Validation::isOfTable);
   }
 
   /// Keeps the locks that the last run needs, and makes the commit enforce them.

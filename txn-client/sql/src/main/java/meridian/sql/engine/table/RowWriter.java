@@ -33,9 +33,7 @@ public final class RowWriter {
   private static final int ROW_NUMBER_RANDOM_BITS = 21;
   private static final AtomicLong LAST_ROW_NUMBER = new AtomicLong();
 
-  /// The fewest adjacent keys that are checked by one read of their range. If the range is not
-  /// empty, a second request must read them singly.
-  private static final int ADJACENT_KEYS_MIN = 8;
+  
 
   /// A row's entry in an index.
   private record IndexEntry(Key key, boolean isUnique) {}
@@ -93,11 +91,22 @@ public final class RowWriter {
   /// A row that will probably be written, in place of `old` if that is present.
   public record Proposal(Optional<StoredRow> old, @Nullable Object[] values) {}
 
+  /// What the unique keys of a batch of rows will probably meet.
+  public enum Expectation {
+    /// They are free.
+    FREE_KEYS,
+    /// They are free, and so are the keys between them, as in a load.
+    FREE_RANGES,
+    /// Some are taken, and the rows that have them will be needed.
+    CONFLICTS
+  }
+
   /// Reads the unique keys of rows in one round of requests.
   ///
-  /// @param expectsConflicts whether to read the rows that have these keys too
-  public void readAhead(List<Proposal> proposals, boolean expectsConflicts) {
-    var keys = new TreeSet<Key>();
+  /// @param checks the foreign keys of these rows, whose parents are read in the same round
+  public void readAhead(
+      List<Proposal> proposals, Expectation expectation, List<ForeignKey.Doubt> checks) {
+  var keys = new TreeSet<Key>();
     for (Proposal proposal : proposals) {
       try {
         keys.addAll(newUniqueKeys(proposal));
@@ -106,13 +115,13 @@ public final class RowWriter {
       }
     }
     storage.footprint().uniqueKeys.addAll(keys);
-    if (!expectsConflicts) {
-      latest.read(spans(List.copyOf(keys)));
-    }
     List<Key> all = List.copyOf(keys);
+    latest.read(
+        Relation.concat(
+            KeySpans.of(all, expectation), ForeignKey.probes(checks, storage, frame.context())));
     List<Optional<Value>> found = latest.getAll(all);
-    if (expectsConflicts) {
-      new TableReader(table, latest, true)
+    if (expectation == Expectation.CONFLICTS) {
+  new TableReader(table, latest, true)
           .rows(
               IntStream.range(0, all.size())
                   .filter(i -> SqlKeyLayout.indexOf(all.get(i)) != IndexDefinition.ROWS)
@@ -146,29 +155,7 @@ public final class RowWriter {
     return keys;
   }
 
-  /// Reading and validating a key costs the store more than writing it, so one empty range stands
-  /// for keys between which no other can lie, such as those of consecutive numbers.
-  private static List<Wanted> spans(List<Key> sorted) {
-    var spans = new ArrayList<Wanted>();
-    for (int from = 0, to = 1; to <= sorted.size(); to++) {
-      if (to == sorted.size() || !isSuccessor(sorted.get(to - 1), sorted.get(to))) {
-        if (to - from >= ADJACENT_KEYS_MIN) {
-          spans.add(new Wanted(KeyRange.of(sorted.get(from), sorted.get(to - 1).next()), 1, false));
-        } else {
-          sorted.subList(from, to).forEach(key -> spans.add(Wanted.key(key)));
-        }
-        from = to;
-      }
-    }
-    return spans;
-  }
 
-  private static boolean isSuccessor(Key lower, Key higher) {
-    return lower.size() == higher.size()
-        && new BigInteger(lower.unsafeBytes())
-            .add(BigInteger.ONE)
-            .equals(new BigInteger(higher.unsafeBytes()));
-  }
 
   /// Returns the row that has the same key as a new one in one of some unique indexes.
   public Optional<StoredRow> conflicting(@Nullable Object[] row, List<Integer> indexNumbers) {

@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -80,18 +81,19 @@ public final class Storage {
       Cost cost) {
     var concealment = new Concealment(kv);
     var requests = new Requests(reader -> reader.apply(tx), Optional.of(concealment), cost);
-    var footprint = new Footprint(concealment::gap);
+    var log = new WriteLog();
+    var footprint = new Footprint(log.keys(), concealment::gap);
     locks.ifPresent(all -> all.beginRun(footprint));
+    cost.countRun();
     return new Storage(
-        new Run(requests, writer, locks, deferred, home, footprint, new WriteLog()),
-        0,
-        Purpose.QUERY);
+        new Run(requests, writer, locks, deferred, home, footprint, log), 0, Purpose.QUERY);
   }
 
   /// Begins a query of any size. It keeps nothing that it has read.
   public static Storage of(Database kv, Snapshot snapshot, long home, Cost cost) {
     var requests =
         new Requests(reader -> kv.reading(snapshot.reads(), reader), Optional.empty(), cost);
+    cost.countRun();
     return new Storage(
         new Run(
             requests,
@@ -99,7 +101,7 @@ public final class Storage {
             Optional.empty(),
             new DeferredChecks(),
             home,
-            new Footprint(UnaryOperator.identity()),
+            new Footprint(Set.of(), UnaryOperator.identity()),
             new WriteLog()),
         0,
         Purpose.QUERY);
@@ -122,6 +124,23 @@ public final class Storage {
 
   public boolean isReadOnly() {
     return run.writer().isEmpty();
+  }
+
+  /// Whether it shows one point in time, and no commit can fail because of what it reads.
+  public boolean isSnapshot() {
+    return isReadOnly() && run.locks().filter(RowLocks::isReadCommitted).isEmpty();
+  }
+
+  /// Reads the stored counter of a sequence.
+  public Optional<Value> counter(long sequence) {
+    return run.requests().get(SqlKeyLayout.counter(sequence));
+  }
+
+  /// Announces that the next row which this command reads is the one that it changes.
+  public void expectKeyedWrite() {
+    if (purpose == Purpose.QUERY) {
+      run.locks().ifPresent(RowLocks::expectKeyedWrite);
+    }
   }
 
   public Optional<RowLocks> locks() {
@@ -176,6 +195,10 @@ public final class Storage {
       run.log().truncate(writes);
       restoreChecks.run();
     };
+  }
+
+  void countScanned(int rows) {
+    run.requests().cost().countScanned(rows);
   }
 
   long home() {
@@ -239,7 +262,7 @@ public final class Storage {
     Transaction tx = run.writer().orElseThrow();
     after.ifPresentOrElse(value -> tx.put(key, value), () -> tx.delete(key));
     run.log().add(key, before, this);
-    run.footprint().written.add(key);
+    
   }
 
   /// Who has changed a row since a command began.

@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import meridian.sql.catalog.TableKeys;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
@@ -38,6 +39,19 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
         this,
         path.index(),
         new EntryCursor(storage, streams(path, ranges, isReversed), isReversed));
+  }
+
+  /// Opens the primary copy of the rows, in the order of their keys.
+  ///
+  /// @param from the least key to read; empty for the first row
+  RowCursor openAt(Key from) {
+    TableKeys keys = table.description().definition().keys();
+    // The table may have moved since the key was chosen.
+    Key start = from.isEmpty() || table.homes.isPresent() ? from : keys.primary(from);
+    List<KeyRange> ranges =
+        keys.rows().stream().map(part -> part.intersect(KeyRange.from(start))).toList();
+    
+    return new RowCursor(this, table.rows, new EntryCursor(storage, List.of(ranges), false));
   }
 
   /// Returns the ranges of keys to read in each tablespace, as [EntryCursor] takes them.

@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.function.IntSupplier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -30,7 +31,15 @@ final class Validation {
   /// The row locks that are known to precede those reads.
   private Set<Key> precedingRows = Set.of();
 
-  Validation(StatementScope scope, Isolation isolation) {
+  /// Counts the session's advisory locks.
+  private final IntSupplier advisoryLocks;
+
+  /// How many of them are known to precede those reads.
+  private int precedingAdvisoryLocks;
+
+  Validation(StatementScope scope, Isolation isolation, IntSupplier advisoryLocks) {
+    this.advisoryLocks = advisoryLocks;
+    this.precedingAdvisoryLocks = advisoryLocks.getAsInt();
     this.scope = scope;
     this.isolation = isolation;
   }
@@ -75,13 +84,15 @@ final class Validation {
     var rows = new TreeSet<>(run.selectedRows);
     rows.addAll(run.changedRows);
     run.inserted().forEach(rows::remove); // Each run may generate other keys.
-    boolean hasNewLocks = !rows.equals(precedingRows);
+    int advisory = advisoryLocks.getAsInt();
+    boolean hasNewLocks = !rows.equals(precedingRows) || advisory != precedingAdvisoryLocks;
     if (hasNewLocks) {
       precedingRows = rows;
+      precedingAdvisoryLocks = advisory;
       scope.run(StatementReads::dropMarks);
       mark(rows);
     }
-    if (hasNewLocks || (hasNewTables && !rows.isEmpty())) {
+    if (hasNewLocks || (hasNewTables && (!rows.isEmpty() || advisory > 0))) {
       scope.run(reads -> reads.doubt(range -> isOfRows(range, readByNested::contains)));
     }
   }

@@ -1,5 +1,6 @@
 package meridian.sql.engine.table;
 
+import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
@@ -25,6 +26,11 @@ final class WriteLog {
 
   int position() {
     return writes.size();
+  }
+
+  /// Returns a view of the keys with writes that have not been undone.
+  Set<Key> keys() {
+    return byKey.keySet();
   }
 
   void add(Key key, Optional<Value> before, Object command) {

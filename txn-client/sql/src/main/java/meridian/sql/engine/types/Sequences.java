@@ -1,5 +1,6 @@
 package meridian.sql.engine.types;
 
+import java.util.OptionalLong;
 import meridian.sql.syntax.SqlError;
 
 /// The sequences of a session, by the numbers of their definitions.
@@ -15,6 +16,9 @@ public interface Sequences {
 
   /// Implements `setval`.
   void set(long sequence, long value, boolean isCalled);
+
+  /// Returns the last value that any session has reserved, unless the sequence is unused.
+  OptionalLong lastReserved(long sequence);
 
   /// A [Context] that has sequences.
   interface Owner extends Context {

@@ -1,0 +1,41 @@
+package meridian.sql.engine.change;
+
+import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.tree.Access;
+import meridian.sql.engine.tree.Change;
+import meridian.sql.engine.tree.ChangeableTable;
+import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.tree.Scalars;
+
+/// Recognizes an UPDATE or DELETE whose only condition is the whole primary key. It needs the lock
+/// of the first row that it reads, whatever that row contains.
+final class KeyedWrite {
+  private KeyedWrite() {}
+
+  static boolean is(Change change) {
+    return is(change.source(), change.table(), 0);
+  }
+
+  /// @param conditions how many the operators above have
+  private static boolean is(Relation rows, Table target, int conditions) {
+    return switch (rows) {
+      case Relation.Project project -> is(project.input(), target, conditions);
+      case Relation.Filter(var input, var condition) ->
+          is(input, target, conditions + Scalars.conjuncts(condition).size());
+      case Relation.Scan(var table, _, var positions, var access) ->
+          positions.contains(ChangeableTable.VERSION)
+              && table.equals(target)
+              && isWholeKey(access, target)
+              && conditions <= access.prefix().size();
+      default -> false;
+    };
+  }
+
+  private static boolean isWholeKey(Access access, Table table) {
+    Table.Index primary = table.indexes().getFirst();
+    return primary.isUnique()
+        && access.index().equals(primary)
+        && access.prefix().size() == primary.columns().size()
+        && access.prefix().stream().noneMatch(Access.Key::isList);
+  }
+}
