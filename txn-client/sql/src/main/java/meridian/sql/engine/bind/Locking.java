@@ -21,10 +21,16 @@ final class Locking {
   /// The whole rows of the items of FROM that OF does not name.
   private final List<Scalar> exempt;
 
+  private final Relation.Lock.Waiting waiting;
+
   private final List<ChangeableTable> tables = new ArrayList<>();
   private final List<Column> versions = new ArrayList<>();
 
-  private Locking(Binder binder, List<Scalar> exempt) {
+  /// How many tables it locks, including those that subqueries lock below their own LIMIT.
+  private int lockedTables;
+
+  private Locking(Binder binder, List<Scalar> exempt, Relation.Lock.Waiting waiting) {
+    this.waiting = waiting;
     this.binder = binder;
     this.exempt = exempt;
   }
@@ -42,15 +48,28 @@ final class Locking {
             .filter(source -> !clause.tables().contains(source.name().getLast()))
             .flatMap(source -> source.wholeRow().stream())
             .toList();
-    var locking = new Locking(binder, exempt);
-    Relation versioned = locking.withVersions(rows);
-    if (locking.tables.size() < clause.tables().stream().distinct().count()) {
+    var locking = new Locking(binder, exempt, waiting(clause));
+    Relation locked = locking.lock(rows);
+    if (locking.lockedTables < clause.tables().stream().distinct().count()) {
       throw SqlError.unsupported("FOR UPDATE OF something other than a table", "name only tables");
     }
-    return locking.tables.isEmpty()
-        ? rows
-        : new Relation.Lock(
-            versioned, locking.tables, List.copyOf(locking.versions), waiting(clause));
+    return locked;
+  }
+
+  private Relation lock(Relation rows) {
+    Relation versioned = withVersions(rows);
+    return tables.isEmpty()
+        ? versioned
+        : new Relation.Lock(versioned, tables, List.copyOf(versions), waiting);
+  }
+
+  /// As in PostgreSQL, a subquery locks its rows before it counts them, so that a row which it
+  /// skips makes room for the next.
+  private Relation lockBelow(Relation.Limit limit) {
+    var inner = new Locking(binder, exempt, waiting);
+    Relation locked = limit.mapInputs(inner::lock);
+    lockedTables += inner.lockedTables;
+    return locked;
   }
 
   private static Relation.Lock.Waiting waiting(Query.Lock clause) {
@@ -67,6 +86,7 @@ final class Locking {
     return switch (relation) {
       case Relation.Scan(ChangeableTable table, var columns, var positions, var access) -> {
         tables.add(table);
+        lockedTables++;
         versions.add(binder.newColumn(BYTEA, NO_MODIFIER));
         yield new Relation.Scan(
             table,
@@ -84,21 +104,31 @@ final class Locking {
                 definitions, versions.stream().skip(before).map(Relation.Definition::of).toList()));
       }
       case Relation.Join(var kind, var left, var right, var condition, var method) -> {
+        int lockedBefore = lockedTables;
         Relation first = withVersions(left);
-        int firstNullable = kind == Relation.Join.Kind.FULL ? before : versions.size();
+        int firstNullable = kind == Relation.Join.Kind.FULL ? lockedBefore : lockedTables;
         Relation second = withVersions(right);
-        if (kind != Relation.Join.Kind.INNER && versions.size() > firstNullable) {
+        if (kind != Relation.Join.Kind.INNER && lockedTables > firstNullable) {
           throw SqlError.unsupported(
               "FOR UPDATE on the nullable side of an outer join", "name the other tables after OF");
         }
         yield new Relation.Join(kind, first, second, condition, method);
+      }
+      case Relation.Limit limit -> lockBelow(limit);
+      case Relation.Lock own -> {
+        // The subquery's own clause may name fewer tables, or wait in another way.
+        if (own.waiting() != waiting) {
+          throw SqlError.unsupported(
+              "FOR UPDATE of a subquery that waits for its locks in another way", "use one clause");
+        }
+        yield withVersions(own.input());
       }
       case Relation.Filter _, Relation.Sort _ -> relation.mapInputs(this::withVersions);
       case Relation.Values _, Relation.Shared _, Relation.PreviousRound _ -> relation;
       case Relation.Expand expand when expand.input() instanceof Relation.Values -> relation;
       default ->
           throw SqlError.unsupported(
-              "FOR UPDATE of rows that are grouped, combined, limited or not stored",
+              "FOR UPDATE of rows that are grouped, combined or not stored",
               "lock the rows in a query of their table");
     };
   }

@@ -89,7 +89,7 @@ final class AfterEvents {
     ConstraintDefinition.ForeignKey key = doubt.key().definition();
     Action action = parent.isPresent() ? key.onUpdate() : key.onDelete();
     switch (context.storage().deferred().isSuspended(doubt) ? Action.NO_ACTION : action) {
- case NO_ACTION -> addCheck(doubt);
+      case NO_ACTION -> addCheck(doubt);
       case RESTRICT -> queue.add(new Check(doubt, true));
       case CASCADE, SET_NULL, SET_DEFAULT -> queue.add(new Cascade(doubt, action, parent));
     }

@@ -1,9 +1,8 @@
 package meridian.sql.engine.change;
 
-import meridian.sql.engine.eval.Memory;
-import java.util.ArrayList;
 import static java.util.Objects.requireNonNull;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.Operator;
 import meridian.sql.engine.table.KeyValueTable;
@@ -104,7 +104,7 @@ final class ChangeOperator {
               .map(Step::proposal)
               .toList(),
           expectation());
-  for (Step step : steps) {
+      for (Step step : steps) {
         context.checkCanceled();
         Optional<StoredRow> row = apply(step, changes, frame);
         count += row.isPresent() ? 1 : 0;

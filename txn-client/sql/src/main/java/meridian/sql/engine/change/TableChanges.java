@@ -1,6 +1,5 @@
 package meridian.sql.engine.change;
 
-import meridian.sql.engine.table.DeferredChecks;
 import static java.util.Objects.requireNonNull;
 
 import java.util.Arrays;
@@ -9,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.sql.engine.table.DeferredChecks;
 import meridian.sql.engine.table.ForeignKey;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.RowWriter;
@@ -160,7 +160,8 @@ final class TableChanges {
       }
     }
     if (row.isPresent()) {
-      toParents.forEach(key -> key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck));
+      toParents.forEach(
+          key -> key.afterChildChange(old, row.get().values()).ifPresent(after::addCheck));
     }
     requireNonNull(byTurn.get(false)).forEach(after::add);
   }

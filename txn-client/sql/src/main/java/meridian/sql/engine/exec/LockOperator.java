@@ -12,6 +12,7 @@ import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Implements FOR UPDATE. It locks only the rows that it returns, a batch at a time.
@@ -38,10 +39,11 @@ final class LockOperator implements Operator {
       throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
           "cannot execute SELECT FOR UPDATE in a read-only transaction");
     }
-    if (storage.locks().isEmpty()) {
-      return input.open(frame); // A schema change has all its reads validated instead.
-    }
-    RowLocks locks = storage.locks().get();
+    RowLocks locks =
+        storage
+            .locks()
+            .orElseThrow(
+                () -> SqlError.unsupported("FOR UPDATE in a schema change", "lock the rows first"));
     locks.expect(waiting, tables);
     Batches rows = input.open(frame);
     if (waiting == Relation.Lock.Waiting.SKIP_LOCKED) {

@@ -1,28 +1,28 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.table.Rerun;
-import meridian.client.Transaction;
-import meridian.client.RetriableException;
-import meridian.client.Result;
-import meridian.client.Database;
-import java.util.function.Supplier;
-import java.util.function.BiConsumer;
-import java.time.InstantSource;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.client.Database;
 import meridian.client.ReadOptions;
+import meridian.client.Result;
+import meridian.client.RetriableException;
+import meridian.client.Transaction;
 import meridian.client.Work;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.engine.table.Isolation;
+import meridian.sql.engine.table.Rerun;
+import meridian.sql.engine.types.SqlState;
 
 /// Runs a statement as a transaction of its own, which the client repeats after a conflict. The
 /// client validates the reads of a failed statement too, so an error that stale reads have caused
 /// leads to a retry instead of being reported.
 record Autocommit(Environment environment) {
-  /// A wait for the store ends at the transaction's deadline, so a statement that is this much later
-  /// must have been computing.
+  /// A wait for the store ends at the transaction's deadline, so a statement that is this much
+  /// later must have been computing.
   private static final Duration LATENESS_MAX = Duration.ofMillis(500);
 
   private record Finished<T>(T result, TransactionState state) {}

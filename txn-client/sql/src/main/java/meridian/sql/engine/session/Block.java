@@ -1,8 +1,7 @@
 package meridian.sql.engine.session;
 
-import meridian.client.RetriableException;
-import java.time.Instant;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.function.Function;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
+import meridian.client.RetriableException;
 import meridian.client.Snapshot;
 import meridian.client.Transaction;
 import meridian.model.KeyRange;
@@ -95,7 +95,11 @@ final class Block {
     Settings settings = environment.settings;
     var isolation =
         new Isolation(
-            isReadCommitted, settings.duration(Setting.LOCK_TIMEOUT), false, settings.isStronger(), false);
+            isReadCommitted,
+            settings.duration(Setting.LOCK_TIMEOUT),
+            false,
+            settings.isStronger(),
+            false);
     try {
       return new StatementRunner(
               environment,
@@ -132,10 +136,7 @@ final class Block {
   /// Begins again at the store if it has neither read nor written, so that a wait does not count
   /// towards its lifetime.
   void restartIfUnused() {
-    if (open != null
-        && !hasSharedSnapshot
-        && savepoints.isEmpty()
-        && open.approximateSize() == 0) {
+    if (open != null && !hasSharedSnapshot && savepoints.isEmpty() && open.approximateSize() == 0) {
       open.close();
       open = null;
     }

@@ -1,19 +1,19 @@
 package meridian.sql.engine.session;
 
+import java.math.BigInteger;
 import java.util.Objects;
-import meridian.client.ReadOptions;
 import java.util.Optional;
 import java.util.OptionalLong;
-import meridian.sql.engine.table.Storage;
-import java.math.BigInteger;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 import meridian.client.Database;
+import meridian.client.ReadOptions;
 import meridian.client.UnknownOutcomeException;
 import meridian.model.Value;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.coordination.SharedSequences;
+import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
@@ -117,7 +117,8 @@ record SequenceValues(
   @Override
   public OptionalLong lastReserved(long number) {
     Definition.Sequence sequence = definition(number);
-    long taken = Objects.requireNonNullElseGet(transaction.counters.get(number), () -> stored(number));
+    long taken =
+        Objects.requireNonNullElseGet(transaction.counters.get(number), () -> stored(number));
     return taken == 0
         ? OptionalLong.empty()
         : OptionalLong.of(

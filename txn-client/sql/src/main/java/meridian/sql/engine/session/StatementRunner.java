@@ -34,7 +34,7 @@ record StatementRunner(
                     tx, how, isQuery, key -> StoreErrors.tableOf(key, state.catalog), () -> 0));
     Runnable abandon =
         locks.isPresent() || portal.cost.limitsScans() ? RowLocks.abandonment(tx, locks) : () -> {};
-  try {
+    try {
       boolean hasReloaded = false;
       while (true) {
         portal.release();

@@ -1,16 +1,16 @@
 package meridian.sql.engine.session;
 
-import meridian.sql.coordination.IdleSequenceDraws;
-import java.util.Optional;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import meridian.client.Transaction;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.IdleSequenceDraws;
 import meridian.sql.engine.table.DeferredChecks;
 
 /// What a transaction has beside its reads and writes.

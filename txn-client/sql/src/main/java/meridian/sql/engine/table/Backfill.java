@@ -3,9 +3,7 @@ package meridian.sql.engine.table;
 import java.util.List;
 import java.util.Optional;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.TableKeys;
 import org.jspecify.annotations.Nullable;
 
 /// Lets a schema change read and complete the stored rows of a table, without firing its triggers.
@@ -72,7 +70,9 @@ public final class Backfill {
   public void checkForeignKey(ConstraintDefinition.ForeignKey definition, List<StoredRow> rows) {
     var key = new ForeignKey(table, definition, context.catalog());
     ForeignKey.checkAll(
-        rows.stream().flatMap(row -> key.afterChildChange(Optional.empty(), row.values()).stream()).toList(),
+        rows.stream()
+            .flatMap(row -> key.afterChildChange(Optional.empty(), row.values()).stream())
+            .toList(),
         storage,
         context);
   }

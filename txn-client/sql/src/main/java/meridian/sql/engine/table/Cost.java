@@ -1,12 +1,12 @@
 package meridian.sql.engine.table;
 
-import java.util.function.Supplier;
-import meridian.model.ShardId;
-import meridian.client.Result;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import meridian.client.Known;
+import meridian.client.Result;
 import meridian.model.Limits;
+import meridian.model.ShardId;
 
 /// What a statement has read from the store, and the budget of a query that can start again in a
 /// way that suits large ones.

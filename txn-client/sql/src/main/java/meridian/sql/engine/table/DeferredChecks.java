@@ -1,10 +1,10 @@
 package meridian.sql.engine.table;
 
-import java.util.function.LongPredicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import meridian.sql.syntax.ConstraintTiming;
 import meridian.sql.syntax.SqlError;
@@ -65,8 +65,7 @@ public final class DeferredChecks {
   public void check(boolean isFinal, StorageContext context) {
     var due = new ArrayList<ForeignKey.Doubt>();
     var later = new ArrayList<ForeignKey.Doubt>();
-    under(context.catalog())
-        .forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
+    under(context.catalog()).forEach(doubt -> (isFinal || !defers(doubt) ? due : later).add(doubt));
     ForeignKey.checkAll(due, context.storage(), context);
     pending = later;
   }

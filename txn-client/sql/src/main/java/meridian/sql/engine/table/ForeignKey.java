@@ -1,14 +1,13 @@
 package meridian.sql.engine.table;
 
-import meridian.client.Wanted;
-import java.util.Map;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.client.Wanted;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.catalog.Batches;
@@ -182,7 +181,7 @@ public final class ForeignKey {
       context.checkCanceled();
       List<Doubt> batch = doubts.subList(from, Math.min(doubts.size(), from + Batches.SIZE));
       readAhead(batch, storage, context);
-  batch.forEach(doubt -> doubt.key().check(doubt, false, storage, context));
+      batch.forEach(doubt -> doubt.key().check(doubt, false, storage, context));
     }
   }
 

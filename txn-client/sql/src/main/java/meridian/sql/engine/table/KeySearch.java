@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import meridian.client.Wanted;
-import meridian.model.KeyRange;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.types.Field;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,5 @@
 package meridian.sql.engine.table;
 
-import meridian.txn.Entry;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -15,6 +14,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.engine.tree.Relation;
+import meridian.txn.Entry;
 
 /// Sends the reads of one run of a statement. The stamps of its tables travel with the next
 /// request, so that checking them costs no round trip.

@@ -1,11 +1,11 @@
 package meridian.sql.engine.table;
 
-import java.util.Optional;
-import java.util.function.IntSupplier;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.client.ReadTransaction;
@@ -59,7 +59,7 @@ public final class RowLocks implements AutoCloseable {
       scope.run(StatementReads::readAtLeaders);
     }
     if (isolation.isReadCommitted()) {
-  scope.run(StatementReads::preferStrictReads);
+      scope.run(StatementReads::preferStrictReads);
       if (isQuery) {
         // Reading the marks of earlier statements afterwards would cost a further validation.
         scope.readMarks();
@@ -227,8 +227,8 @@ public final class RowLocks implements AutoCloseable {
     }
   }
 
-  /// Returns an action that discards the reads of a statement which has been abandoned, because
-  /// its scan would make the transaction conflict with every writer.
+  /// Returns an action that discards the reads of a statement which has been abandoned, because its
+  /// scan would make the transaction conflict with every writer.
   ///
   /// @param locks those of the statement, if it takes any
   public static Runnable abandonment(ReadTransaction tx, Optional<RowLocks> locks) {

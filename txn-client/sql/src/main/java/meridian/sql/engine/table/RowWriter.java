@@ -1,6 +1,5 @@
 package meridian.sql.engine.table;
 
-import java.math.BigInteger;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,9 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import meridian.client.Wanted;
 import meridian.model.Key;
-import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDefinition;
@@ -32,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 public final class RowWriter {
   private static final int ROW_NUMBER_RANDOM_BITS = 21;
   private static final AtomicLong LAST_ROW_NUMBER = new AtomicLong();
-
-  
 
   /// A row's entry in an index.
   private record IndexEntry(Key key, boolean isUnique) {}
@@ -106,7 +101,7 @@ public final class RowWriter {
   /// @param checks the foreign keys of these rows, whose parents are read in the same round
   public void readAhead(
       List<Proposal> proposals, Expectation expectation, List<ForeignKey.Doubt> checks) {
-  var keys = new TreeSet<Key>();
+    var keys = new TreeSet<Key>();
     for (Proposal proposal : proposals) {
       try {
         keys.addAll(newUniqueKeys(proposal));
@@ -121,7 +116,7 @@ public final class RowWriter {
             KeySpans.of(all, expectation), ForeignKey.probes(checks, storage, frame.context())));
     List<Optional<Value>> found = latest.getAll(all);
     if (expectation == Expectation.CONFLICTS) {
-  new TableReader(table, latest, true)
+      new TableReader(table, latest, true)
           .rows(
               IntStream.range(0, all.size())
                   .filter(i -> SqlKeyLayout.indexOf(all.get(i)) != IndexDefinition.ROWS)
@@ -154,8 +149,6 @@ public final class RowWriter {
     keys.removeIf(key -> key.size() > Limits.KEY_BYTES_MAX);
     return keys;
   }
-
-
 
   /// Returns the row that has the same key as a new one in one of some unique indexes.
   public Optional<StoredRow> conflicting(@Nullable Object[] row, List<Integer> indexNumbers) {

@@ -1,9 +1,9 @@
 package meridian.sql.engine.table;
 
-import java.util.Set;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import meridian.client.Database;
 import meridian.client.Known;
@@ -262,7 +262,6 @@ public final class Storage {
     Transaction tx = run.writer().orElseThrow();
     after.ifPresentOrElse(value -> tx.put(key, value), () -> tx.delete(key));
     run.log().add(key, before, this);
-    
   }
 
   /// Who has changed a row since a command began.

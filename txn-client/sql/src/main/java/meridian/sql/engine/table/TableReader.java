@@ -1,6 +1,5 @@
 package meridian.sql.engine.table;
 
-import meridian.sql.catalog.TableKeys;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import meridian.model.KeyRange;
 import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableKeys;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.types.Field;
 
@@ -50,7 +50,7 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
     Key start = from.isEmpty() || table.homes.isPresent() ? from : keys.primary(from);
     List<KeyRange> ranges =
         keys.rows().stream().map(part -> part.intersect(KeyRange.from(start))).toList();
-    
+
     return new RowCursor(this, table.rows, new EntryCursor(storage, List.of(ranges), false));
   }
 

@@ -1,6 +1,5 @@
 package meridian.sql.engine.table;
 
-import java.util.Set;
 import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import meridian.model.Key;
 import meridian.model.KeyRange;

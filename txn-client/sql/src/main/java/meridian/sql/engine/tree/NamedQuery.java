@@ -14,7 +14,7 @@ public final class NamedQuery {
   public NamedQuery(Relation rows, boolean isMaterialized) {
     this.rows = rows;
     this.isVolatile = rows.isVolatile();
-    this.isMaterialized = isMaterialized || isVolatile;
+    this.isMaterialized = isMaterialized || isVolatile || locksRows(rows);
     this.outerColumns = rows.outerColumns();
   }
 
@@ -32,5 +32,12 @@ public final class NamedQuery {
 
   public BitSet outerColumns() {
     return (BitSet) outerColumns.clone();
+  }
+
+  /// A condition that moved into such a query would make it lock fewer rows.
+  private static boolean locksRows(Relation rows) {
+    boolean[] found = {rows instanceof Relation.Lock};
+    rows.forEach(input -> found[0] |= locksRows(input), _ -> {});
+    return found[0];
   }
 }
