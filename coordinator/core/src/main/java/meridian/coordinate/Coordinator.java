@@ -456,7 +456,11 @@ public final class Coordinator implements Node {
                       && !client.equals(NodeId.DIRECTORY_CLIENT)
                       && !client.equals(NodeId.REAPER_CLIENT),
                   gate.epoch(clusterIdentity.getAsLong()),
-                  whyCutOff().isPresent()));
+                  whyCutOff().isPresent(),
+                  // A federation has no upgrade to finish.
+                  isFederated || isInUse.test(Feature.NEWEST_VERSION)
+                      ? ClientMessage.Welcome.NEWEST_VERSION
+                      : 0));
       case ClientMessage.Read m -> {
         if (client.equals(NodeId.DIRECTORY_CLIENT)) {
           search.began(now);

@@ -745,6 +745,13 @@ public final class Database implements AutoCloseable {
     return driver.await(false, done -> session.askEpoch(micros(options.timeout()), done));
   }
 
+  /// Internal: asks whether the cluster can no longer be rolled back to the previous release,
+  /// because it was created by this one or has finished its upgrade.
+  public boolean isUpgraded() {
+    Session session = driver.query(own -> own);
+    return driver.await(false, done -> session.askIsUpgraded(micros(options.timeout()), done));
+  }
+
   /// Internal: returns the operations with which a gateway serves callers that keep their own
   /// state.
   public StatelessOperations stateless() {

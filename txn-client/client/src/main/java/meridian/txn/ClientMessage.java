@@ -356,6 +356,7 @@ public sealed interface ClientMessage extends Message {
   /// @param organization in a federation, the organization that transaction IDs must carry;
   ///   otherwise 0
   /// @param knowsTurns whether it lets this client wait in line for keys
+  /// @param clusterVersion the cluster version in force, or 0 if the sender does not report it
   record Welcome(
       long id,
       Timestamp clock,
@@ -368,8 +369,12 @@ public sealed interface ClientMessage extends Message {
       int organization,
       boolean knowsTurns,
       ClusterEpoch epoch,
-      boolean isCutOff)
+      boolean isCutOff,
+      int clusterVersion)
       implements Reply {
+    /// The cluster version of a new cluster, and of one whose upgrade to this release is finished.
+    public static final int NEWEST_VERSION = 6;
+
     /// The region that a learner reports.
     public static final RegionId LEARNER_REGION = new RegionId("(learner)");
 
@@ -387,7 +392,8 @@ public sealed interface ClientMessage extends Message {
           0,
           false,
           ClusterEpoch.UNKNOWN,
-          false);
+          false,
+          NEWEST_VERSION);
     }
 
     /// Returns a learner's reply. It announces programs, because a learner decodes every request in
@@ -405,7 +411,26 @@ public sealed interface ClientMessage extends Message {
           0,
           false,
           ClusterEpoch.UNKNOWN,
-          false);
+          false,
+          0);
+    }
+
+    /// Returns a copy that reports another cluster version.
+    public Welcome withClusterVersion(int version) {
+      return new Welcome(
+          id,
+          clock,
+          region,
+          mapEpoch,
+          runsPrograms,
+          user,
+          isLearner,
+          hints,
+          organization,
+          knowsTurns,
+          epoch,
+          isCutOff,
+          version);
     }
   }
 

@@ -356,6 +356,23 @@ public final class Session {
                 done));
   }
 
+  /// Asks a coordinator whether the cluster has reached the version of this release.
+  public void askIsUpgraded(long timeoutMicros, Consumer<CallbackResult<Boolean>> done) {
+    new DirectoryRequester(this, requests)
+        .ask(
+            ClientMessage.Hello::new,
+            timeoutMicros,
+            new DirectoryRequester.ReplyCallbacks<>(
+                reply ->
+                    reply instanceof ClientMessage.Welcome welcome
+                            && (!welcome.isLearner() || isOnLearner())
+                        ? Optional.of(
+                            welcome.clusterVersion() >= ClientMessage.Welcome.NEWEST_VERSION)
+                        : Optional.empty(),
+                _ -> {},
+                done));
+  }
+
   /// Returns the epoch that a coordinator has reported last, and refreshes it in the background.
   public ClusterEpoch recentEpoch() {
     if (timers.nowMicros() >= epochRefreshMicros) {

@@ -260,6 +260,7 @@ public final class ClientCodec {
     out.number(32, welcome.epoch().number());
     out.fixed(33, welcome.epoch().id());
     out.flag(34, welcome.isCutOff());
+    out.number(35, welcome.clusterVersion());
   }
 
   private static Welcome welcome(WireReader in) throws BadMessage {
@@ -286,7 +287,8 @@ public final class ClientCodec {
         in.smallNatural(21),
         in.flag(30),
         new ClusterEpoch(in.fixed(31), in.smallNatural(32), in.fixed(33)),
-        in.flag(34));
+        in.flag(34),
+        in.smallNatural(35));
   }
 
   private static void readDone(WireWriter out, ReadDone done) {

@@ -138,7 +138,8 @@ class LeaderRoutingTest {
         0,
         false,
         ClusterEpoch.UNKNOWN,
-        false);
+        false,
+        0);
   }
 
   private int endpointFor(String key) {

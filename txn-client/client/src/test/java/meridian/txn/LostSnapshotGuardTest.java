@@ -57,7 +57,8 @@ class LostSnapshotGuardTest {
             0,
             true,
             epoch,
-            false));
+            false,
+            0));
   }
 
   private boolean admits(int endpoint, long epochId, long millis) {

@@ -37,7 +37,8 @@ class OrganizationIdsTest {
             organization,
             false,
             ClusterEpoch.UNKNOWN,
-            false));
+            false,
+            0));
     var session = new Session(SessionConfig.of(1), -1, new Random(1));
     session.onReply(
         0, (ClientMessage.Reply) ClientFrame.decode(out.toByteArray()).messages().getFirst());

@@ -98,7 +98,8 @@ class RelapsedEndpointTest {
         0,
         true,
         ClusterEpoch.UNKNOWN,
-        false);
+        false,
+        0);
   }
 
   private static final class Get implements RetryingRequest.RequestCallbacks {

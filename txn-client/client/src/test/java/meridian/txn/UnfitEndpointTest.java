@@ -149,7 +149,8 @@ class UnfitEndpointTest {
         0,
         true,
         ClusterEpoch.UNKNOWN,
-        isCutOff);
+        isCutOff,
+        0);
   }
 
   private final class Get implements RetryingRequest.RequestCallbacks {

@@ -50,6 +50,7 @@ public final class FakeCoordinator {
 
   private boolean knowsCeilings = true;
   private boolean places;
+  private volatile boolean isUpgraded = true;
   private boolean runsPrograms = true;
 
   public FakeCoordinator(FakeStore store, String region) {
@@ -60,6 +61,11 @@ public final class FakeCoordinator {
   public FakeCoordinator lagging(long slots) {
     this.lagSlots = slots;
     return this;
+  }
+
+  /// Sets whether the cluster has finished its upgrade, as it has by default.
+  void setUpgraded(boolean has) {
+    isUpgraded = has;
   }
 
   /// Sets whether the coordinator runs programs.
@@ -91,7 +97,9 @@ public final class FakeCoordinator {
   public Reply answer(Request request, long nowMicros) {
     Timestamp clock = Timestamp.ofMicros(nowMicros).plusMillis(clockAheadMillis);
     return switch (request) {
-      case Hello hello -> new Welcome(hello.id(), clock, region, store.map().epoch(), runsPrograms);
+      case Hello hello ->
+          new Welcome(hello.id(), clock, region, store.map().epoch(), runsPrograms)
+              .withClusterVersion(isUpgraded ? Welcome.NEWEST_VERSION : 0);
       case Read read -> read(read, clock);
       case ClientMessage.Poll poll -> unsupported(poll, clock);
       case ClientMessage.KeepTurns keep -> throw new AssertionError("turns were not announced");

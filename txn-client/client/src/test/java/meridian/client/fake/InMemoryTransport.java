@@ -118,6 +118,11 @@ public final class InMemoryTransport implements Transport {
     return this;
   }
 
+  /// Sets whether the cluster has finished its upgrade, as it has by default.
+  public void setUpgraded(boolean has) {
+    places.forEach(place -> place.coordinator.setUpgraded(has));
+  }
+
   /// Drops a coordinator's requests that match `ignored`, and its replies that match `lost`.
   public void lose(int endpoint, Predicate<Request> ignored, Predicate<Reply> lost) {
     onThread(

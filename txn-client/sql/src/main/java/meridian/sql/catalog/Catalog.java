@@ -31,8 +31,14 @@ import meridian.txn.Entry;
 ///
 /// @param numberLast the highest number assigned to a definition
 /// @param extent which of the stored definitions it holds
+/// @param former the numbers of the definitions that the store has in formats 1 to 4. Only a
+///   catalog as it is stored has any, and not one that is derived from it.
 public record Catalog(
-    long version, long numberLast, NavigableMap<Long, Definition> definitions, Extent extent) {
+    long version,
+    long numberLast,
+    NavigableMap<Long, Definition> definitions,
+    Extent extent,
+    Set<Long> former) {
   /// The catalog of a store in which SQL has never been used.
   public static final Catalog EMPTY = new Catalog(0, 0, new TreeMap<>());
 
@@ -41,6 +47,12 @@ public record Catalog(
 
   public Catalog {
     definitions = Collections.unmodifiableNavigableMap(new TreeMap<>(definitions));
+    former = Collections.unmodifiableSet(new TreeSet<>(former));
+  }
+
+  public Catalog(
+      long version, long numberLast, NavigableMap<Long, Definition> definitions, Extent extent) {
+    this(version, numberLast, definitions, extent, Set.of());
   }
 
   /// Creates a catalog that holds all definitions.
@@ -62,7 +74,12 @@ public record Catalog(
   }
 
   public Catalog covering(Extent other) {
-    return new Catalog(version, numberLast, definitions, other);
+    return new Catalog(version, numberLast, definitions, other, former);
+  }
+
+  /// Returns a copy in which some definitions count as stored in formats 1 to 4.
+  public Catalog withFormer(Set<Long> numbers) {
+    return new Catalog(version, numberLast, definitions, extent, numbers);
   }
 
   /// Whether a recovery lies between this version and another; see [CatalogFence].
@@ -226,7 +243,8 @@ public record Catalog(
 
   /// Decodes the rows of [SqlKeyLayout#definitions].
   public static Catalog decodeOf(DatabaseId database, Map<Key, Value> rows) {
-    return DistinctNames.of(asStored(database, rows));
+    Catalog stored = asStored(database, rows);
+    return DistinctNames.of(stored).withFormer(stored.former);
   }
 
   /// Decodes only the tablespaces among some rows of [SqlKeyLayout#definitions], so that a damaged
@@ -240,6 +258,7 @@ public record Catalog(
 
   private static Catalog asStored(DatabaseId database, Map<Key, Value> rows) {
     var definitions = new TreeMap<Long, Definition>();
+    var former = new TreeSet<Long>();
     long[] counts = {0, database.base()};
     Key versionKey = SqlKeyLayout.version(database);
     for (var row : rows.entrySet()) {
@@ -248,11 +267,15 @@ public record Catalog(
       } else {
         long number = SqlKeyLayout.number(database, row.getKey());
         if (!isGuard(number)) {
-          definitions.put(number, DefinitionCodec.decode(number, row.getValue()));
+          Definition definition = DefinitionCodec.decode(number, row.getValue());
+          definitions.put(number, definition);
+          if (DefinitionCodec.isFormer(definition, row.getValue())) {
+            former.add(number);
+          }
         }
       }
     }
-    return new Catalog(counts[0], counts[1], definitions);
+    return new Catalog(counts[0], counts[1], definitions, Extent.WHOLE, former);
   }
 
   static long version(Value stored) {
@@ -438,7 +461,18 @@ public record Catalog(
         .isPresent();
   }
 
-  /// Writes this catalog's differences from `before` to the store.
+  /// Whether format 4 has a field for everything in a definition.
+  public static boolean fitsFormerLayout(Definition definition) {
+    try {
+      return DefinitionCodec.decode(definition.number(), DefinitionCodec.encode(definition, true))
+          .equals(definition);
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
+  }
+
+  /// Writes this catalog's differences from `before` to the store. A definition gets format 4 if it
+  /// is among the [#former] ones of this catalog, and otherwise format 5.
   public void write(Transaction tx, Catalog before) {
     write(tx, before, any -> true);
   }
@@ -448,8 +482,10 @@ public record Catalog(
     tx.put(SqlKeyLayout.version(database()), versionValue(version, numberLast));
     definitions.forEach(
         (number, definition) -> {
-          if (!definition.equals(before.definitions.get(number))) {
-            tx.put(SqlKeyLayout.definition(number), DefinitionCodec.encode(definition));
+          boolean isFormer = former.contains(number);
+          if (!definition.equals(before.definitions.get(number))
+              || isFormer != before.former.contains(number)) {
+            tx.put(SqlKeyLayout.definition(number), DefinitionCodec.encode(definition, isFormer));
             if (definition instanceof TableDefinition table) {
               // Every copy of the stamp changes, since a statement reads only one (rule C27).
               table.keys().stamps().stream()

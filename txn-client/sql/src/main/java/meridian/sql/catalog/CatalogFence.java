@@ -289,7 +289,7 @@ public final class CatalogFence {
       Catalog stored, List<TableDefinition> tables, long version, long numberLast) {
     var definitions = new TreeMap<>(stored.definitions());
     tables.forEach(table -> definitions.put(table.number(), table.stamped(version)));
-    return new Catalog(version, numberLast, definitions);
+    return new Catalog(version, numberLast, definitions).withFormer(stored.former());
   }
 
   /// Advances a sequence beyond a value that is in use, and returns whether that was necessary.

@@ -89,7 +89,7 @@ public final class CatalogIndex {
         long number = SqlKeyLayout.number(database, row.getKey());
         Definition definition = DefinitionCodec.decode(number, row.getValue());
         var links = new DefinitionTerms(definition);
-        if (links.isOpenEnded()) {
+        if (links.isOpenEnded() || DefinitionCodec.isFormer(definition, row.getValue())) {
           return database.catalog(tx);
         }
         definitions.put(number, definition);

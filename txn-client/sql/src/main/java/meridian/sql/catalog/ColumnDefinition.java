@@ -67,16 +67,21 @@ public record ColumnDefinition(
   }
 
   public ColumnDefinition withoutOnUpdate() {
-    return new ColumnDefinition(
-        name, place, type, isNullable, filling, Optional.empty(), comment, added, declared);
+    return updatedTo(Optional.empty());
   }
 
-  /// Returns a copy with the SQL of its default or its generated value changed.
+  public ColumnDefinition updatedTo(Optional<String> sql) {
+    return new ColumnDefinition(
+        name, place, type, isNullable, filling, sql, comment, added, declared);
+  }
+
+  /// Returns a copy with the SQL of its default, its generated value and its ON UPDATE changed.
   public ColumnDefinition mapFilling(UnaryOperator<String> change) {
+    ColumnDefinition column = onUpdate.isEmpty() ? this : updatedTo(onUpdate.map(change));
     return switch (filling) {
-      case Filling.Default(String sql) -> with(new Filling.Default(change.apply(sql)));
-      case Filling.Generated(String sql) -> with(new Filling.Generated(change.apply(sql)));
-      case Filling.Identity _, Filling.Nothing _ -> this;
+      case Filling.Default(String sql) -> column.with(new Filling.Default(change.apply(sql)));
+      case Filling.Generated(String sql) -> column.with(new Filling.Generated(change.apply(sql)));
+      case Filling.Identity _, Filling.Nothing _ -> column;
     };
   }
 

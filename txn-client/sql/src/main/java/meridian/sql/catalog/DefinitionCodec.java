@@ -24,7 +24,10 @@ import meridian.sql.syntax.ConstraintTiming;
 /// number.
 final class DefinitionCodec {
   /// The format in which definitions are written. Those of earlier formats are still read.
-  static final long FORMAT_LAST = 4;
+  static final long FORMAT_LAST = 5;
+
+  /// The last format that release 0.5.0 reads. It is written until the upgrade is finished.
+  private static final long FORMAT_FORMER = 4;
 
   /// The meaning of the SQL text in a table or a view. It follows their other fields. A definition
   /// without one has dialect 1. Dialect 2 only adds functions, so text of dialect 1 may be stored
@@ -57,8 +60,18 @@ final class DefinitionCodec {
 
   private DefinitionCodec() {}
 
-  static Value encode(Definition definition) {
-    var out = new TupleWriter().integer(FORMAT_LAST);
+  /// Whether a definition was decoded from a format whose names and SQL are H2's.
+  static boolean isFormer(Definition definition, Value value) {
+    return !(definition instanceof Definition.Dropped || definition instanceof Definition.Unknown)
+        && new TupleReader(value.unsafeBytes()).integer() <= FORMAT_FORMER;
+  }
+
+  /// @param isFormer whether to write format 4. The record of dropped keys always has that format.
+  static Value encode(Definition definition, boolean isFormer) {
+    var out =
+        new TupleWriter()
+            .integer(
+                isFormer || definition instanceof Definition.Dropped ? FORMAT_FORMER : FORMAT_LAST);
     switch (definition) {
       // A driver that cannot read a format reserves the first text as a table's name, so it is not
       // the object's own.
@@ -311,7 +324,11 @@ final class DefinitionCodec {
   static boolean isTablespace(Value value) {
     var in = new TupleReader(value.unsafeBytes());
     try {
-      return in.integer() == 4 && !in.text().isEmpty() && in.integer() == TABLESPACE;
+      long format = in.integer();
+      return format >= 4
+          && format <= FORMAT_LAST
+          && !in.text().isEmpty()
+          && in.integer() == TABLESPACE;
     } catch (IllegalArgumentException other) {
       return false;
     }

@@ -54,6 +54,13 @@ public record FunctionSource(
         isStrict);
   }
 
+  /// Returns a copy with the names of its parameters changed.
+  public FunctionSource mapNames(UnaryOperator<String> change) {
+    List<Parameter> renamed =
+        parameters.stream().map(one -> new Parameter(change.apply(one.name), one.type)).toList();
+    return new FunctionSource(renamed, result, isSql, body, volatility, isStrict);
+  }
+
   private static List<Parameter> mapTypes(List<Parameter> all, UnaryOperator<String> change) {
     return all.stream().map(one -> new Parameter(one.name, change.apply(one.type))).toList();
   }

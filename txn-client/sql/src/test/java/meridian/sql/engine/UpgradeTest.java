@@ -12,7 +12,7 @@ import java.util.Optional;
 import meridian.sql.Local;
 import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.engine.upgrade.Upgrade;
+import meridian.sql.engine.upgrade.UpgradeReport;
 import meridian.sql.h2.function.TextFunctions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,8 +43,8 @@ class UpgradeTest {
     return old;
   }
 
-  private static List<Upgrade.Leftover> leftovers(Local store) {
-    return new Upgrade(store.database().transact(Catalog::read)).leftovers();
+  private static List<UpgradeReport.Finding> leftovers(Local store) {
+    return UpgradeReport.of(store.database().transact(Catalog::read));
   }
 
   private static String insert(int row, int id) {
@@ -136,13 +136,13 @@ class UpgradeTest {
           "create view odd as select ora_hash(id) h from t");
       assertEquals(
           List.of("constraint differs of t", "index by_key", "view odd"),
-          leftovers(store).stream().map(Upgrade.Leftover::object).toList());
+          leftovers(store).stream().map(UpgradeReport.Finding::object).toList());
       assertEquals("1", session.rows("select id from t where j ->> 'k' = 'x'"));
       Outcome view = session.outcome("select * from odd");
       assertTrue(view.isRefusal() && view.message().contains("view odd"), view::toString);
       assertEquals("0A000", session.state("insert into t values (2, '{}')"));
 
-      new Upgrade(store.database().transact(Catalog::read)).rebuildScript().forEach(session::each);
+      leftovers(store).subList(0, 2).forEach(one -> session.each(one.remedy().split("; ", -1)[0]));
       session.each(
           "create or replace view odd as select id h from t", "insert into t values (2, '{}')");
       assertEquals("23514", session.state("insert into t values (3, '{\"b\":2,\"a\":1}')"));

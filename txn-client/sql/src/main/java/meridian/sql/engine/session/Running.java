@@ -22,6 +22,7 @@ import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.Sequences;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.engine.upgrade.FormatGate;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -159,9 +160,8 @@ final class Running extends Planning implements Definer.Step {
   @Override
   public void define(Catalog changed) {
     Catalog before = state.catalog;
-    changed.write(transaction(), before);
+    state.catalog = FormatGate.store(environment.kv, transaction(), before, changed);
     GrantTransfers.record(transaction(), before, changed);
-    state.catalog = changed;
     state.hasDefined = true;
     storage.forgetStamps();
     // After a rollback, another sequence can get the same number, and so the same counter.

@@ -11,19 +11,14 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.DistinctNames;
 import meridian.sql.catalog.ExpiryPolicy;
-import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
-import meridian.sql.catalog.IndexExpressions.Term;
-import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.SearchPath;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
@@ -31,7 +26,6 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Domains;
-import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.NeutralContext;
 import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.Signatures;
@@ -39,59 +33,51 @@ import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.syntax.Expr;
-import meridian.sql.syntax.Identifiers;
 import meridian.sql.syntax.SqlError;
 
-/// Gives the stored texts of formats 1 to 4 the form of [StoredSql].
+/// Translates the definitions of formats 1 to 4: their texts get the form of [StoredSql], and their
+/// names are folded as [FormerNames] describes.
 ///
 /// Stored rows depend on checks, generated columns and indexes, so these are translated only to
 /// expressions that have their old results. Defaults, views, domains and the conditions of triggers
 /// get PostgreSQL's results. Any other text stays as it is, and is refused wherever it is needed.
+/// [UpgradeReport] lists such objects.
 public final class Upgrade {
-  /// An object whose text could not be translated.
-  ///
-  /// @param rebuild empty if a user has to decide what to do
-  public record Leftover(String object, Optional<Rebuild> rebuild) {}
-
-  /// The statements that give a check or an index PostgreSQL's results, for the stored rows too.
-  public record Rebuild(String drop, String create) {}
-
   /// A literal that meant the time of each evaluation, and has no constant to stand for it.
   private static final Pattern PRESENT =
       Pattern.compile("(?i)'\\s*(now|today|tomorrow|yesterday)\\b");
 
-  private final List<Leftover> leftovers = new ArrayList<>();
   private BoundCatalog catalog;
 
   public Upgrade(Catalog stored) {
     catalog = new BoundCatalog(stored, SearchPath.DEFAULT, Signatures.INSTANCE);
-    var definitions = new TreeMap<>(stored.definitions());
-    definitions.replaceAll(
-        (_, one) ->
+    change(
+        one ->
             switch (one) {
               case TableDefinition table -> table(table);
-              case Definition.Domain domain -> domain(domain);
-              case Definition.Trigger trigger -> trigger(trigger);
+              case Definition.Domain domain -> attempt(() -> domain(domain)).orElse(domain);
               default -> one;
             });
-    install(definitions);
     views();
+    // H2's texts have the stored names, but a trigger's condition has those that the user wrote.
+    if (!stored.former().isEmpty()) {
+      catalog = catalog.with(new FormerNames(stored).folded(catalog()));
+    }
+    change(one -> one instanceof Definition.Trigger trigger ? trigger(trigger) : one);
   }
 
   public Catalog catalog() {
     return catalog.stored();
   }
 
-  public List<Leftover> leftovers() {
-    return List.copyOf(leftovers);
+  BoundCatalog bound() {
+    return catalog;
   }
 
-  /// Returns the statements of all rebuilds, to be run while nothing else writes to their tables.
-  /// No row of a table can be checked or indexed before all its leftovers are dropped.
-  public List<String> rebuildScript() {
-    List<Rebuild> all = leftovers.stream().flatMap(one -> one.rebuild.stream()).toList();
-    return Stream.concat(all.stream().map(Rebuild::drop), all.stream().map(Rebuild::create))
-        .toList();
+  private void change(UnaryOperator<Definition> translation) {
+    var definitions = new TreeMap<>(catalog().definitions());
+    definitions.replaceAll((_, one) -> translation.apply(one));
+    install(definitions);
   }
 
   private void install(NavigableMap<Long, Definition> definitions) {
@@ -106,24 +92,12 @@ public final class Upgrade {
     return new Normalizer(catalog, NeutralContext.INSTANCE);
   }
 
-  private static <T> Optional<T> attempt(Supplier<T> translation) {
+  static <T> Optional<T> attempt(Supplier<T> translation) {
     try {
       return Optional.of(translation.get());
     } catch (SqlError _) {
       return Optional.empty();
     }
-  }
-
-  private <T> T orLeave(Optional<T> translated, T old, String object) {
-    return orLeave(translated, old, object, Optional::empty);
-  }
-
-  private <T> T orLeave(
-      Optional<T> translated, T old, String object, Supplier<Optional<Rebuild>> rebuild) {
-    if (translated.isEmpty()) {
-      leftovers.add(new Leftover(object, rebuild.get()));
-    }
-    return translated.orElse(old);
   }
 
   private TableDefinition table(TableDefinition table) {
@@ -136,21 +110,17 @@ public final class Upgrade {
         .mapConstraints(
             one ->
                 one instanceof ConstraintDefinition.Check check && !check.name().equals(expiry)
-                    ? check(table, check)
+                    ? attempt(() -> check(table, check)).orElse(check)
                     : one)
-        .mapIndexes(index -> index(table, index));
+        .mapIndexes(index -> attempt(() -> index(table, index)).orElse(index));
   }
 
   private List<RecordType> row(TableDefinition table) {
     return List.of(TableRules.row(catalog.description(table)));
   }
 
-  private String name(TableDefinition table) {
-    return catalog.names().of(table).sql();
-  }
-
   /// Translates an expression of a table so that it has its old results.
-  private String kept(TableDefinition table, String sql, Optional<Field> target) {
+  String kept(TableDefinition table, String sql, Optional<Field> target) {
     if (StoredSql.isCurrent(sql)) {
       return sql;
     }
@@ -172,27 +142,22 @@ public final class Upgrade {
     return new FormerText(catalog.names()).print(FormerText.expression(sql));
   }
 
-  private String closestIn(TableDefinition table, String sql) {
-    String text = closest(sql);
-    var _ = normalizer().expression(text, row(table), Optional.empty());
-    return text;
+  /// Translates an expression of a table so that it has PostgreSQL's results.
+  String closest(TableDefinition table, String sql) {
+    return StoredSql.isCurrent(sql)
+        ? sql
+        : normalizer().expression(closest(sql), row(table), Optional.empty()).stored();
   }
 
   private ColumnDefinition column(TableDefinition table, ColumnDefinition column) {
-    boolean isGenerated = column.filling() instanceof Filling.Generated;
     return column.mapFilling(
         sql ->
-            orLeave(
-                attempt(
+            attempt(
                     () ->
-                        isGenerated
+                        column.filling() instanceof Filling.Generated
                             ? kept(table, sql, Optional.of(catalog.field(column)))
-                            : initial(sql, catalog.field(column))),
-                sql,
-                (isGenerated ? "generated column " : "default of column ")
-                    + column.name()
-                    + " of "
-                    + table.name()));
+                            : initial(sql, catalog.field(column)))
+                .orElse(sql));
   }
 
   /// H2 converted a default to any type, as only an explicit cast does in PostgreSQL.
@@ -210,116 +175,65 @@ public final class Upgrade {
                     "(" + text + ")::" + ColumnTypes.declared(target.type().base(), NO_MODIFIER)));
   }
 
-  private ConstraintDefinition check(TableDefinition table, ConstraintDefinition.Check check) {
-    String name = Identifiers.quoteIdent(Names.of(check));
-    String sql = check.expression();
-    return new ConstraintDefinition.Check(
-        check.name(),
-        orLeave(
-            attempt(() -> kept(table, sql, Optional.of(TableRules.CONDITION))),
-            sql,
-            "constraint " + name + " of " + table.name(),
-            () ->
-                attempt(
-                    () ->
-                        new Rebuild(
-                            "ALTER TABLE %s DROP CONSTRAINT %s".formatted(name(table), name),
-                            "ALTER TABLE %s ADD CONSTRAINT %s CHECK (%s)"
-                                .formatted(name(table), name, closestIn(table, sql))))));
+  private ConstraintDefinition.Check check(
+      TableDefinition table, ConstraintDefinition.Check check) {
+    return StoredSql.isCurrent(check.expression())
+        ? check
+        : new ConstraintDefinition.Check(
+            check.name(), kept(table, check.expression(), Optional.of(TableRules.CONDITION)));
   }
 
   /// An index without entries has no results to keep.
   private IndexDefinition index(TableDefinition table, IndexDefinition index) {
     boolean hasEntries = index.computed().filter(IndexExpressions::hasEntries).isPresent();
-    UnaryOperator<String> translation =
-        sql ->
-            hasEntries || StoredSql.isCurrent(sql)
-                ? kept(table, sql, Optional.empty())
-                : normalizer().expression(closest(sql), row(table), Optional.empty()).stored();
-    return orLeave(
-        attempt(() -> index.mapTerms(term -> term.map(translation))),
-        index,
-        "index " + index.name(),
-        () -> attempt(() -> rebuild(table, index)));
-  }
-
-  private Rebuild rebuild(TableDefinition table, IndexDefinition index) {
-    QualifiedName name = catalog.names().split(DistinctNames.withoutSuffix(index.name()));
-    IndexExpressions terms =
-        index
-            .computed()
-            .orElseThrow()
-            .map(term -> new Term("(" + closestIn(table, term.sql()) + ")"));
-    String keys =
-        new IndexDeclaration(terms.method(), terms.classes())
-            .source(terms.keys().stream().map(Term::sql).toList());
-    return new Rebuild(
-        "DROP INDEX " + name.sql(),
-        "CREATE %sINDEX %s ON %s %s%s%s"
-            .formatted(
-                index.kind() == IndexDefinition.Kind.PLAIN ? "" : "UNIQUE ",
-                Identifiers.quoteIdent(name.name()),
-                name(table),
-                keys.strip(),
-                index.kind() == IndexDefinition.Kind.UNIQUE_WITH_NULL ? " NULLS NOT DISTINCT" : "",
-                terms.condition()));
+    return index.mapTerms(
+        term ->
+            term.map(sql -> hasEntries ? kept(table, sql, Optional.empty()) : closest(table, sql)));
   }
 
   /// The terms of a domain already had PostgreSQL's results.
   private Definition.Domain domain(Definition.Domain domain) {
-    return orLeave(
-        attempt(
-            () -> {
-              Field base = Domains.base(domain);
-              UnaryOperator<String> condition =
-                  sql ->
-                      StoredSql.isCurrent(sql)
-                          ? sql
-                          : normalizer()
-                              .expression(
-                                  closest(sql),
-                                  List.of(Domains.value(base)),
-                                  Optional.of(TableRules.CONDITION))
-                              .stored();
-              return domain.with(
-                  domain.initial().map(term -> term.map(sql -> initial(sql, base))),
-                  domain.checks().stream()
-                      .map(
-                          check ->
-                              new Definition.Domain.Check(
-                                  check.name(), check.condition().map(condition)))
-                      .toList());
-            }),
-        domain,
-        "domain " + domain.name());
+    Field base = Domains.base(domain);
+    UnaryOperator<String> condition =
+        sql ->
+            StoredSql.isCurrent(sql)
+                ? sql
+                : normalizer()
+                    .expression(
+                        closest(sql),
+                        List.of(Domains.value(base)),
+                        Optional.of(TableRules.CONDITION))
+                    .stored();
+    return domain.with(
+        domain.initial().map(term -> term.map(sql -> initial(sql, base))),
+        domain.checks().stream()
+            .map(
+                check ->
+                    new Definition.Domain.Check(check.name(), check.condition().map(condition)))
+            .toList());
   }
 
-  /// A condition was stored as the user wrote it.
   private Definition.Trigger trigger(Definition.Trigger trigger) {
     return trigger.with(
         trigger
             .source()
             .mapCondition(
                 sql ->
-                    StoredSql.isCurrent(sql)
+                    StoredSql.isCurrent(sql) || PRESENT.matcher(sql).find()
                         ? sql
-                        : orLeave(
-                            catalog()
-                                .table(trigger.table())
-                                .filter(_ -> !PRESENT.matcher(sql).find())
-                                .flatMap(
-                                    table ->
-                                        attempt(
-                                            () ->
-                                                normalizer()
-                                                    .expression(
-                                                        sql,
-                                                        TableRules.oldAndNew(
-                                                            catalog.description(table)),
-                                                        Optional.of(TableRules.CONDITION))
-                                                    .stored())),
-                            sql,
-                            "trigger " + trigger.name() + " of " + trigger.table())));
+                        : catalog()
+                            .table(trigger.table())
+                            .flatMap(table -> attempt(() -> condition(table, sql)))
+                            .orElse(sql)));
+  }
+
+  private String condition(TableDefinition table, String sql) {
+    return normalizer()
+        .expression(
+            sql,
+            TableRules.oldAndNew(catalog.description(table)),
+            Optional.of(TableRules.CONDITION))
+        .stored();
   }
 
   /// Each round translates the views that read only tables, and views of earlier rounds.
@@ -335,18 +249,17 @@ public final class Upgrade {
       pending.removeIf(view -> !view.equals(definitions.get(view.number())));
       install(definitions);
     }
-    pending.forEach(view -> leftovers.add(new Leftover("view " + view.name(), Optional.empty())));
   }
 
-  private ViewDefinition view(ViewDefinition view) {
-    Normalizer.Selection query =
-        normalizer()
-            .query(
-                new FormerQueries(new FormerText(catalog.names()))
-                    .print(FormerText.query(view.query())));
+  ViewDefinition view(ViewDefinition view) {
+    Normalizer.Selection query = normalizer().query(closestQuery(view));
     if (query.fields().size() != view.columns().size()) {
       throw FormerText.untranslatable(view.query());
     }
     return view.reading(query.stored(), query.relations()).with(List.of());
+  }
+
+  private String closestQuery(ViewDefinition view) {
+    return new FormerQueries(new FormerText(catalog.names())).print(FormerText.query(view.query()));
   }
 }
