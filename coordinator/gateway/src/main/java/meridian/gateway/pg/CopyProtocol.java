@@ -33,6 +33,7 @@ import meridian.sql.copy.CopyOptions;
 import meridian.sql.copy.CopyReader;
 import meridian.sql.routine.Report;
 import meridian.sql.syntax.Node;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.SqlTree;
 import meridian.sql.syntax.Token;
 import org.h2.value.Value;
@@ -127,7 +128,11 @@ record CopyProtocol(
     ClientEncoding encoding = lineEncoding(copy.options());
     channel.send(new BackendMessage.CopyStart(true, format, columns.size()));
     channel.flush();
-    var reader = new CopyReader(copy.options().format(), columns.size(), () -> receive(encoding));
+    var reader =
+        new CopyReader(
+            copy.options().format(),
+            columns.size(),
+            () -> SqlError.unchecked(() -> receive(encoding)));
     try {
       if (copy.options().hasHeader()) {
         reader.skipHeader();
@@ -167,7 +172,11 @@ record CopyProtocol(
   private Optional<ByteBuffer> receive(ClientEncoding encoding) throws SQLException {
     canceller.check();
     return switch (channel.receive()) {
-      case FrontendMessage.CopyData(ByteBuffer data) -> Optional.of(encoding.toUtf8(data));
+      case FrontendMessage.CopyData(ByteBuffer data) -> {
+        var bytes = new byte[data.remaining()];
+        data.get(bytes);
+        yield Optional.of(ByteBuffer.wrap(encoding.toUtf8(bytes)));
+      }
       case FrontendMessage.CopyDone() -> Optional.empty();
       case FrontendMessage.CopyFail(String reason) ->
           throw new SQLException("COPY from stdin failed: " + reason, StatementCanceller.CANCELLED);

@@ -92,7 +92,11 @@ final class ScriptCopy {
   void read(Target target, ClientEncoding ofScript, Rows rows) throws IOException, SQLException {
     CopyOptions options = target.options();
     ClientEncoding encoding = options.encoding().orElse(ofScript);
-    var reader = new CopyReader(options.format(), target.columns().size(), () -> chunk(encoding));
+    var reader =
+        new CopyReader(
+            options.format(),
+            target.columns().size(),
+            () -> SqlError.unchecked(() -> chunk(encoding)));
     try {
       if (options.hasHeader()) {
         reader.skipHeader();
@@ -137,11 +141,12 @@ final class ScriptCopy {
                         "the data of COPY ends without \\.: it is incomplete", "22P04"));
     byte[] end = line.end().getBytes(StandardCharsets.US_ASCII);
     return Optional.of(
-        encoding.toUtf8(
-            ByteBuffer.allocate(line.bytes().length + end.length)
-                .put(line.bytes())
-                .put(end)
-                .flip()));
+        ByteBuffer.wrap(
+            encoding.toUtf8(
+                ByteBuffer.allocate(line.bytes().length + end.length)
+                    .put(line.bytes())
+                    .put(end)
+                    .array())));
   }
 
   private Optional<ScriptLineReader.Line> nextLine() throws IOException {

@@ -15,6 +15,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.copy.ClientEncoding;
 import meridian.sql.dialect.Dialect;
+import meridian.sql.syntax.SqlError;
 
 /// One run of a script: statements and commands, or the dump of another database.
 final class SqlScriptRunner {
@@ -72,7 +73,7 @@ final class SqlScriptRunner {
     String text;
     try {
       text = encoding().decode(line.bytes());
-    } catch (SQLException invalid) {
+    } catch (SqlError invalid) {
       failAfterRows(
           new ShellError(
               ExitCode.IO,

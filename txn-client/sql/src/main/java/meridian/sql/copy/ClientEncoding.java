@@ -2,14 +2,13 @@ package meridian.sql.copy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
-import java.sql.SQLException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.sql.syntax.SqlError;
 
 /// The values of PostgreSQL's `client_encoding`. Apart from UTF-8, each has one byte per character
 /// and includes ASCII, so its data can be converted in chunks of any size.
@@ -75,47 +74,42 @@ public enum ClientEncoding {
     return isUtf8() ? UTF_8 : Charset.forName(charsetName);
   }
 
-  private boolean isUtf8() {
+  public boolean isUtf8() {
     return this == UTF8 || this == SQL_ASCII;
   }
 
-  /// @throws SQLException if some bytes are no character
-  public String decode(byte[] bytes) throws SQLException {
+  /// @throws SqlError if some bytes are no character
+  public String decode(byte[] bytes) {
     var text = new String(bytes, charset());
     if (text.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(text.getBytes(charset()), bytes)) {
-      throw new SQLException(
-          "invalid byte sequence for encoding \"" + (isUtf8() ? UTF8 : this) + '"',
-          isUtf8() ? "22021" : "22P05");
+      throw new SqlError(
+          isUtf8() ? "22021" : "22P05",
+          "invalid byte sequence for encoding \"" + (isUtf8() ? UTF8 : this) + '"');
     }
     return text;
   }
 
-  /// @throws SQLException if this encoding lacks one of the characters
-  public byte[] encode(String text) throws SQLException {
+  /// @throws SqlError if this encoding lacks one of the characters
+  public byte[] encode(String text) {
     check(text);
     return text.getBytes(charset());
   }
 
-  /// @throws SQLException if this encoding lacks one of the characters
-  public void check(String text) throws SQLException {
+  /// @throws SqlError if this encoding lacks one of the characters
+  public void check(String text) {
     if (!isUtf8() && !charset().newEncoder().canEncode(text)) {
-      throw new SQLException(
-          "a character has no equivalent in encoding \"" + this + "\": use UTF8", "22P05");
+      throw new SqlError(
+          "22P05", "a character has no equivalent in encoding \"" + this + "\": use UTF8");
     }
   }
 
   /// Converts a chunk of data in this encoding to UTF-8.
-  public ByteBuffer toUtf8(ByteBuffer chunk) throws SQLException {
-    if (isUtf8()) {
-      return chunk;
-    }
-    var bytes = new byte[chunk.remaining()];
-    chunk.get(bytes);
-    return UTF_8.encode(decode(bytes));
+  public byte[] toUtf8(byte[] chunk) {
+    return isUtf8() ? chunk : decode(chunk).getBytes(UTF_8);
   }
 
   /// Converts whole characters of UTF-8 to this encoding.
-  public byte[] fromUtf8(byte[] bytes) throws SQLException {
+  public byte[] fromUtf8(byte[] bytes) {
     return isUtf8() ? bytes : encode(new String(bytes, UTF_8));
   }
 }

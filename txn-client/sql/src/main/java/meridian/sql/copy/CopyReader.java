@@ -4,16 +4,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import meridian.sql.syntax.SqlError;
 
 /// Splits COPY data into rows and fields. Rows may span any number of messages.
 public final class CopyReader {
   /// The size limit of a row. It fits the store's largest row with every byte escaped.
   private static final int ROW_BYTES_MAX = 5 << 20;
+
+  /// The most data that [#next] needs from its source, to return a row or to refuse it.
+  public static final int LOOKAHEAD_BYTES_MAX = ROW_BYTES_MAX + 3;
 
   private static final int END = -1;
 
@@ -32,7 +35,7 @@ public final class CopyReader {
 
   /// Supplies chunks of data, and returns empty at the end.
   public interface Source {
-    Optional<ByteBuffer> next() throws SQLException;
+    Optional<ByteBuffer> next();
   }
 
   public CopyReader(CopyFormat format, int columns, Source source) {
@@ -44,7 +47,7 @@ public final class CopyReader {
 
   /// Returns the fields of the next row, with an empty field for NULL. Returns empty once the
   /// source is exhausted.
-  public Optional<List<Optional<byte[]>>> next() throws SQLException {
+  public Optional<List<Optional<byte[]>>> next() {
     rowBytes = 0;
     List<Optional<byte[]>> row = format.kind() == CopyFormat.Kind.BINARY ? binaryRow() : line();
     if (row.isEmpty()) {
@@ -56,14 +59,14 @@ public final class CopyReader {
   }
 
   /// Skips the first line of text or CSV, which may have any number of fields.
-  public void skipHeader() throws SQLException {
+  public void skipHeader() {
     if (line().isEmpty()) {
       skipRest();
     }
   }
 
   /// PostgreSQL ignores whatever follows the marker of a text, such as pg_restore's empty lines.
-  private void skipRest() throws SQLException {
+  private void skipRest() {
     while (peek() != END) {
       if (format.kind() == CopyFormat.Kind.BINARY) {
         throw malformed("data after the end-of-copy marker");
@@ -72,14 +75,14 @@ public final class CopyReader {
     }
   }
 
-  private void checkCount(int fields) throws SQLException {
+  private void checkCount(int fields) {
     if (fields != columns) {
       throw malformed(
           (fields > columns ? "extra" : "missing") + " data: expected " + columns + " columns");
     }
   }
 
-  private List<Optional<byte[]>> line() throws SQLException {
+  private List<Optional<byte[]>> line() {
     var fields = new ArrayList<Optional<byte[]>>();
     if (peek() == END) {
       return fields;
@@ -99,7 +102,7 @@ public final class CopyReader {
 
   /// Consumes a line ending. Rejects a change of line ending style, which most likely indicates
   /// unescaped data.
-  private void endLine() throws SQLException {
+  private void endLine() {
     String found = (accept('\r') ? "\r" : "") + (accept('\n') ? "\n" : "");
     if (!found.isEmpty() && !lineEnd.isEmpty() && !found.equals(lineEnd)) {
       throw malformed("literal carriage return or newline found in data: escape or quote it");
@@ -107,7 +110,7 @@ public final class CopyReader {
     lineEnd = found;
   }
 
-  private Optional<byte[]> field() throws SQLException {
+  private Optional<byte[]> field() {
     raw.reset();
     var out = new ByteArrayOutputStream();
     boolean isCsv = format.kind() == CopyFormat.Kind.CSV;
@@ -126,7 +129,7 @@ public final class CopyReader {
         : Optional.of(out.toByteArray());
   }
 
-  private void quoted(ByteArrayOutputStream out) throws SQLException {
+  private void quoted(ByteArrayOutputStream out) {
     while (true) {
       int c = take();
       if (c == format.escape() && (peek() == format.quote() || peek() == format.escape())) {
@@ -139,7 +142,7 @@ public final class CopyReader {
     }
   }
 
-  private int escaped() throws SQLException {
+  private int escaped() {
     if (Character.digit(peek(), 8) >= 0) {
       return digits(8, 3);
     }
@@ -151,7 +154,7 @@ public final class CopyReader {
     return control >= 0 ? CopyFormat.CONTROLS.charAt(control) : c;
   }
 
-  private int digits(int radix, int countMax) throws SQLException {
+  private int digits(int radix, int countMax) {
     int value = 0;
     for (int i = 0; i < countMax && Character.digit(peek(), radix) >= 0; i++) {
       value = value * radix + Character.digit(take(), radix);
@@ -159,7 +162,7 @@ public final class CopyReader {
     return value;
   }
 
-  private List<Optional<byte[]>> binaryRow() throws SQLException {
+  private List<Optional<byte[]>> binaryRow() {
     if (!hasStarted) {
       hasStarted = true;
       byte[] signature = CopyFormat.signature();
@@ -180,11 +183,11 @@ public final class CopyReader {
     return fields;
   }
 
-  private int int32() throws SQLException {
+  private int int32() {
     return ByteBuffer.wrap(bytes(4)).getInt();
   }
 
-  private byte[] bytes(int count) throws SQLException {
+  private byte[] bytes(int count) {
     if (count < 0) {
       throw malformed("invalid field size");
     }
@@ -195,26 +198,26 @@ public final class CopyReader {
     return raw.toByteArray();
   }
 
-  private boolean accept(char expected) throws SQLException {
+  private boolean accept(char expected) {
     return peek() == expected && take() == expected;
   }
 
-  private int take() throws SQLException {
+  private int take() {
     int c = peek();
     if (c == END) {
       throw malformed("unexpected end of COPY data within a field");
     }
     if (++rowBytes > ROW_BYTES_MAX) {
-      throw new SQLException(
+      throw new SqlError(
+          "54000",
           "a row of COPY data exceeds %d MiB: check its quotes and line ends"
-              .formatted(ROW_BYTES_MAX >> 20),
-          "54000");
+              .formatted(ROW_BYTES_MAX >> 20));
     }
     raw.write(chunk.get());
     return c;
   }
 
-  private int peek() throws SQLException {
+  private int peek() {
     while (!chunk.hasRemaining() && !hasEnded) {
       Optional<ByteBuffer> next = source.next();
       hasEnded = next.isEmpty();
@@ -223,7 +226,7 @@ public final class CopyReader {
     return hasEnded ? END : Byte.toUnsignedInt(chunk.get(chunk.position()));
   }
 
-  private static SQLException malformed(String why) {
-    return new SQLException(why, "22P04");
+  private static SqlError malformed(String why) {
+    return new SqlError("22P04", why);
   }
 }

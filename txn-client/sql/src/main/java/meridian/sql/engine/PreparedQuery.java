@@ -145,14 +145,19 @@ public final class PreparedQuery {
     return start(List.of(), rows, context, memory);
   }
 
+  /// Makes a run check the definitions on which this plan relies, even those of a table of which it
+  /// reads no row.
+  public void useDefinitions(StorageContext context) {
+    dependencies.tables.forEach(context.storage()::use);
+    if (readsCatalog) {
+      context.storage().useCatalog(context.catalog().stored().database());
+    }
+  }
+
   private StatementResult start(
       List<@Nullable Object> parameters, Batches input, Context context, Memory memory) {
     if (context instanceof StorageContext stored) {
-      // A plan may rely on the definition of a table of which it reads no row.
-      dependencies.tables.forEach(stored.storage()::use);
-      if (readsCatalog) {
-        stored.storage().useCatalog(stored.catalog().stored().database());
-      }
+      useDefinitions(stored);
     }
     CommandOperator.Output output = guarded(() -> operator.run(parameters, input, context, memory));
     return new StatementResult(

@@ -3,20 +3,16 @@ package meridian.sql.engine;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.io.ByteArrayOutputStream;
-import java.nio.ByteBuffer;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import meridian.client.Database;
 import meridian.sql.catalog.DatabaseId;
-import meridian.sql.copy.CopyFormat;
-import meridian.sql.copy.CopyReader;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.session.CopyOut;
 import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Quota;
 import meridian.sql.engine.session.Session;
 import meridian.sql.engine.table.Cost;
 import meridian.sql.engine.types.Context;
@@ -24,7 +20,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.SqlError;
 
 /// A session of the engine, with results as texts.
-public final class Client implements AutoCloseable, Session.CopyChannel {
+public final class Client implements AutoCloseable {
   public final Session session;
   final List<String> notices = new ArrayList<>();
 
@@ -46,15 +42,23 @@ public final class Client implements AutoCloseable, Session.CopyChannel {
                 DatabaseId.DEFAULT,
                 "meridian",
                 user,
+                0,
                 InstantSource.system(),
                 () -> new Memory(256 << 20),
-                notice -> notices.add(notice.message().getMessage()),
-                this));
+                Quota.UNLIMITED,
+                notice -> notices.add(notice.message().getMessage())));
   }
 
   Outcome outcome(String sql) {
     try (Portal portal = session.execute(sql)) {
       cost = portal.cost();
+      if (portal.copyOut().isPresent()) {
+        return copyOut(portal.copyOut().get(), portal.result());
+      }
+      if (portal.copyIn().isPresent()) {
+        session.write(portal.copyIn().get(), copyData);
+        session.finish(portal.copyIn().get());
+      }
       return outcome(portal.result());
     } catch (SqlError refused) {
       return Outcome.error(refused.state(), refused.getMessage());
@@ -103,19 +107,15 @@ public final class Client implements AutoCloseable, Session.CopyChannel {
     return outcome.isError() ? outcome.header().substring("ERROR ".length()) : "ok";
   }
 
-  @Override
-  public CopyReader.Source receive(CopyFormat format, int columns) {
-    var chunks = new ArrayDeque<>(List.of(ByteBuffer.wrap(copyData)));
-    return () -> Optional.ofNullable(chunks.poll());
-  }
-
-  @Override
-  public Consumer<byte[]> send(CopyFormat format, int columns) {
+  private Outcome copyOut(CopyOut copy, StatementResult result) {
     var out = new ByteArrayOutputStream();
-    return bytes -> {
-      out.writeBytes(bytes);
-      copyData = out.toByteArray();
-    };
+    var rows = new ArrayList<byte[]>();
+    out.writeBytes(copy.names());
+    result.rows().forEach(row -> rows.add(copy.row(row, session.context())));
+    rows.forEach(out::writeBytes);
+    out.writeBytes(copy.end());
+    copyData = out.toByteArray();
+    return Outcome.ofCount(rows.size());
   }
 
   @Override

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.sql.engine.json.JsonText;
 import meridian.sql.engine.json.Jsonb;
 import meridian.sql.engine.spill.TemporaryFiles;
@@ -29,17 +30,46 @@ public final class Memory implements AutoCloseable {
   /// otherwise write its rows one at a time.
   private static final int SHARES = 32;
 
+  /// Limits what the statements of a process borrow together. Thread-safe.
+  public static final class Pool {
+    /// A statement reports to its pool in steps of this size, which keeps contention low.
+    private static final int STEP_BYTES = 256 << 10;
+
+    private final long bytesMax;
+    private final AtomicLong bytes = new AtomicLong();
+
+    public Pool(long bytesMax) {
+      this.bytesMax = bytesMax;
+    }
+  }
+
   private static final class Budget {
     final long heldMax;
     final long borrowedMax;
     final TemporaryFiles files;
+    final Pool pool;
     long held;
     long borrowed;
+    long reported;
 
-    Budget(long heldMax, long borrowedMax, TemporaryFiles files) {
+    Budget(long heldMax, long borrowedMax, Pool pool, TemporaryFiles files) {
       this.heldMax = heldMax;
       this.borrowedMax = borrowedMax;
+      this.pool = pool;
       this.files = files;
+    }
+
+    void borrow(long bytes) {
+      borrowed += bytes;
+      long steps = borrowed - borrowed % Pool.STEP_BYTES;
+      if (steps != reported) {
+        pool.bytes.addAndGet(steps - reported);
+        reported = steps;
+      }
+    }
+
+    boolean isUsedUp() {
+      return borrowed > borrowedMax || pool.bytes.get() > pool.bytesMax;
     }
   }
 
@@ -56,7 +86,11 @@ public final class Memory implements AutoCloseable {
   }
 
   public Memory(long heldBytesMax, long borrowedBytesMax, TemporaryFiles files) {
-    this(new Budget(heldBytesMax, borrowedBytesMax, files), null);
+    this(heldBytesMax, borrowedBytesMax, new Pool(Long.MAX_VALUE), files);
+  }
+
+  public Memory(long heldBytesMax, long borrowedBytesMax, Pool pool, TemporaryFiles files) {
+    this(new Budget(heldBytesMax, borrowedBytesMax, pool, files), null);
   }
 
   private Memory(Budget budget, @Nullable Account parent) {
@@ -90,6 +124,11 @@ public final class Memory implements AutoCloseable {
 
   public Account open() {
     return root.open();
+  }
+
+  /// What the run holds and borrows at present.
+  public long bytes() {
+    return budget.held + budget.borrowed;
   }
 
   /// Returns the memory for a statement that runs within this one, and shares its budgets.
@@ -138,13 +177,13 @@ public final class Memory implements AutoCloseable {
     public long borrow(@Nullable Object value) {
       long size = sizeOf(value);
       borrowed += size;
-      budget.borrowed += size;
+      budget.borrow(size);
       return size;
     }
 
     /// Whether the owner must spill before it borrows more.
     public boolean isFull() {
-      return budget.borrowed > budget.borrowedMax && borrowed > budget.borrowedMax / SHARES;
+      return borrowed > budget.borrowedMax / SHARES && budget.isUsedUp();
     }
 
     /// How many things of this size the owner may keep without accounting for them.
@@ -160,7 +199,7 @@ public final class Memory implements AutoCloseable {
     /// Gives back its memory, deletes its files, and closes its parts. It can then be used again.
     public void release() {
       budget.held -= held;
-      budget.borrowed -= borrowed;
+      budget.borrow(-borrowed);
       held = 0;
       borrowed = 0;
       while (!parts.isEmpty()) {

@@ -93,7 +93,14 @@ public final class Types {
               type -> type.hasArray() ? Stream.of(type, type.array()) : Stream.of(type))
           .collect(Collectors.toUnmodifiableMap(Type::name, type -> type));
 
+  private static final Map<Integer, Type<?>> BY_OID =
+      BY_NAME.values().stream().collect(Collectors.toUnmodifiableMap(Type::oid, type -> type));
+
   private Types() {}
+
+  public static Optional<Type<?>> withOid(int oid) {
+    return Optional.ofNullable(BY_OID.get(oid));
+  }
 
   /// Finds a type by its name in `pg_type`, such as `int4` or `_text`.
   public static Optional<Type<?>> named(String name) {

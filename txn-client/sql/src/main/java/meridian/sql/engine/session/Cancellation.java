@@ -1,69 +1,83 @@
 package meridian.sql.engine.session;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import meridian.client.MeridianException;
+import meridian.model.ErrorReason;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Ends a statement on request or at its timeout. A computation notices that itself, and a wait for
-/// the store is interrupted. A commit is not, because its outcome would then be unknown.
+/// the store is interrupted. A commit first gets some time to finish, because an interrupt makes
+/// its outcome unknown.
 final class Cancellation {
-  private volatile @Nullable String cause;
-  private @Nullable Thread interruptible;
-  private boolean hasInterrupted;
+  private static final Duration GRACE = Duration.ofSeconds(1);
+
+  private volatile @Nullable Supplier<SqlError> cause;
 
   /// Identifies the running statement, so that a late timer does not cancel the next one.
   private @Nullable Object statement;
 
   private Duration timeout = Duration.ZERO;
-  private Optional<Future<?>> timer = Optional.empty();
+  private @Nullable ScheduledFuture<?> timer;
 
-  /// Runs a statement, or the fetch of a batch of its rows.
+  /// The thread that is within [#during].
+  private @Nullable Thread worker;
+
+  private boolean isInterruptible;
+  private boolean hasInterrupted;
+
+  /// Starts a statement, and returns false if one is running already.
   ///
-  /// @param timeout zero for none
-  <T> T during(Duration timeout, Supplier<T> work) {
-    var own = new Object();
-    if (!begin(own)) {
-      return work.get();
+  /// @param limit zero for none
+  synchronized boolean begin(Duration limit) {
+    if (statement != null) {
+      return false;
     }
-    this.timeout = timeout;
+    statement = new Object();
+    timeout = limit;
     restartTimeout();
+    return true;
+  }
+
+  synchronized void end() {
+    stopTimer();
+    statement = null;
+    cause = null;
+  }
+
+  /// Gives the running statement its full time again, for one more of its pieces.
+  synchronized void restartTimeout() {
+    Object running = statement;
+    if (running != null && cause == null && !timeout.isZero()) {
+      schedule(timeout, () -> timeOut(running));
+    }
+  }
+
+  /// Runs a part of the running statement, or else a whole one.
+  <T> T during(Duration limit, Supplier<T> work) {
+    boolean isWhole = begin(limit);
+    boolean isOutermost = enter();
     try {
       return work.get();
+    } catch (MeridianException failure) {
+      if (failure.errorReason() != ErrorReason.OUTCOME_UNKNOWN) {
+        noticeDeadline();
+        check();
+      }
+      throw failure;
     } finally {
-      stopTimer();
-      end();
+      if (isOutermost) {
+        leave();
+      }
+      if (isWhole) {
+        end();
+      }
     }
-  }
-
-  /// Gives the running statement its whole time again.
-  synchronized void restartTimeout() {
-    stopTimer();
-    Object own = statement;
-    if (own != null && !timeout.isZero()) {
-      timer =
-          Optional.of(
-              ForkJoinPool.commonPool()
-                  .schedule(
-                      () -> cancel(own, "statement timeout"),
-                      timeout.toNanos(),
-                      TimeUnit.NANOSECONDS));
-    }
-  }
-
-  private void stopTimer() {
-    timer.ifPresent(one -> one.cancel(false));
-    timer = Optional.empty();
-  }
-
-  /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
-  synchronized void resume() {
-    cause = null;
-    restartTimeout();
   }
 
   /// Runs a part of the statement that has no effect if it fails.
@@ -83,48 +97,96 @@ final class Cancellation {
   }
 
   void check() {
-    String why = cause;
+    Supplier<SqlError> why = cause;
     if (why != null) {
-      throw SqlState.QUERY_CANCELED.error("canceling statement due to %s", why);
+      throw why.get();
     }
+  }
+
+  boolean isCanceled() {
+    return cause != null;
   }
 
   /// Cancels the running statement, if there is one. Any thread may call it.
-  synchronized void cancel() {
-    if (statement != null) {
-      cancel(statement, "user request");
-    }
+  void cancel() {
+    cancel(() -> SqlState.QUERY_CANCELED.error("canceling statement due to user request"));
   }
 
-  private synchronized void cancel(Object target, String why) {
-    if (target.equals(statement) && cause == null) {
+  synchronized void cancel(Supplier<SqlError> why) {
+    Object running = statement;
+    if (running != null && cause == null) {
       cause = why;
-      if (interruptible != null) {
-        hasInterrupted = true;
-        interruptible.interrupt();
+      if (isInterruptible) {
+        interrupt();
       }
+      schedule(GRACE, () -> abandon(running));
     }
   }
 
-  private synchronized boolean begin(Object own) {
-    boolean isIdle = statement == null;
-    statement = isIdle ? own : statement;
-    return isIdle;
+  private synchronized void timeOut(Object target) {
+    long millis = timeout.toMillis();
+    if (target.equals(statement)) {
+      cancel(
+          () ->
+              SqlState.QUERY_CANCELED.error(
+                  "canceling statement due to statement timeout (statement_timeout is %d ms): raise it, or set it to 0 for none",
+                  millis));
+    }
   }
 
-  private synchronized void end() {
-    statement = null;
-    cause = null;
+  /// The transaction has the statement's deadline, and may abort just before the timer fires.
+  private synchronized void noticeDeadline() {
+    if (statement != null && timer != null && timer.getDelay(TimeUnit.NANOSECONDS) <= 0) {
+      timeOut(statement);
+    }
+  }
+
+  /// Ends any wait of a canceled statement, again and again.
+  private synchronized void abandon(Object target) {
+    if (target.equals(statement)) {
+      interrupt();
+      schedule(GRACE, () -> abandon(target));
+    }
+  }
+
+  private void schedule(Duration delay, Runnable action) {
+    stopTimer();
+    timer = ForkJoinPool.commonPool().schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private void stopTimer() {
+    if (timer != null) {
+      timer.cancel(false);
+      timer = null;
+    }
+  }
+
+  private void interrupt() {
+    if (worker != null) {
+      hasInterrupted = true;
+      worker.interrupt();
+    }
+  }
+
+  private synchronized boolean enter() {
+    boolean wasOutside = worker == null;
+    worker = Thread.currentThread();
+    return wasOutside;
+  }
+
+  private synchronized void leave() {
+    worker = null;
+    forbidInterrupts();
   }
 
   private synchronized boolean allowInterrupts() {
-    boolean wasForbidden = interruptible == null;
-    interruptible = Thread.currentThread();
+    boolean wasForbidden = !isInterruptible;
+    isInterruptible = true;
     return wasForbidden;
   }
 
   private synchronized void forbidInterrupts() {
-    interruptible = null;
+    isInterruptible = false;
     if (hasInterrupted) {
       hasInterrupted = false;
       var _ = Thread.interrupted();

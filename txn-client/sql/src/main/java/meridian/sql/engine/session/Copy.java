@@ -1,40 +1,38 @@
 package meridian.sql.engine.session;
 
-import static meridian.sql.engine.types.TextType.TEXT;
-import static meridian.sql.engine.types.Type.NO_MODIFIER;
-
-import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.copy.ClientEncoding;
-import meridian.sql.copy.CopyFormat;
 import meridian.sql.copy.CopyOptions;
-import meridian.sql.copy.CopyReader;
+import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
-import meridian.sql.engine.catalog.Batches;
-import meridian.sql.engine.eval.Memory;
-import meridian.sql.engine.eval.RowBuffer;
-import meridian.sql.engine.tree.Scalar;
-import meridian.sql.engine.types.Context;
+import meridian.sql.engine.table.KeyValueTable;
+import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Query;
-import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.StatementParser;
-import org.jspecify.annotations.Nullable;
 
-/// Converts between rows and the data of COPY.
-record Copy(CopyOptions options) {
-  Copy {
-    if (options.encoding().filter(encoding -> encoding != ClientEncoding.UTF8).isPresent()) {
-      throw SqlError.unsupported("COPY in another encoding than UTF8", "convert the data");
-    }
+/// Starts COPY, and knows the encodings of its data. Text and CSV are converted as a whole, since
+/// their escapes denote bytes of UTF-8. In the binary format, each value is converted instead.
+record Copy(CopyOptions options, ClientEncoding valueEncoding, ClientEncoding lineEncoding) {
+  static Copy of(CopyOptions options, Environment environment) {
+    ClientEncoding ofClient =
+        ClientEncoding.named(environment.settings.get(Setting.CLIENT_ENCODING)).orElseThrow();
+    return options.format().isBinary()
+        ? new Copy(options, ofClient, ClientEncoding.UTF8)
+        : new Copy(options, ClientEncoding.UTF8, options.encoding().orElse(ofClient));
+  }
+
+  Format valueFormat() {
+    return options.format().isBinary() ? Format.BINARY : Format.TEXT;
   }
 
   /// Returns the query for COPY TO of a table.
@@ -56,87 +54,50 @@ record Copy(CopyOptions options) {
         new StatementParser.Parsed(new Statement.Read(select), Optional.empty(), 0));
   }
 
-  /// Reads all data, because a statement that starts again needs it again. A field is an array of
-  /// bytes.
-  RowBuffer receive(int columns, CopyReader.Source source, Memory memory, Context context) {
-    var reader = new CopyReader(options.format(), columns, source);
-    var rows = new RowBuffer(memory.open());
-    return SqlError.unchecked(
-        () -> {
-          if (options.hasHeader()) {
-            reader.skipHeader();
+  static StatementResult in(
+      Request.CopyIn written, Environment environment, Transactions transactions, Portal portal) {
+    portal.copyIn = Optional.of(new CopyIn(written, environment, transactions, portal));
+    return StatementResult.of("COPY");
+  }
+
+  /// Returns a result whose rows are for the portal's [CopyOut].
+  static StatementResult out(
+      Request.CopyOut written, Environment environment, Transactions transactions, Portal portal) {
+    var query = new Prepared(written.query(), List.of());
+    var omitted = new HashSet<String>();
+    transactions.run(
+        query,
+        running -> {
+          PreparedQuery plan = query.plan(running);
+          if (plan.result().isEmpty()) {
+            throw SqlState.FEATURE_NOT_SUPPORTED.error("COPY query must have a RETURNING clause");
           }
-          for (var row = reader.next(); row.isPresent(); row = reader.next()) {
-            context.checkCanceled();
-            rows.add(row.get().stream().map(field -> field.orElse(null)).toArray());
-          }
-          return rows;
-        });
+          omitted.clear();
+          written
+              .table()
+              .ifPresent(name -> omitted.addAll(generatedColumns(name, running.catalog())));
+          return plan.execute(List.of(), running, running.memory());
+        },
+        portal);
+    List<Field> fields = portal.result().fields().orElseThrow();
+    List<Integer> positions =
+        IntStream.range(0, fields.size())
+            .filter(i -> !omitted.contains(fields.get(i).name()))
+            .boxed()
+            .toList();
+    portal.copyOut =
+        Optional.of(new CopyOut(of(written.options(), environment), fields, positions));
+    return new StatementResult("COPY", Optional.empty(), portal.result().rows(), 0);
   }
 
-  Batches parsed(Batches received, List<Scalar.Column> columns, Context context) {
-    return max ->
-        received.next(max).stream().map(fields -> parsed(fields, columns, context)).toList();
-  }
-
-  private @Nullable Object[] parsed(
-      @Nullable Object[] fields, List<Scalar.Column> columns, Context context) {
-    if (fields.length != columns.size()) {
-      throw SqlState.SERIALIZATION_FAILURE.error(
-          "another session has just changed the table: try again");
+  private static List<String> generatedColumns(List<String> name, Schemas catalog) {
+    if (!(catalog.table(name).orElse(null) instanceof KeyValueTable table)) {
+      throw SqlState.WRONG_OBJECT_TYPE.error(
+          "cannot copy from \"%s\": use COPY (SELECT ...) TO", name.getLast());
     }
-    @Nullable Object[] row = new Object[fields.length];
-    for (int i = 0; i < row.length; i++) {
-      Type<Object> type = columns.get(i).type().erased();
-      int modifier = columns.get(i).modifier();
-      if (!(fields[i] instanceof byte[] bytes)) {
-        type.check(null, context);
-      } else if (options.format().isBinary()) {
-        Object value = type.fromBinary(bytes, context);
-        row[i] = modifier == NO_MODIFIER ? value : type.fit(value, modifier, false);
-      } else {
-        row[i] = type.parse(TEXT.fromBinary(bytes, context), modifier, context);
-      }
-    }
-    return row;
-  }
-
-  /// Writes some columns of a result, and returns the number of its rows.
-  long send(
-      StatementResult result, List<Integer> positions, Consumer<byte[]> out, Context context) {
-    CopyFormat format = options.format();
-    List<Field> fields = result.fields().orElseThrow();
-    out.accept(format.header());
-    if (options.hasHeader()) {
-      out.accept(
-          format.row(
-              positions.stream()
-                  .map(i -> Optional.of(fields.get(i).name().getBytes(StandardCharsets.UTF_8)))
-                  .toList()));
-    }
-    long[] count = {0};
-    result
-        .rows()
-        .forEach(
-            row -> {
-              count[0]++;
-              out.accept(
-                  format.row(
-                      positions.stream()
-                          .map(
-                              i ->
-                                  Optional.ofNullable(row[i])
-                                      .map(value -> encoded(value, fields.get(i), context)))
-                          .toList()));
-            });
-    out.accept(format.trailer());
-    return count[0];
-  }
-
-  private byte[] encoded(Object value, Field field, Context context) {
-    Type<Object> type = field.type().erased();
-    return options.format().isBinary()
-        ? type.toBinary(value, context)
-        : type.format(value, context).getBytes(StandardCharsets.UTF_8);
+    return table.description().columns().stream()
+        .filter(column -> column.stored().filling() instanceof ColumnDefinition.Filling.Generated)
+        .map(column -> column.field().name())
+        .toList();
   }
 }

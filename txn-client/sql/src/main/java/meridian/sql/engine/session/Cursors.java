@@ -1,10 +1,10 @@
 package meridian.sql.engine.session;
 
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
@@ -13,38 +13,95 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 
-/// The cursors of a session, which move only forward.
-final class Cursors {
+/// The portals of a session that have a name, from DECLARE or from the protocol. They move only
+/// forward. The empty name is that of the unnamed portal, which the next one replaces.
+public final class Cursors {
+  /// @param serial its position in the order of creation
   /// @param isHeld whether it outlives its transaction
-  private record Cursor(Portal portal, boolean isHeld) {}
+  private record Cursor(Portal portal, long serial, boolean isHeld) {}
 
-  private final Map<String, Cursor> byName = new LinkedHashMap<>();
+  private final Quota quota;
+  private final Map<String, Cursor> byName = new HashMap<>();
+  private long serial;
 
-  /// The cursors that the open transaction has declared, oldest first.
-  private final List<Cursor> uncommitted = new ArrayList<>();
+  /// The last cursor that existed when the last transaction ended.
+  private long serialCommitted;
 
-  void requireUnused(String name) {
-    if (byName.containsKey(name)) {
-      throw SqlState.DUPLICATE_CURSOR.error("cursor \"%s\" already exists", name);
+  /// The cursor that the running statement has moved.
+  private Optional<Portal> advanced = Optional.empty();
+
+  Cursors(Quota quota) {
+    this.quota = quota;
+  }
+
+  public Portal get(String name) {
+    Cursor cursor = byName.get(name);
+    if (cursor == null) {
+      throw SqlState.INVALID_CURSOR_NAME.error("cursor \"%s\" does not exist", name);
+    }
+    return cursor.portal();
+  }
+
+  /// Closes a portal, if it exists.
+  public void remove(String name) {
+    Cursor cursor = byName.get(name);
+    if (cursor != null) {
+      cursor.portal().close();
     }
   }
 
-  void add(String name, Portal portal, boolean isHeld, boolean isInBlock) {
-    var cursor = new Cursor(portal, isHeld);
-    byName.put(name, cursor);
-    if (isInBlock) {
-      uncommitted.add(cursor);
+  /// Accounts for the unread rows of a portal that stays open.
+  public void retain(Portal portal) {
+    portal.onClose(quota.memory().reserve(portal.bytes()));
+  }
+
+  /// Notes that the running statement moves a portal. If the statement fails, the portal closes,
+  /// because its next fetch would skip the rows that were not sent.
+  public void advance(Portal portal) {
+    advanced = Optional.of(portal);
+  }
+
+  void requireUnused(String name) {
+    if (name.isEmpty()) {
+      remove(name);
+    } else if (byName.containsKey(name)) {
+      throw SqlState.DUPLICATE_CURSOR.error("cursor \"%s\" already exists", name);
+    } else {
+      quota.checkCount(byName.size() - (byName.containsKey("") ? 1 : 0), "cursors");
     }
+  }
+
+  /// Closes the portal if it cannot be added.
+  ///
+  /// @param isInBlock whether a rollback closes it
+  void add(String name, Portal portal, boolean isHeld, boolean isInBlock) {
+    try {
+      requireUnused(name);
+      // A named portal keeps its statement in memory, even after that has been closed.
+      long bytes = name.isEmpty() ? portal.binding().arguments().bytes() : portal.binding().bytes();
+      portal.onClose(quota.memory().reserve(name.length() + bytes + portal.bytes()));
+    } catch (RuntimeException refused) {
+      portal.close();
+      throw refused;
+    }
+    byName.put(name, new Cursor(portal, isInBlock ? ++serial : 0, isHeld));
+    portal.onClose(() -> byName.remove(name));
   }
 
   Optional<List<Field>> fields(String name) {
     return Optional.ofNullable(byName.get(name))
-        .flatMap(cursor -> cursor.portal().result().fields());
+        .flatMap(cursor -> cursor.portal().binding().statement().fields());
   }
 
   /// The cursor advances at once, however many of the rows the client then reads.
   StatementResult fetch(Request.Fetch fetch, Memory memory) {
-    StatementResult source = named(fetch.cursor()).portal().result();
+    Portal portal = get(fetch.cursor());
+    StatementResult source = portal.result();
+    if (source.fields().isEmpty()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "portal \"%s\" has no rows to fetch: execute it first", fetch.cursor());
+    }
+    advance(portal);
     var rows = new RowBuffer(memory.open());
     long count = 0;
     while (count < fetch.count()) {
@@ -64,38 +121,32 @@ final class Cursors {
   }
 
   void close(String name) {
-    close(List.of(named(name)));
+    get(name).close();
   }
 
   void closeAll() {
-    close(List.copyOf(byName.values()));
+    closeIf(_ -> true);
   }
 
   /// Returns an action that closes the cursors that are declared later.
   Runnable savepoint() {
-    int count = uncommitted.size();
-    return () -> {
-      List<Cursor> later = uncommitted.subList(count, uncommitted.size());
-      close(later);
-      later.clear();
-    };
+    long last = serial;
+    return () -> closeIf(cursor -> cursor.serial() > last);
+  }
+
+  void endStatement(boolean hasFailed) {
+    advanced.filter(_ -> hasFailed).ifPresent(Portal::close);
+    advanced = Optional.empty();
   }
 
   void endTransaction(boolean hasCommitted) {
-    close(uncommitted.stream().filter(cursor -> !hasCommitted || !cursor.isHeld()).toList());
-    uncommitted.clear();
+    closeIf(cursor -> !cursor.isHeld() || (!hasCommitted && cursor.serial() > serialCommitted));
+    serialCommitted = serial;
   }
 
-  private void close(List<Cursor> cursors) {
-    cursors.forEach(cursor -> cursor.portal().close());
-    byName.values().removeIf(cursor -> cursor.portal().isClosed());
-  }
-
-  private Cursor named(String name) {
-    Cursor cursor = byName.get(name);
-    if (cursor == null) {
-      throw SqlState.INVALID_CURSOR_NAME.error("cursor \"%s\" does not exist", name);
+  private void closeIf(Predicate<Cursor> condition) {
+    if (!byName.isEmpty()) {
+      byName.values().stream().filter(condition).toList().forEach(one -> one.portal().close());
     }
-    return cursor;
   }
 }

@@ -50,6 +50,9 @@ final class Environment {
 
   Instant statementTime = Instant.EPOCH;
 
+  /// A limit beside `statement_timeout` that the session's owner has set; zero for none.
+  Duration clientTimeout = Duration.ZERO;
+
   Environment(Database connection, Session.Options options) {
     this.kv = connection.withReservedKeys();
     this.options = options;
@@ -75,11 +78,18 @@ final class Environment {
     return options.clock().instant().truncatedTo(ChronoUnit.MICROS);
   }
 
+  /// The time that a statement may take; zero for any.
+  Duration timeout() {
+    Duration own = settings.duration(Setting.STATEMENT_TIMEOUT);
+    return own.isZero() || (!clientTimeout.isZero() && clientTimeout.compareTo(own) < 0)
+        ? clientTimeout
+        : own;
+  }
+
   /// Returns the connection with a timeout that `statement_timeout` may have extended, up to the
   /// lifetime of a transaction.
   Database store() {
-    long millis =
-        Math.min(settings.duration(Setting.STATEMENT_TIMEOUT).toMillis(), Limits.TXN_MILLIS_MAX);
+    long millis = Math.min(timeout().toMillis(), Limits.TXN_MILLIS_MAX);
     return millis > kv.options().timeout().toMillis()
         ? kv.withTimeout(Duration.ofMillis(millis))
         : kv;

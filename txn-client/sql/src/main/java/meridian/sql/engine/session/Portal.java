@@ -1,6 +1,8 @@
 package meridian.sql.engine.session;
 
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -13,30 +15,78 @@ import org.jspecify.annotations.Nullable;
 /// The result of a statement, with the memory and the snapshot that its rows need. It must be
 /// closed, and closes with its session at the latest.
 public final class Portal implements AutoCloseable {
-  final Instant time;
-  Cost cost = new Cost();
+  /// A statement with its arguments.
+  ///
+  /// @param formats those in which the client wants the columns: none for text, one for all, or one
+  ///   for each
+  public record Binding(Prepared statement, Arguments arguments, List<Format> formats) {
+    long bytes() {
+      return statement.bytes() + arguments.bytes();
+    }
+  }
 
+  Instant time;
+  Cost cost = new Cost();
+  boolean hasStarted;
+  boolean hasCommitted;
+  Optional<CopyIn> copyIn = Optional.empty();
+  Optional<CopyOut> copyOut = Optional.empty();
+
+  private final Binding binding;
   private final Supplier<Memory> memories;
   private final Set<Portal> open;
+  private final List<Runnable> closeActions = new ArrayList<>(1);
   private @Nullable Memory memory;
   private Optional<Snapshot> snapshot = Optional.empty();
   private StatementResult result = StatementResult.of("");
 
   /// @param open the session's portals that are not closed
-  Portal(Environment environment, Set<Portal> open) {
+  Portal(Environment environment, Set<Portal> open, Binding binding) {
     this.time = environment.statementTime;
     this.memories = environment.options.memory();
     this.open = open;
+    this.binding = binding;
     open.add(this);
+  }
+
+  public Binding binding() {
+    return binding;
+  }
+
+  /// Whether its statement has run.
+  public boolean hasStarted() {
+    return hasStarted;
+  }
+
+  /// Whether its statement has committed its changes. It is then not canceled any more, and a later
+  /// error must not be taken for its failure.
+  public boolean hasCommitted() {
+    return hasCommitted;
   }
 
   public StatementResult result() {
     return result;
   }
 
+  /// Takes the data of COPY FROM STDIN. The portal has its result only after that.
+  public Optional<CopyIn> copyIn() {
+    return copyIn;
+  }
+
+  /// Gives the data of COPY TO STDOUT.
+  public Optional<CopyOut> copyOut() {
+    return copyOut;
+  }
+
   /// What the statement has read so far.
   public Cost cost() {
     return cost;
+  }
+
+  /// Frees what its rows have needed, once they have been read.
+  public void discardRows() {
+    result = new StatementResult(result.command(), result.fields(), _ -> List.of(), 0);
+    release();
   }
 
   void setResult(StatementResult finished) {
@@ -50,8 +100,17 @@ public final class Portal implements AutoCloseable {
     return memory;
   }
 
+  /// The memory that its unread rows take.
+  long bytes() {
+    return memory == null ? 0 : memory.bytes();
+  }
+
   void keep(Snapshot read) {
     snapshot = Optional.of(read);
+  }
+
+  void onClose(Runnable action) {
+    closeActions.add(action);
   }
 
   /// Frees what a run has held.
@@ -71,6 +130,8 @@ public final class Portal implements AutoCloseable {
   @Override
   public void close() {
     release();
-    open.remove(this);
+    if (open.remove(this)) {
+      closeActions.forEach(Runnable::run);
+    }
   }
 }

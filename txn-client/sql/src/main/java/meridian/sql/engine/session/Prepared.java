@@ -8,23 +8,45 @@ import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import org.jspecify.annotations.Nullable;
 
 /// A statement that one session has parsed. A query or a change keeps its plan until the
 /// definitions or the search path change.
+///
+/// The session's definitions may be outdated when it first plans the statement. So the types of the
+/// parameters and of the result follow the plan until the client has been told them.
 public final class Prepared {
+  private static final Source UNWRITTEN = new Source("", 0, 0);
+
   private record Plan(Schemas catalog, PreparedQuery query) {}
 
   final Request request;
+  private final Source source;
+
+  /// What the binder starts from, with `unknown` for a type that it infers.
+  private List<Type<?>> declaredTypes;
+
   private List<Type<?>> parameterTypes;
   private Optional<List<Field>> fields = Optional.empty();
-  private boolean isDescribed;
+  private boolean areFieldsFixed;
   private @Nullable Plan plan;
 
+  /// Creates a statement that is a part of another.
   Prepared(Request request, List<Type<?>> parameterTypes) {
+    this(request, parameterTypes, UNWRITTEN);
+  }
+
+  Prepared(Request request, List<Type<?>> parameterTypes, Source source) {
     this.request = request;
+    this.declaredTypes = parameterTypes;
     this.parameterTypes = parameterTypes;
+    this.source = source;
+  }
+
+  public Source source() {
+    return source;
   }
 
   public List<Type<?>> parameterTypes() {
@@ -36,11 +58,44 @@ public final class Prepared {
     return fields;
   }
 
+  /// Whether its text has no statement.
+  public boolean isEmpty() {
+    return request instanceof Request.Empty;
+  }
+
+  /// Whether it is COPY FROM STDIN.
+  public boolean awaitsData() {
+    return request instanceof Request.CopyIn;
+  }
+
+  long bytes() {
+    return source.bytes();
+  }
+
   /// Fixes the types that the client is told. No later plan may have others.
   void describe(Optional<List<Field>> result, List<Type<?>> parameters) {
-    fields = result;
+    declaredTypes = parameters;
     parameterTypes = parameters;
-    isDescribed = true;
+    fixFields(result);
+  }
+
+  void fixFields(Optional<List<Field>> result) {
+    fields = result;
+    areFieldsFixed = true;
+  }
+
+  boolean areFieldsFixed() {
+    return areFieldsFixed;
+  }
+
+  /// Fails if the client expects other columns.
+  void checkFields(Optional<List<Field>> result) {
+    if (areFieldsFixed && !result.equals(fields)) {
+      // The routine's name makes drivers prepare the statement again.
+      throw SqlState.FEATURE_NOT_SUPPORTED
+          .error("cached plan must not change result type")
+          .with(SqlError.Part.ROUTINE, "RevalidateCachedQuery");
+    }
   }
 
   Optional<String> asOf() {
@@ -52,10 +107,10 @@ public final class Prepared {
     Schemas catalog = context.catalog();
     if (plan == null || plan.catalog() != catalog) {
       Statement statement = ((Request.Data) request).parsed().statement();
-      var query = PreparedQuery.of(statement, parameterTypes, Variables.NONE, catalog, context);
-      if (isDescribed && !query.result().equals(fields)) {
-        throw SqlState.FEATURE_NOT_SUPPORTED.error("cached plan must not change result type");
-      }
+      var query = PreparedQuery.of(statement, declaredTypes, Variables.NONE, catalog, context);
+      checkFields(query.result());
+      fields = query.result();
+      parameterTypes = query.parameterTypes();
       plan = new Plan(catalog, query);
     }
     return plan.query();

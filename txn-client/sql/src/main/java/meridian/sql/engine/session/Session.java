@@ -1,18 +1,20 @@
 package meridian.sql.engine.session;
 
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.MeridianException;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
-import meridian.sql.copy.CopyFormat;
-import meridian.sql.copy.CopyReader;
 import meridian.sql.engine.StatementResult;
-import meridian.sql.engine.Steps;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.types.Context;
@@ -38,62 +40,279 @@ public final class Session implements AutoCloseable {
       DatabaseId database,
       String databaseName,
       String user,
+      int processId,
       InstantSource clock,
       Supplier<Memory> memory,
-      Consumer<Notice> notices,
-      CopyChannel copy) {}
+      Quota quota,
+      Consumer<Notice> notices) {}
 
   /// A message that is not an error, with a severity such as `WARNING`.
   public record Notice(String severity, SqlError message) {}
 
-  /// Carries the data of COPY.
-  public interface CopyChannel {
-    /// Begins COPY FROM STDIN.
-    CopyReader.Source receive(CopyFormat format, int columns);
-
-    /// Begins COPY TO STDOUT.
-    Consumer<byte[]> send(CopyFormat format, int columns);
-  }
-
   /// The state of the session's transaction.
   public enum Status {
+    /// There is no transaction, or an implicit one.
     IDLE,
     IN_TRANSACTION,
     /// A statement has failed, and only a rollback is accepted.
     FAILED
   }
 
+  private static final Portal.Binding NOTHING =
+      new Portal.Binding(new Prepared(new Request.Empty(), List.of()), Arguments.NONE, List.of());
+
   private final Environment environment;
   private final Transactions transactions;
+  private final PreparedStatements statements;
   private final Commands commands;
   private final Set<Portal> portals = new LinkedHashSet<>();
 
   public Session(Database connection, Options options) {
     this.environment = new Environment(connection, options);
     this.transactions = new Transactions(environment);
-    this.commands = new Commands(environment, transactions, this::newPortal);
+    this.statements = new PreparedStatements(options.quota());
+    this.commands = new Commands(environment, transactions, statements, this::newPortal);
   }
 
-  /// Parses one statement, and determines the types of its parameters and of its result.
+  /// Applies the settings of a startup message.
+  public void configure(Map<String, String> parameters) {
+    parameters.forEach((name, value) -> environment.settings.set(name, value, false));
+    environment.settings.endTransaction();
+  }
+
+  /// Returns the settings of which a client is told each change.
+  public Map<String, String> reportedSettings() {
+    var reported = new LinkedHashMap<String, String>();
+    for (Setting setting :
+        List.of(
+            Setting.APPLICATION_NAME,
+            Setting.CLIENT_ENCODING,
+            Setting.DATE_STYLE,
+            Setting.INTEGER_DATETIMES,
+            Setting.INTERVAL_STYLE,
+            Setting.SERVER_ENCODING,
+            Setting.SERVER_VERSION,
+            Setting.STANDARD_STRINGS,
+            Setting.TIME_ZONE)) {
+      reported.put(setting.label, environment.settings.get(setting));
+    }
+    return reported;
+  }
+
+  /// @param name in lower case
+  public Optional<String> setting(String name) {
+    return environment.settings.find(name);
+  }
+
+  /// Returns the value of a setting that is a time, which is zero for none.
+  public Duration timeSetting(String name) {
+    return Setting.of(name).map(environment.settings::duration).orElse(Duration.ZERO);
+  }
+
+  /// Limits each statement like `statement_timeout`; the shorter of the two applies.
   ///
-  /// @param parameterTypes those that the client declares; `unknown` leaves one open
-  public Prepared prepare(String sql, List<Type<?>> parameterTypes) {
-    return statement(
-        () -> {
-          var statement = new Prepared(admitted(RequestParser.parse(sql)), parameterTypes);
-          commands.describe(statement);
-          return statement;
-        });
+  /// @param timeout zero for none
+  public void setClientTimeout(Duration timeout) {
+    environment.clientTimeout = timeout;
   }
 
   /// Runs one statement that has no parameters.
   public Portal execute(String sql) {
-    return statement(() -> open(new Prepared(RequestParser.parse(sql), List.of()), List.of()));
+    return execute(prepare(single(sql), List.of(), false), List.of());
   }
 
   /// @param parameters a value of each of the statement's [types][Prepared#parameterTypes]
   public Portal execute(Prepared statement, List<@Nullable Object> parameters) {
-    return statement(() -> open(statement, parameters));
+    Portal portal = newPortal(new Portal.Binding(statement, Arguments.of(parameters), List.of()));
+    start(portal);
+    return portal;
+  }
+
+  /// Parses one statement, and fixes the types of its parameters and of its result.
+  ///
+  /// @param parameterTypes those that the client declares; `unknown` leaves one open
+  public Prepared prepare(String sql, List<Type<?>> parameterTypes) {
+    Prepared statement = prepare(single(sql), parameterTypes, true);
+    describe(statement, true);
+    return statement;
+  }
+
+  /// Parses a statement of a script.
+  ///
+  /// @param resolves whether to [#resolve] it too
+  public Prepared prepare(Source source, List<Type<?>> parameterTypes, boolean resolves) {
+    Prepared statement =
+        guarded(() -> new Prepared(RequestParser.parse(source.text()), parameterTypes, source));
+    if (resolves) {
+      resolve(statement);
+    }
+    return statement;
+  }
+
+  /// Returns the one statement of a text.
+  public Source single(String sql) {
+    return guarded(
+        () -> {
+          List<Source> all = Source.split(sql);
+          if (all.size() > 1) {
+            throw SqlState.SYNTAX_ERROR.error(
+                "cannot insert multiple commands into a prepared statement");
+          }
+          return all.getFirst();
+        });
+  }
+
+  /// Resolves the names in a statement, and infers its types. That usually needs no round trip, so
+  /// the types may be outdated until the statement is described or runs.
+  public void resolve(Prepared statement) {
+    statement(
+        () -> {
+          if (admitted(statement.request) instanceof Request.Data) {
+            var _ = transactions.bind(statement::plan);
+          } else {
+            commands.describe(statement);
+          }
+        });
+  }
+
+  /// Fixes the columns of a statement's result under the current definitions, for a client that
+  /// will rely on them.
+  ///
+  /// @param includesParameters whether the client is told their types too
+  public void describe(Prepared statement, boolean includesParameters) {
+    statement(
+        () -> {
+          if (!(admitted(statement.request) instanceof Request.Data)) {
+            commands.describe(statement);
+            return;
+          }
+          try (Portal scratch = newPortal(NOTHING)) {
+            var _ = transactions.currentPlan(statement::plan, scratch);
+          }
+          statement.fixFields(statement.fields());
+          if (includesParameters) {
+            statement.describe(statement.fields(), statement.parameterTypes());
+          }
+        });
+  }
+
+  /// Finds the types that a client declares for parameters. The oid 0 leaves one open.
+  public List<Type<?>> types(List<Integer> oids) {
+    return guarded(() -> DeclaredTypes.of(oids, transactions));
+  }
+
+  /// Creates a portal among the [#cursors], and checks its arguments.
+  ///
+  /// @param isHeld whether it outlives its transaction
+  public Portal bind(String name, Portal.Binding binding, boolean isHeld) {
+    Prepared statement = binding.statement();
+    statement(
+        () -> {
+          boolean isData = admitted(statement.request) instanceof Request.Data;
+          if (!statement.parameterTypes().isEmpty()) {
+            var _ =
+                transactions.bind(
+                    context ->
+                        binding
+                            .arguments()
+                            .as(
+                                isData
+                                    ? statement.plan(context).parameterTypes()
+                                    : statement.parameterTypes(),
+                                context));
+          }
+          cursors().add(name, newPortal(binding), isHeld, true);
+        });
+    return cursors().get(name);
+  }
+
+  /// Runs the statement of a portal, and closes the portal if that fails.
+  public void start(Portal portal) {
+    Prepared statement = portal.binding().statement();
+    try {
+      statement(
+          () -> {
+            admitted(statement.request);
+            portal.hasStarted = true;
+            portal.time = environment.statementTime;
+            StatementResult result =
+                commands.execute(statement, portal.binding().arguments(), portal);
+            if (statement.request instanceof Request.Data) {
+              statement.fixFields(result.fields());
+            }
+            portal.setResult(
+                new StatementResult(
+                    result.command(),
+                    result.fields(),
+                    max -> fetch(portal, result, max),
+                    result.count()));
+          });
+    } catch (RuntimeException failed) {
+      portal.close();
+      throw failed;
+    }
+  }
+
+  /// Passes data to a COPY FROM STDIN.
+  public void write(CopyIn copy, byte[] data) {
+    guarded(() -> copy.write(data));
+  }
+
+  /// Ends the data of a COPY FROM STDIN, and gives its portal the result.
+  public void finish(CopyIn copy) {
+    statement(copy::finish);
+  }
+
+  /// Makes the next statement a part of an implicit transaction, unless BEGIN has started an
+  /// explicit one. [#endImplicit] must follow the last statement.
+  public void joinImplicit(Prepared next, boolean isLast) {
+    if (!isLast) {
+      environment.statementTime = environment.now();
+      guarded(transactions::beginImplicit);
+    } else if (!(next.request instanceof Request.Begin || next.request instanceof Request.End)) {
+      transactions.bypassUnusedBlock();
+    }
+  }
+
+  /// Whether [#endImplicit] will have to wait for the store.
+  public boolean hasImplicitWork() {
+    return transactions.hasImplicitWork();
+  }
+
+  /// Commits the implicit transaction, and closes its portals.
+  public void endImplicit() {
+    try (Portal scratch = newPortal(NOTHING)) {
+      if (transactions.block().isEmpty()) {
+        transactions.endImplicit(scratch); // It cannot fail, and needs no timer.
+      } else if (!transactions.isExplicit()) {
+        statement(() -> transactions.endImplicit(scratch));
+      }
+    }
+  }
+
+  /// Starts the timeout of a statement that takes several calls, such as one whose rows are sent to
+  /// a client. A cancellation between these calls then counts too.
+  public void beginStatement() {
+    var _ = environment.cancellation.begin(environment.timeout());
+  }
+
+  public void endStatement() {
+    cursors().endStatement(false);
+    environment.cancellation.end();
+  }
+
+  /// Aborts the transaction after an error that the session has not seen itself.
+  public void fail() {
+    cursors().endStatement(true);
+    transactions.fail();
+  }
+
+  public PreparedStatements statements() {
+    return statements;
+  }
+
+  public Cursors cursors() {
+    return transactions.cursors;
   }
 
   /// Returns the context in which the client's values are parsed and formatted.
@@ -101,16 +320,16 @@ public final class Session implements AutoCloseable {
     return guarded(transactions::planning);
   }
 
-  public Status status() {
-    return transactions
-        .block()
-        .map(block -> block.hasFailed ? Status.FAILED : Status.IN_TRANSACTION)
-        .orElse(Status.IDLE);
+  /// Returns the latest committed definitions that the session has loaded.
+  public Catalog knownCatalog() {
+    return environment.catalogs.cached();
   }
 
-  /// Returns the size of the steps of long statements, and the listener for their progress.
-  public Steps steps() {
-    return environment.steps;
+  public Status status() {
+    if (!transactions.isExplicit()) {
+      return Status.IDLE;
+    }
+    return transactions.block().orElseThrow().hasFailed ? Status.FAILED : Status.IN_TRANSACTION;
   }
 
   /// Cancels the running statement, if there is one.
@@ -118,36 +337,35 @@ public final class Session implements AutoCloseable {
     environment.cancellation.cancel();
   }
 
+  /// Like [#cancel()], with another error.
+  public void cancel(Supplier<SqlError> why) {
+    environment.cancellation.cancel(why);
+  }
+
+  /// Whether a statement is still running although it has been canceled or has timed out. Any
+  /// thread may ask.
+  public boolean isCanceled() {
+    return environment.cancellation.isCanceled();
+  }
+
   /// Rolls back any open transaction.
   @Override
   public void close() {
+    environment.cancellation.end();
     List.copyOf(portals).forEach(Portal::close);
-    transactions.block().ifPresent(Block::rollback);
-  }
-
-  private Portal open(Prepared statement, List<@Nullable Object> parameters) {
-    admitted(statement.request);
-    Portal portal = newPortal();
-    try {
-      StatementResult result = commands.execute(statement, parameters, portal);
-      portal.setResult(
-          new StatementResult(
-              result.command(),
-              result.fields(),
-              max -> fetch(portal, result, max),
-              result.count()));
-      return portal;
-    } catch (RuntimeException failed) {
-      portal.close();
-      throw failed;
-    }
+    statements.clear();
+    transactions.rollback();
   }
 
   private List<@Nullable Object[]> fetch(Portal portal, StatementResult result, int max) {
     return guarded(
         () -> {
+          admitted(portal.binding().statement().request);
           if (portal.isClosed()) {
             throw SqlState.INVALID_CURSOR_NAME.error("the result has been closed");
+          }
+          if (!portal.hasCommitted) {
+            environment.cancellation.check();
           }
           return result.rows().next(max);
         });
@@ -163,17 +381,17 @@ public final class Session implements AutoCloseable {
     return request;
   }
 
-  private Portal newPortal() {
-    return new Portal(environment, portals);
+  private Portal newPortal(Portal.Binding binding) {
+    return new Portal(environment, portals, binding);
   }
 
-  private <T> T statement(Supplier<T> work) {
+  private void statement(Runnable work) {
     environment.statementTime = environment.now();
     if (transactions.block().isEmpty() && environment.statistics.takeChange()) {
       environment.catalogs.discardPlans();
     }
     try {
-      return guarded(work);
+      guarded(work);
     } finally {
       if (transactions.block().isEmpty()) {
         environment.settings.endTransaction();
@@ -181,28 +399,40 @@ public final class Session implements AutoCloseable {
     }
   }
 
+  private void guarded(Runnable work) {
+    guarded(
+        () -> {
+          work.run();
+          return true;
+        });
+  }
+
   /// Applies the timeout to some work, and fails the open transaction if the work fails.
   private <T> T guarded(Supplier<T> work) {
     try {
-      return environment.cancellation.during(
-          environment.settings.duration(Setting.STATEMENT_TIMEOUT), work);
+      return environment.cancellation.during(environment.timeout(), work);
     } catch (RuntimeException failed) {
-      transactions.block().ifPresent(block -> block.hasFailed = true);
-      throw switch (failed) {
-        case MeridianException ofStore ->
-            StoreErrors.translated(
-                ofStore,
-                transactions
-                    .block()
-                    .map(block -> block.state.catalog)
-                    .orElse(environment.catalogs.cached()));
-        // A snapshot has the definitions of its own time, so its stamps cannot be outdated.
-        case Rerun _ ->
-            new SqlError("XX001", "a table's stamp differs from its definition: run CHECK TABLE");
-        default -> failed;
-      };
+      RuntimeException reported = translated(failed);
+      transactions.fail();
+      throw reported;
     } finally {
       environment.sendNotices();
     }
+  }
+
+  private RuntimeException translated(RuntimeException failure) {
+    return switch (failure) {
+      case MeridianException ofStore ->
+          StoreErrors.translated(
+              ofStore,
+              transactions
+                  .block()
+                  .map(block -> block.state.catalog)
+                  .orElse(environment.catalogs.cached()));
+      // A snapshot has the definitions of its own time, so its stamps cannot be outdated.
+      case Rerun _ ->
+          new SqlError("XX001", "a table's stamp differs from its definition: run CHECK TABLE");
+      default -> failure;
+    };
   }
 }

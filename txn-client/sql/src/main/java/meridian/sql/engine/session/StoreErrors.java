@@ -13,7 +13,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.syntax.SqlError;
 
 /// Translates the errors of the store into SQL errors.
-final class StoreErrors {
+public final class StoreErrors {
   /// The classes of SQLSTATE that concern the connection, the statement's text, the transaction's
   /// state, limits and cancellation.
   private static final Set<String> INDEPENDENT_OF_ROWS =
@@ -21,7 +21,7 @@ final class StoreErrors {
 
   private StoreErrors() {}
 
-  static SqlError translated(MeridianException error, Catalog catalog) {
+  public static SqlError translated(MeridianException error, Catalog catalog) {
     String state = state(error);
     String message = String.valueOf(error.getMessage());
     if (error.detail() instanceof RefusalDetail.MissingRight(var user, var isWrite, var key)) {

@@ -17,6 +17,9 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
 /// Gives each statement its transaction: the open block, one of its own, or a snapshot.
+///
+/// A block is *explicit* from BEGIN on. Otherwise it is the implicit transaction of a script or a
+/// pipeline, which ends with its last statement or its first error.
 final class Transactions {
   /// A query without effects that reads or returns more, or takes longer, starts again on a
   /// snapshot, and streams its rows from there.
@@ -24,42 +27,148 @@ final class Transactions {
 
   private static final Duration SMALL_QUERY_TIME_MAX = Duration.ofSeconds(2);
 
+  final Cursors cursors;
   private final Environment environment;
   private final Autocommit autocommit;
   private Optional<Block> block = Optional.empty();
+  private boolean isExplicit;
+
+  /// Whether a statement has run in the block.
+  private boolean isUsed;
+
+  /// An implicit block that has only changed settings, while its last statement runs without it.
+  private Optional<Block> bypassed = Optional.empty();
+
   private boolean hasCommitFailed;
 
   Transactions(Environment environment) {
     this.environment = environment;
     this.autocommit = new Autocommit(environment);
+    this.cursors = new Cursors(environment.options.quota());
   }
 
   Optional<Block> block() {
     return block;
   }
 
+  boolean isExplicit() {
+    return isExplicit;
+  }
+
+  /// Whether an implicit transaction has anything to commit in the store.
+  boolean hasImplicitWork() {
+    return block.isPresent() && !isExplicit && isUsed;
+  }
+
   Block requireBlock(String command) {
-    return block.orElseThrow(
-        () ->
-            SqlState.NO_ACTIVE_SQL_TRANSACTION.error(
-                "%s can only be used in transaction blocks", command));
+    return block
+        .filter(_ -> isExplicit)
+        .orElseThrow(
+            () ->
+                SqlState.NO_ACTIVE_SQL_TRANSACTION.error(
+                    "%s can only be used in transaction blocks", command));
   }
 
-  void begin() {
-    block = Optional.of(new Block(environment, hasCommitFailed));
-  }
-
-  void end(boolean commits, Portal portal) {
-    Block ending = block.orElseThrow();
-    block = Optional.empty();
-    if (commits) {
-      hasCommitFailed = true;
-      ending.commit(portal);
-      hasCommitFailed = false;
-    } else {
-      hasCommitFailed |= ending.hasFailed;
-      ending.rollback();
+  void beginImplicit() {
+    if (block.isEmpty()) {
+      block = Optional.of(new Block(environment, hasCommitFailed));
+      isUsed = false;
     }
+  }
+
+  /// Lets the last statement of an implicit transaction run on its own if it is the first to need
+  /// the store. It then takes fewer round trips, and can stream.
+  void bypassUnusedBlock() {
+    if (block.isPresent() && !isExplicit && !isUsed) {
+      bypassed = block;
+      block = Optional.empty();
+    }
+  }
+
+  void endImplicit(Portal portal) {
+    if (!isExplicit) {
+      end(true, portal);
+    }
+  }
+
+  /// Aborts the transaction after an error.
+  void fail() {
+    block.ifPresent(open -> open.hasFailed = true);
+    if (!isExplicit) {
+      rollback();
+    }
+  }
+
+  StatementResult begin(Request.Begin begin) {
+    if (isExplicit) {
+      environment.notice(
+          "WARNING",
+          SqlState.ACTIVE_SQL_TRANSACTION.error("there is already a transaction in progress"));
+    }
+    beginImplicit();
+    isExplicit = true;
+    SettingCommands.setModes(begin.modes(), false, environment.settings);
+    return StatementResult.of(begin.command());
+  }
+
+  StatementResult end(Request.End end, Portal portal) {
+    if (end.chains()) {
+      requireBlock("AND CHAIN");
+    } else if (!isExplicit) {
+      environment.notice(
+          "WARNING",
+          SqlState.NO_ACTIVE_SQL_TRANSACTION.error("there is no transaction in progress"));
+    }
+    boolean commits = end.commits() && block.filter(open -> open.hasFailed).isEmpty();
+    var modes =
+        new Request.Modes(
+            Optional.of(environment.settings.get(Setting.TRANSACTION_ISOLATION)),
+            Optional.of(environment.settings.get(Setting.TRANSACTION_READ_ONLY)));
+    end(commits, portal);
+    if (end.chains()) {
+      var _ = begin(new Request.Begin("", modes));
+    }
+    return StatementResult.of(commits ? "COMMIT" : "ROLLBACK");
+  }
+
+  private void end(boolean commits, Portal portal) {
+    if (!commits) {
+      rollback();
+      return;
+    }
+    boolean hasCommitted = false;
+    try {
+      Optional<Block> ending = leave();
+      if (ending.isPresent()) {
+        hasCommitFailed = true;
+        ending.get().commit(portal);
+        hasCommitFailed = false;
+      }
+      hasCommitted = true;
+    } finally {
+      cursors.endTransaction(hasCommitted);
+    }
+  }
+
+  void rollback() {
+    try {
+      leave()
+          .ifPresent(
+              ending -> {
+                hasCommitFailed |= ending.hasFailed;
+                ending.rollback();
+              });
+    } finally {
+      cursors.endTransaction(false);
+    }
+  }
+
+  private Optional<Block> leave() {
+    Optional<Block> ending = block.or(() -> bypassed);
+    block = Optional.empty();
+    bypassed = Optional.empty();
+    isExplicit = false;
+    return ending;
   }
 
   Planning planning() {
@@ -86,17 +195,40 @@ final class Transactions {
     }
   }
 
+  /// Plans a statement, and checks that the definitions that it uses are current. That reads only
+  /// the tablespaces of its tables.
+  PreparedQuery currentPlan(Function<Planning, PreparedQuery> planner, Portal portal) {
+    PreparedQuery known = bind(planner);
+    if (block.filter(Block::holdsSnapshot).isPresent()) {
+      return known;
+    }
+    Function<Running, PreparedQuery> check =
+        running -> {
+          PreparedQuery plan = planner.apply(running);
+          plan.useDefinitions(running);
+          return plan;
+        };
+    // A block that has not begun at the store stays so, and SET TRANSACTION can still follow.
+    if (block.isPresent() && isUsed) {
+      return block.get().run(portal, true, true, check);
+    }
+    PreparedQuery current = autocommit.read(portal, true, check);
+    block.ifPresent(open -> open.state.catalog = environment.catalogs.confirmed());
+    return current;
+  }
+
   /// Runs a query or a change.
   void run(Prepared statement, Function<Running, StatementResult> work, Portal portal) {
     Optional<String> asOf = statement.asOf();
     if (asOf.isPresent()) {
-      if (block.isPresent()) {
+      if (isExplicit || hasImplicitWork()) {
         throw SqlState.ACTIVE_SQL_TRANSACTION.error(
             "AS OF SYSTEM TIME is not allowed within a transaction: COMMIT or ROLLBACK first");
       }
       stream(ReadLevel.asOf(asOf.get(), environment.kv.now(), planning()), work, portal);
       return;
     }
+    isUsed = true;
     if (block.filter(Block::holdsSnapshot).isPresent()) {
       stream(block.get().snapshot(), work, portal);
       return;
@@ -126,9 +258,13 @@ final class Transactions {
 
   /// Runs work that may write.
   <T> T write(Portal portal, boolean locksRows, boolean isQuery, Function<Running, T> work) {
-    return block.isPresent()
-        ? block.get().run(portal, locksRows, isQuery, work)
-        : autocommit.write(portal, locksRows, isQuery, work);
+    isUsed = true;
+    if (block.isPresent()) {
+      return block.get().run(portal, locksRows, isQuery, work);
+    }
+    T result = autocommit.write(portal, locksRows, isQuery, work);
+    portal.hasCommitted |= !isQuery;
+    return result;
   }
 
   /// A run in a transaction may have to start again, so the client sees no row before its end.

@@ -1,0 +1,177 @@
+package meridian.sql.engine.session;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.copy.CopyReader;
+import meridian.sql.engine.PreparedQuery;
+import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.catalog.Batches;
+import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.eval.RowBuffer;
+import meridian.sql.engine.tree.Scalar;
+import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+import org.jspecify.annotations.Nullable;
+
+/// A running COPY FROM STDIN, to which [Session#write] passes the data. It keeps the rows until it
+/// loads them, because a statement that starts again needs them again.
+public final class CopyIn {
+  /// Small chunks are joined, so that the queue takes little more memory than its data.
+  private static final int CHUNK_BYTES_MIN = 4 << 10;
+
+  private final Request.CopyIn request;
+  private final Copy copy;
+  private final Environment environment;
+  private final Transactions transactions;
+  private final Portal portal;
+  private final int columns;
+  private final CopyReader reader;
+
+  /// The data that the reader has not taken yet.
+  private final ArrayDeque<ByteBuffer> chunks = new ArrayDeque<>();
+
+  private long queuedBytes;
+
+  /// The received rows, in which each field is an array of bytes.
+  private final RowBuffer rows;
+
+  private boolean hasHeaderPending;
+  private boolean hasEnded;
+
+  CopyIn(
+      Request.CopyIn request, Environment environment, Transactions transactions, Portal portal) {
+    this.request = request;
+    this.copy = Copy.of(request.options(), environment);
+    this.environment = environment;
+    this.transactions = transactions;
+    this.portal = portal;
+    this.hasHeaderPending = request.options().hasHeader();
+    if (environment.settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute COPY FROM in a read-only transaction");
+    }
+    // The data cannot be read again, so the number of its columns must be current.
+    this.columns = transactions.currentPlan(this::plan, portal).inputColumns().size();
+    this.reader = new CopyReader(request.options().format(), columns, this::nextChunk);
+    Memory memory = environment.options.memory().get();
+    portal.onClose(memory::close);
+    this.rows = new RowBuffer(memory.open());
+  }
+
+  public Format format() {
+    return copy.valueFormat();
+  }
+
+  public int columns() {
+    return columns;
+  }
+
+  void write(byte[] data) {
+    environment.cancellation.check();
+    if (hasEnded) {
+      return; // PostgreSQL ignores what follows the end marker of a text.
+    }
+    enqueue(copy.lineEncoding().toUtf8(data));
+    // The reader cannot wait, so it reads a row only if the largest one would be complete.
+    while (!hasEnded && queuedBytes > CopyReader.LOOKAHEAD_BYTES_MAX) {
+      readRow();
+    }
+  }
+
+  void finish() {
+    while (!hasEnded) {
+      environment.cancellation.check();
+      readRow();
+    }
+    portal.setResult(load());
+  }
+
+  private void enqueue(byte[] data) {
+    queuedBytes += data.length;
+    ByteBuffer last = chunks.peekLast();
+    if (last == null || last.remaining() < data.length) {
+      last = ByteBuffer.allocate(Math.max(data.length, CHUNK_BYTES_MIN));
+      chunks.add(last);
+    }
+    last.put(data);
+  }
+
+  private Optional<ByteBuffer> nextChunk() {
+    Optional<ByteBuffer> next = Optional.ofNullable(chunks.poll()).map(ByteBuffer::flip);
+    queuedBytes -= next.map(ByteBuffer::remaining).orElse(0);
+    return next;
+  }
+
+  private void readRow() {
+    try {
+      if (hasHeaderPending) {
+        hasHeaderPending = false;
+        reader.skipHeader();
+        return;
+      }
+      reader
+          .next()
+          .ifPresentOrElse(
+              row -> rows.add(row.stream().map(field -> field.orElse(null)).toArray()),
+              () -> hasEnded = true);
+    } catch (SqlError malformed) {
+      throw inRow(rows.size() + 1, malformed);
+    }
+  }
+
+  private PreparedQuery plan(Planning context) {
+    return PreparedQuery.copy(request.table(), request.columns(), context.catalog(), context);
+  }
+
+  private StatementResult load() {
+    return transactions.write(
+        portal,
+        true,
+        false,
+        running -> {
+          PreparedQuery plan = plan(running);
+          return plan.load(parsed(plan.inputColumns(), running), running, running.memory());
+        });
+  }
+
+  private Batches parsed(List<Scalar.Column> targets, Context context) {
+    if (targets.size() != columns) {
+      throw SqlState.SERIALIZATION_FAILURE.error(
+          "another session has just changed the table: try again");
+    }
+    Batches received = rows.reader();
+    long[] number = {0};
+    return max ->
+        received.next(max).stream()
+            .map(fields -> parsed(fields, ++number[0], targets, context))
+            .toList();
+  }
+
+  private @Nullable Object[] parsed(
+      @Nullable Object[] fields, long number, List<Scalar.Column> targets, Context context) {
+    @Nullable Object[] row = new Object[fields.length];
+    try {
+      for (int i = 0; i < row.length; i++) {
+        Scalar.Column target = targets.get(i);
+        row[i] =
+            format()
+                .decode(
+                    (byte[]) fields[i],
+                    target.type(),
+                    target.modifier(),
+                    copy.valueEncoding(),
+                    context);
+      }
+    } catch (SqlError invalid) {
+      throw inRow(number, invalid);
+    }
+    return row;
+  }
+
+  private SqlError inRow(long number, SqlError error) {
+    return error.leaving("COPY " + request.table().name().getLast() + ", row " + number);
+  }
+}

@@ -1,0 +1,50 @@
+package meridian.sql.engine.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Token;
+
+/// The text of one statement in a script.
+///
+/// @param charactersBefore the number of code points that precede it
+public record Source(String text, int charactersBefore, int tokens) {
+  /// A token and its nodes take far more memory than their text.
+  private static final int TOKENS_MAX = 1_000_000;
+
+  private static final int TOKEN_BYTES = 100;
+
+  /// Splits a script at its semicolons. A script without a statement has one empty source.
+  public static List<Source> split(String script) {
+    var sources = new ArrayList<Source>();
+    Lexer lexer = Lexer.verbatim(script);
+    int start = 0;
+    int characters = 0;
+    for (int all = 0, own = 0; all <= TOKENS_MAX; all++) {
+      Token token = lexer.next();
+      boolean isLast = token.category() == Token.Category.END;
+      if (!isLast && !token.is(";")) {
+        own++;
+        continue;
+      }
+      int end = isLast ? script.length() : token.end();
+      if (own > 0 || (isLast && (sources.isEmpty() || !lexer.unclosed().isEmpty()))) {
+        sources.add(new Source(script.substring(start, end), characters, own));
+      }
+      if (isLast) {
+        return sources;
+      }
+      characters += script.codePointCount(start, end);
+      start = end;
+      own = 0;
+    }
+    throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+        "the statement has more than %d tokens: split it, or use COPY", TOKENS_MAX);
+  }
+
+  /// Estimates the memory of the parsed statement.
+  long bytes() {
+    return 2L * text.length() + (long) TOKEN_BYTES * tokens;
+  }
+}

@@ -1,0 +1,18 @@
+package meridian.sql.protocol;
+
+/// Carries the messages between a [Backend] and its client. Any exception ends the connection.
+public interface Channel {
+  int NONE = -1;
+
+  /// Returns the type of the client's next message, or [#NONE]. A socket waits for one, and has
+  /// none only at its end. A channel in memory returns at once.
+  int peekType();
+
+  /// Takes the next message, and returns its bytes after the type and the length.
+  byte[] receive();
+
+  /// Sends a whole message, possibly only at the next [#flush].
+  void send(byte[] message);
+
+  void flush();
+}

@@ -1,0 +1,97 @@
+package meridian.sql.protocol;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import meridian.sql.copy.ClientEncoding;
+import meridian.sql.engine.session.Format;
+import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.Source;
+import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+
+/// What all parts of a [Backend] share: the session, the client, and the statement in progress.
+final class Conversation {
+  final Session session;
+  final Channel channel;
+  final Observer observer;
+
+  /// The statement to which the position of an error refers.
+  Optional<Source> source = Optional.empty();
+
+  /// The portal whose result is being sent.
+  Optional<Portal> portal = Optional.empty();
+
+  private boolean isInStatement;
+  private String encodingName = ClientEncoding.UTF8.name();
+  private ClientEncoding encoding = ClientEncoding.UTF8;
+
+  Conversation(Session session, Channel channel, Observer observer) {
+    this.session = session;
+    this.channel = channel;
+    this.observer = observer;
+  }
+
+  ClientEncoding encoding() {
+    String name = session.setting("client_encoding").orElseThrow();
+    if (!name.equals(encodingName)) {
+      encoding = ClientEncoding.named(name).orElseThrow();
+      encodingName = name;
+    }
+    return encoding;
+  }
+
+  FrontendMessage receive() {
+    int type = channel.peekType();
+    if (!FrontendMessage.isType(type)) {
+      throw new FatalError("invalid frontend message type " + type, "08P01");
+    }
+    return FrontendMessage.decode(type, channel.receive(), encoding());
+  }
+
+  void send(BackendMessage message) {
+    channel.send(message.encode(encoding()));
+  }
+
+  /// Sends a RowDescription, or NoData.
+  void describe(Optional<List<Field>> fields, List<Format> formats) {
+    if (fields.isEmpty()) {
+      send(BackendMessage.Signal.NO_DATA);
+      return;
+    }
+    fields.get().forEach(field -> encoding().check(field.name()));
+    send(new BackendMessage.RowDescription(fields.get(), expand(formats, fields.get().size())));
+  }
+
+  /// Expands the format codes of a Bind message to one for each value. No code means text, and a
+  /// single code applies to all values.
+  static List<Format> expand(List<Format> given, int count) {
+    if (given.size() <= 1) {
+      return Collections.nCopies(count, given.isEmpty() ? Format.TEXT : given.getFirst());
+    }
+    if (given.size() != count) {
+      throw SqlState.PROTOCOL_VIOLATION.error(
+          "bind message has %d formats but %d values", given.size(), count);
+    }
+    return given;
+  }
+
+  /// Begins work that the timeout limits, and that can be canceled until [#end].
+  void begin(Observer.Phase phase, String sql) {
+    isInStatement = true;
+    session.beginStatement();
+    observer.begin(phase, sql);
+  }
+
+  void end(Optional<SqlError> failure) {
+    source = Optional.empty();
+    portal = Optional.empty();
+    if (isInStatement) {
+      isInStatement = false;
+      session.endStatement();
+      observer.end(failure);
+    }
+  }
+}
