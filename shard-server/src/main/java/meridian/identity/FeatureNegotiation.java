@@ -65,8 +65,10 @@ final class FeatureNegotiation {
 
   /// The features in use that a node does not know.
   List<String> lacking(Greeting theirs) {
-    return Greeting.labels(inUse).stream()
+    return inUse.stream()
+        .flatMap(feature -> feature.labels().stream())
         .filter(label -> !theirs.known().contains(label))
+        .sorted()
         .toList();
   }
 

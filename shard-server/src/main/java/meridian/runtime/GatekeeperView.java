@@ -87,8 +87,11 @@ public final class GatekeeperView {
     } finally {
       // Publish the features first, so that a thread that sees the node as confirmed also sees
       // them.
-      inUse = Feature.listedIn(gatekeeper.greeting().inUse());
-      greeting = gatekeeper.greeting();
+      Greeting current = gatekeeper.greeting();
+      if (!current.equals(greeting)) {
+        inUse = Feature.listedIn(current.inUse());
+        greeting = current;
+      }
       obstacle = gatekeeper.obstacle();
       conflict = gatekeeper.conflict();
     }

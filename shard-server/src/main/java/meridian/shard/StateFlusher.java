@@ -8,6 +8,7 @@ import meridian.entry.LogEntry;
 import meridian.ledger.ChainArchives;
 import meridian.model.Invariant;
 import meridian.model.KeyRange;
+import meridian.model.Loops;
 import meridian.model.NodeId;
 import meridian.node.Effects;
 import meridian.node.Now;
@@ -202,9 +203,11 @@ final class StateFlusher {
   /// once.
   private long microsSinceTurn(Now now) {
     List<NodeId> members = owner.group().configuration().members();
-    long before = members.stream().filter(id -> id.compareTo(owner.group().self()) < 0).count();
-    long offsetMicros = flushMicros() / Math.max(1, members.size()) * before;
-    return Math.floorMod(now.wallMicros() - offsetMicros, flushMicros());
+    NodeId self = owner.group().self();
+    long before = Loops.sum(members, id -> id.compareTo(self) < 0 ? 1 : 0);
+    long intervalMicros = flushMicros();
+    long offsetMicros = intervalMicros / Math.max(1, members.size()) * before;
+    return Math.floorMod(now.wallMicros() - offsetMicros, intervalMicros);
   }
 
   /// Returns the flush interval, which is longer for a shard without writes.
