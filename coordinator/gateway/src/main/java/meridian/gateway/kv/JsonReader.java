@@ -25,6 +25,7 @@ import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.util.JsonRecyclerPools;
 
@@ -73,6 +74,8 @@ final class JsonReader {
     } catch (JacksonIOException undecodable) {
       throw CallFailure.invalid(
           "the body is not valid UTF-8: send bytes as base64, in fields such as binaryValue");
+    } catch (UnexpectedEndOfInputException cut) {
+      throw CallFailure.invalid("the body is not valid JSON: it ends before its object is closed");
     } catch (JacksonException malformed) {
       throw CallFailure.invalid("the body is not valid JSON: " + malformed.getOriginalMessage());
     }

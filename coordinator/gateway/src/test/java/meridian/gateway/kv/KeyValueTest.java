@@ -584,6 +584,7 @@ put | {'key': 'bad', 'value': '', 'requestId': ''} | requestId
 put | {'key': 'bad', 'value': '', 'timeout': '2m'} | timeout
 put | {'key': 'bad', 'value': '', 'session': 's-1'} | INVALID_ARGUMENT
 put | {'key': 'bad', 'value': ''} {} | continues
+put | {'key': 'bad', 'value': '' | before its object is closed
 put?ttl=1s | {'key': 'bad', 'value': ''} | query
 add | {'key': 'bad', 'delta': 1.5} | integer
 add | {'key': 'bad', 'delta': 9223372036854775808} | 64 bits

@@ -19,6 +19,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -85,8 +86,10 @@ public final class EtcdctlJson implements RowParser {
       return Optional.empty();
     } catch (JacksonIOException unreadable) {
       throw unreadable.getCause();
+    } catch (UnexpectedEndOfInputException cut) {
+      throw refusal("the input is truncated: it ends before its object is closed");
     } catch (JacksonException malformed) {
-      throw refusal("the input is truncated or not JSON: " + malformed.getOriginalMessage());
+      throw refusal("the input is not JSON: " + malformed.getOriginalMessage());
     }
   }
 

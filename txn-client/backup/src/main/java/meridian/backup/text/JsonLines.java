@@ -12,6 +12,7 @@ import meridian.backup.text.RowParser.Parsed;
 import meridian.exit.ExitCode;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.exc.UnexpectedEndOfInputException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -144,6 +145,8 @@ final class JsonLines {
                     json.path(TextRow.HEX).asString(""),
                     deadline.isContainer() ? deadline.toString() : deadline.asString("")))
             : new Parsed.Bad("expected an object like {\"key\":\"a\",\"value\":\"1\"}");
+      } catch (UnexpectedEndOfInputException cut) {
+        return new Parsed.Bad("it is not JSON: it ends before its object is closed");
       } catch (JacksonException notJson) {
         return new Parsed.Bad("it is not JSON: " + notJson.getOriginalMessage());
       }

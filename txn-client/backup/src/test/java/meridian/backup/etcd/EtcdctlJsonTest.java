@@ -66,7 +66,7 @@ class EtcdctlJsonTest {
     assertRefused("--keys-only", FULL + HEAD + "'kvs':[" + EMPTY + "],'count':1}");
     assertRefused("--keys-only", EMPTY);
     assertRefused("--count-only", HEAD + "'count':2}");
-    assertRefused("truncated", HEAD + "'kvs':[" + FULL);
+    assertRefused("truncated: it ends before", HEAD + "'kvs':[" + FULL);
     assertRefused("prev_kvs", HEAD + "'prev_kvs':[" + FULL + "]}");
     assertRefused("without a key", "{'Header':{},'Events':[]}");
     assertRefused("a has a lease", "{'key':'YQ==','value':'YQ==','lease':7587}");

@@ -217,6 +217,13 @@ class TextTest {
   }
 
   @Test
+  void aLineThatIsCutOffIsABadRow() throws IOException {
+    String text = "{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\"";
+    assertEquals(1, read(TextFormat.JSONL, text.getBytes(StandardCharsets.UTF_8), true).size());
+    assertTrue(said.toString().contains("before its object is closed"), said::toString);
+  }
+
+  @Test
   void aKeyOfSqlIsABadRow() throws IOException {
     String text = "key,value,hex\nsqlite,1,\n73716c150100,2,key\n";
     assertEquals(1, read(TextFormat.CSV, text.getBytes(StandardCharsets.UTF_8), true).size());
