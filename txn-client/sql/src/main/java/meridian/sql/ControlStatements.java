@@ -50,7 +50,7 @@ record ControlStatements(
         }
       }
       case Grant grant -> grant(grant);
-      case Control.VacuousGrant() ->
+      case Control.VacuousGrant _ ->
           warnings.accept(
               "no privileges were changed: a database, a schema or a function has none of its own");
       case Control.ShowGrants(String grantee) -> {

@@ -17,6 +17,7 @@ import meridian.model.KeyRange;
 import meridian.model.Value;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.txn.Entry;
 
@@ -109,13 +110,11 @@ public final class Databases {
   }
 
   /// @param epoch the number of the cluster's recoveries
-  public static void create(Transaction tx, String name, long epoch) throws SQLException {
+  public static void create(Transaction tx, String name, long epoch) {
     long last = tx.get(LAST).map(Databases::id).orElse(DatabaseId.DEFAULT).number();
     long number = Math.max(last, epoch * NUMBER_STEP) + 1;
     if (number > DatabaseId.NUMBER_MAX) {
-      throw new SQLException(
-          "a cluster can create at most " + DatabaseId.NUMBER_MAX + " databases: reuse one",
-          "54000");
+      throw new SqlError("54000", "a cluster can create at most " + DatabaseId.NUMBER_MAX + " databases: reuse one");
     }
     tx.put(LAST, Value.number(number));
     tx.put(key(name), Value.number(number));

@@ -1,8 +1,5 @@
 package meridian.sql.coordination;
 
-import java.sql.SQLException;
-import java.sql.SQLNonTransientConnectionException;
-import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -23,6 +20,7 @@ import meridian.client.Wanted;
 import meridian.model.Key;
 import meridian.model.Loops;
 import meridian.model.Timestamp;
+import meridian.sql.syntax.SqlError;
 import meridian.txn.Entry;
 
 /// The advisory locks of one session.
@@ -45,6 +43,22 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   private record Hold(Key key, boolean isOfSession) {}
 
+  /// Ends a run of a statement that needs another session's lock.
+  public static final class Busy extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final transient Key key;
+
+    public Busy(Key key) {
+      super("another session holds the advisory lock", null, false, false);
+      this.key = key;
+    }
+
+    public Key key() {
+      return key;
+    }
+  }
+
   public AdvisoryLocks(Database kv) {
     this.kv = kv;
   }
@@ -55,11 +69,9 @@ public final class AdvisoryLocks implements AutoCloseable {
   }
 
   /// Adds a hold unless another session has the lock.
-  public boolean tryLock(Key key, boolean isOfSession) throws SQLException {
+  public boolean tryLock(Key key, boolean isOfSession) {
     if (holds.size() == HOLDS_MAX) {
-      throw new SQLException(
-          "a session may hold advisory locks at most " + HOLDS_MAX + " times: release some",
-          "54000");
+      throw new SqlError("54000", "a session may hold advisory locks at most " + HOLDS_MAX + " times: release some");
     }
     return acquire(key, Duration.ZERO) && holds.add(new Hold(key, isOfSession));
   }
@@ -67,16 +79,14 @@ public final class AdvisoryLocks implements AutoCloseable {
   /// Waits for a lock, so that the statement's next run can take it.
   ///
   /// @param timeout zero for none
-  public void await(Key key, Duration timeout) throws SQLException {
+  public void await(Key key, Duration timeout) {
     if (!acquire(key, timeout.isZero() ? ChronoUnit.FOREVER.getDuration() : timeout)) {
-      throw new SQLException(
-          "canceling statement due to lock timeout (lock_timeout is %d ms) on an advisory lock"
-              .formatted(timeout.toMillis()),
-          "55P03");
+      throw new SqlError("55P03", "canceling statement due to lock timeout (lock_timeout is %d ms) on an advisory lock"
+              .formatted(timeout.toMillis()));
     }
   }
 
-  private boolean acquire(Key key, Duration wait) throws SQLException {
+  private boolean acquire(Key key, Duration wait) {
     requireAlive();
     if (acquired.containsKey(key)) {
       return true;
@@ -99,10 +109,7 @@ public final class AdvisoryLocks implements AutoCloseable {
       return acquired.containsKey(key);
     } catch (UnknownOutcomeException ofLock) {
       // The lease expires, so the lock is not held. The statement's own outcome is known.
-      throw Thread.currentThread().isInterrupted()
-          ? new SQLException("the statement was cancelled", "57014")
-          : new SQLTransactionRollbackException(
-              "timed out acquiring an advisory lock: try again", "40001");
+      throw new SqlError("40001", "timed out acquiring an advisory lock: try again");
     }
   }
 
@@ -144,6 +151,10 @@ public final class AdvisoryLocks implements AutoCloseable {
   public Scope scope() {
     openScopes++;
     return new Scope();
+  }
+
+  public boolean isInScope() {
+    return openScopes > 0;
   }
 
   /// Undoes its changes of the holds when it is closed, unless they are kept.
@@ -190,11 +201,9 @@ public final class AdvisoryLocks implements AutoCloseable {
     return isAnyHeld() && !lease.orElseThrow().isAlive();
   }
 
-  public void requireAlive() throws SQLException {
+  public void requireAlive() {
     if (isLost()) {
-      throw new SQLNonTransientConnectionException(
-          "the session has lost its advisory locks, because its lease has ended: connect again",
-          "08006");
+      throw new SqlError("08006", "the session has lost its advisory locks, because its lease has ended: connect again");
     }
   }
 
@@ -204,7 +213,7 @@ public final class AdvisoryLocks implements AutoCloseable {
   }
 
   /// Lets a transaction commit only while the locks are held, by making it read their keys.
-  public void fence(Transaction tx) throws SQLException {
+  public void fence(Transaction tx) {
     if (!isAnyHeld()) {
       return;
     }

@@ -2,7 +2,6 @@ package meridian.sql.coordination;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +18,7 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
+import meridian.sql.syntax.SqlError;
 
 /// A message of NOTIFY. It is a write of its transaction, so listeners see it exactly if that
 /// commits.
@@ -34,25 +34,22 @@ public record Notification(int sender, String channel, String payload) {
   /// Orders the notifications of a transaction.
   private static final AtomicLong SENT = new AtomicLong();
 
-  public static void checkChannel(String name) throws SQLException {
+  public static void checkChannel(String name) {
     if (name.isEmpty() || name.getBytes(UTF_8).length > CHANNEL_BYTES_MAX) {
-      throw new SQLException(
-          "a channel name must have 1 to " + CHANNEL_BYTES_MAX + " bytes", "22023");
+      throw new SqlError("22023", "a channel name must have 1 to " + CHANNEL_BYTES_MAX + " bytes");
     }
   }
 
   /// Adds this notification to a transaction, unless that already has an equal one.
-  public void send(Transaction tx, DatabaseId database) throws SQLException {
+  public void send(Transaction tx, DatabaseId database) {
     checkChannel(channel);
     if (payload.getBytes(UTF_8).length > PAYLOAD_BYTES_MAX) {
-      throw new SQLException(
-          "payload string too long: the limit is "
+      throw new SqlError("22023", "payload string too long: the limit is "
               + PAYLOAD_BYTES_MAX
-              + " bytes; send the key of a row instead",
-          "22023");
+              + " bytes; send the key of a row instead");
     }
     if (hasNul()) {
-      throw new SQLException("a notification cannot contain the character U+0000", "22021");
+      throw new SqlError("22021", "a notification cannot contain the character U+0000");
     }
     byte[] content = new TupleWriter().integer(sender).text(channel).text(payload).toBytes();
     Key key =

@@ -77,7 +77,7 @@ public sealed interface Control extends Statement {
   }
 
   /// GRANT or REVOKE of privileges on a schema or a database that are not needed, or never held.
-  record VacuousGrant() implements Control {}
+  record VacuousGrant(boolean isRevoke) implements Control {}
 
   /// SHOW GRANTS FOR.
   record ShowGrants(String grantee) implements Control {}

@@ -60,7 +60,7 @@ record GrantParser(Tokens in, boolean isRevoke) {
     while (grantsEntry && in.take(",")) {
       in.label();
     }
-    return new Control.VacuousGrant();
+    return new Control.VacuousGrant(isRevoke);
   }
 
   private static SqlError noPrivilegesOfItsOwn() {
@@ -88,7 +88,7 @@ record GrantParser(Tokens in, boolean isRevoke) {
     while (!isRevoke && in.take(",")) {
       in.label();
     }
-    return new Control.VacuousGrant();
+    return new Control.VacuousGrant(isRevoke);
   }
 
   private String grantee() {

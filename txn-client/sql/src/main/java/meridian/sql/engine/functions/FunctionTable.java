@@ -40,15 +40,19 @@ public final class FunctionTable {
 
   /// The families that need a session or its catalog, whose results differ between databases.
   private static final List<Consumer<Rows>> SYSTEM_FAMILIES =
-      List.of(CatalogTypeFunctions::declare, CatalogFunctions::declare, SessionFunctions::declare);
+      List.of(CatalogTypeFunctions::declare, CatalogFunctions::declare, SessionFunctions::declare, PrivilegeFunctions::declare);
 
   /// The rows whose results depend only on their arguments, the settings, the clock and chance.
   public static final List<Overload> SELF_CONTAINED_ROWS = declare(FAMILIES);
 
   private static final List<Overload> SYSTEM_ROWS = declare(SYSTEM_FAMILIES);
 
+  /// These need a session, but not its catalog, so a schema change does not conflict with them.
+  private static final List<Overload> COORDINATION_ROWS =
+      declare(List.of(CoordinationFunctions::declare));
+
   public static final List<Overload> ROWS =
-      Stream.concat(SELF_CONTAINED_ROWS.stream(), SYSTEM_ROWS.stream()).toList();
+      Stream.of(SELF_CONTAINED_ROWS, SYSTEM_ROWS, COORDINATION_ROWS).flatMap(List::stream).toList();
 
   private static final Set<String> SYSTEM_NAMES =
       SYSTEM_ROWS.stream()

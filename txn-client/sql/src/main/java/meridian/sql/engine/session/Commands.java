@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import meridian.client.Database;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.bind.Binder;
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /// Executes each kind of [Request].
 final class Commands {
   private final Environment environment;
-  private final Settings settings;
   private final Transactions transactions;
   private final Function<Portal.Binding, Portal> portals;
   private final Cursors cursors;
@@ -35,11 +33,11 @@ final class Commands {
       PreparedStatements named,
       Function<Portal.Binding, Portal> portals) {
     this.environment = environment;
-    this.settings = environment.settings;
     this.transactions = transactions;
     this.cursors = transactions.cursors;
     this.named = named;
     this.portals = portals;
+    environment.block = transactions::block;
   }
 
   /// Determines the types of a statement's parameters and of its result.
@@ -50,8 +48,8 @@ final class Commands {
         PreparedQuery plan = transactions.bind(statement::plan);
         statement.describe(plan.result(), plan.parameterTypes());
       }
-      case Request.Show show ->
-          statement.describe(Optional.of(SettingCommands.fields(show)), declared);
+      case Request.Action action -> statement.describe(action.fields(), declared);
+      case Request.Utility(var utility) -> statement.describe(Utilities.fields(utility), declared);
       case Request.Execute execute ->
           statement.describe(named.get(execute.name()).fields(), declared);
       case Request.Fetch fetch when !fetch.isMove() ->
@@ -65,11 +63,15 @@ final class Commands {
   }
 
   StatementResult execute(Prepared statement, Arguments parameters, Portal portal) {
+    return environment.awaitingLocks(() -> dispatch(statement, parameters, portal));
+  }
+
+  private StatementResult dispatch(Prepared statement, Arguments parameters, Portal portal) {
     return switch (statement.request) {
       case Request.Empty _ -> StatementResult.of("");
       case Request.Data _ -> run(statement, parameters, portal);
       case Request.Utility(var utility) ->
-          new Utilities(environment).run(utility, new Steps(transactions, environment.kv, portal));
+          Utilities.run(utility, new Steps(transactions, environment, portal));
       case Request.Do(String body) ->
           transactions.write(portal, true, false, running -> running.runBlock(body));
       case Request.Begin begin -> transactions.begin(begin);
@@ -84,11 +86,7 @@ final class Commands {
               () -> transactions.requireBlock("ROLLBACK TO SAVEPOINT").rollbackTo(name));
       case Request.Release(String name) ->
           done("RELEASE", () -> transactions.requireBlock("RELEASE SAVEPOINT").release(name));
-      case Request.SetTransaction(var modes, boolean isForSession) ->
-          done("SET", () -> SettingCommands.setModes(modes, isForSession, settings));
-      case Request.Assign assignment -> SettingCommands.assign(assignment, settings);
-      case Request.ResetAll _ -> done("RESET", settings::resetAll);
-      case Request.Show show -> SettingCommands.show(show, settings);
+      case Request.Action action -> action.run(new Steps(transactions, environment, portal));
       case Request.Prepare prepare -> done("PREPARE", () -> prepare(prepare, statement));
       case Request.Execute execute -> executeNamed(execute, portal);
       case Request.Deallocate(var name) ->
@@ -201,12 +199,11 @@ final class Commands {
     }
     cursors.closeAll();
     named.clear();
-    settings.resetAll();
-    environment.drawn.clear();
+    environment.discard();
   }
 
   /// Runs each part of a utility statement in the open transaction, or else in one of its own.
-  private record Steps(Transactions transactions, Database database, Portal portal)
+  private record Steps(Transactions transactions, Environment environment, Portal portal)
       implements Utilities.Host {
     @Override
     public boolean isInTransaction() {

@@ -5,39 +5,63 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import meridian.client.Database;
+import meridian.client.ReadTransaction;
+import meridian.client.Transaction;
+import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.RegionId;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.GrantTransfers;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.Tablespaces;
+import meridian.sql.coordination.AdvisoryLocks;
+import meridian.sql.coordination.Listener;
 import meridian.sql.coordination.SharedSequences;
 import meridian.sql.engine.Steps;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.SqlError;
 
 /// What all statements of a session share.
 final class Environment {
   private static final List<String> SEVERITIES =
-      List.of("DEBUG", "LOG", "NOTICE", "WARNING", "ERROR");
+      List.of("DEBUG", "LOG", "INFO", "NOTICE", "WARNING", "ERROR");
 
   final Database kv;
   final Session.Options options;
-  final Settings settings = new Settings();
+  final Settings settings;
   final Cancellation cancellation = new Cancellation();
   final Steps steps = new Steps(this::afterStep, cancellation::check);
   final Catalogs catalogs;
   final Statistics statistics;
   final SharedSequences sequences;
+  final AdvisoryLocks locks;
+  final Listener listener;
+
+  /// What the servers have reported about each user's rights during the present statement.
+  final Map<String, UserRights> rights = new HashMap<>();
+
+  /// Identifies the session in its notifications.
+  int processId;
+
+  /// Gives the open transaction block.
+  Supplier<Optional<Block>> block = Optional::empty;
+
+  /// Whether another database has taken the name under which the session opened the default one.
+  private boolean isDisplaced;
 
   /// The latest value that the session has drawn from each sequence, with the most recent last.
   final SequencedMap<Long, Long> drawn = new LinkedHashMap<>();
@@ -56,13 +80,16 @@ final class Environment {
   Environment(Database connection, Session.Options options) {
     this.kv = connection.withReservedKeys();
     this.options = options;
+    this.settings = new Settings(options.user(), this::requireTablespace);
+    this.locks = new AdvisoryLocks(kv);
+    this.listener = new Listener(kv, options.database());
     this.statistics = new Statistics(connection);
     this.sequences = SharedSequences.of(connection);
     this.catalogs = new Catalogs(kv, options.database(), this::schemasOf, sequences::discardAll);
   }
 
   List<String> schemasOf(String searchPath) {
-    return Setting.schemas(searchPath).stream()
+    return SettingValues.schemas(searchPath).stream()
         .map(name -> name.equals("$user") ? options.user() : name)
         .toList();
   }
@@ -111,6 +138,131 @@ final class Environment {
             .map(Definition.Tablespace::number)
             .findFirst()
             .orElse(Placement.DEFAULT_TABLESPACE);
+  }
+
+  private void requireTablespace(String name) {
+    if (new Tablespaces(catalogs.confirmed())
+        .find(name)
+        .filter(Definition.Tablespace::isReady)
+        .isEmpty()) {
+      catalogs.refresh();
+    }
+    var _ = new Tablespaces(catalogs.confirmed()).number(name);
+  }
+
+  /// Returns a context with the latest committed definitions.
+  Planning current() {
+    catalogs.refresh();
+    return new Planning(this, new TransactionState(statementTime, catalogs.confirmed()));
+  }
+
+  /// Runs a statement, and repeats it after each wait for an advisory lock. The wait is outside the
+  /// statement's transaction, whose time is limited. A statement that fails changes no locks.
+  <T> T awaitingLocks(Supplier<T> statement) {
+    requireAlive();
+    rights.clear();
+    Runnable rewind = rerunPoint();
+    try (AdvisoryLocks.Scope scope = locks.scope()) {
+      while (true) {
+        try {
+          T result = statement.get();
+          scope.keep();
+          return result;
+        } catch (AdvisoryLocks.Busy busy) {
+          rewind.run();
+          awaitLock(busy.key());
+          block.get().ifPresent(Block::restartIfUnused);
+        }
+      }
+    }
+  }
+
+  void awaitLock(Key key) {
+    var _ =
+        cancellation.interruptibly(
+            () -> {
+              locks.await(key, settings.duration(Setting.LOCK_TIMEOUT));
+              return key;
+            });
+  }
+
+  /// Checks the name under which the session has opened the default database. Giving any database a
+  /// name makes all sessions of the default one read its catalog again, and so call this.
+  void checkName(ReadTransaction tx) {
+    isDisplaced |=
+        options.database().isDefault()
+            && Databases.find(tx, options.databaseName()).filter(id -> !id.isDefault()).isPresent();
+    requireAlive();
+  }
+
+  /// Throws if the session must end, because it has lost its locks or its database's name.
+  void requireAlive() {
+    if (isDisplaced) {
+      throw new SqlError(
+          "57P01",
+          "this session has opened the default database as \"%s\", which now names another: connect again"
+              .formatted(options.databaseName()));
+    }
+    locks.requireAlive();
+  }
+
+  /// Returns an action that undoes the later changes of what a rollback restores: the settings, the
+  /// channels of LISTEN, and the advisory locks of the transaction.
+  Runnable savepoint() {
+    Runnable restoreSettings = settings.savepoint();
+    Runnable restoreChannels = listener.savepoint();
+    int holds = locks.transactionHolds();
+    return () -> {
+      restoreSettings.run();
+      restoreChannels.run();
+      locks.keepTransactionHolds(holds);
+    };
+  }
+
+  /// Returns an action that undoes what even a rollback would keep, before a statement runs again.
+  Runnable rerunPoint() {
+    Runnable dropNotices = noticesSavepoint();
+    Runnable rewindLocks = locks.mark();
+    return () -> {
+      dropNotices.run();
+      rewindLocks.run();
+    };
+  }
+
+  /// Lets a transaction that may have written commit only while the advisory locks are held.
+  void beforeCommit(Transaction tx) {
+    locks.fence(tx);
+  }
+
+  /// Ends a transaction that has committed, or has been rolled back to its first [#savepoint].
+  void endTransaction() {
+    settings.endTransaction();
+    listener.endTransaction();
+    locks.keepTransactionHolds(0);
+  }
+
+  /// Does its part of DISCARD ALL.
+  void discard() {
+    settings.resetAll();
+    drawn.clear();
+    listener.unlisten(Optional.empty());
+    locks.unlockAll();
+  }
+
+  void close() {
+    listener.close();
+    locks.close();
+  }
+
+  void requireWritable(String command) {
+    if (settings.isOn(Setting.TRANSACTION_READ_ONLY)) {
+      throw SqlState.READ_ONLY_SQL_TRANSACTION.error(
+          "cannot execute %s in a read-only transaction", command);
+    }
+  }
+
+  void warn(String message) {
+    notice("WARNING", new SqlError("01000", message));
   }
 
   void notice(String severity, SqlError message) {

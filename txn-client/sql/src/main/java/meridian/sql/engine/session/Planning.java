@@ -13,6 +13,7 @@ import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.types.SessionFacts;
+import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
@@ -104,6 +105,11 @@ class Planning implements StorageContext, SessionFacts {
   @Override
   public void set(String setting, @Nullable String value, boolean isLocal) {
     environment.settings.set(setting, value, isLocal);
+  }
+
+  @Override
+  public SessionServices services() {
+    return new Services(this);
   }
 
   @Override

@@ -3,6 +3,8 @@ package meridian.sql.engine.session;
 import java.util.List;
 import java.util.Optional;
 import meridian.sql.copy.CopyOptions;
+import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.types.Field;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Statement;
@@ -21,14 +23,27 @@ sealed interface Request {
   record Utility(Statement statement) implements Request {}
 
   /// The modes that BEGIN or SET TRANSACTION names, as values of their settings.
-  record Modes(Optional<String> isolation, Optional<String> readOnly) {}
+  record Modes(Optional<String> isolation, Optional<String> readOnly, Optional<String> deferrable) {
+    Modes(Optional<String> isolation, Optional<String> readOnly) {
+      this(isolation, readOnly, Optional.empty());
+    }
+  }
+
+  /// A statement that runs itself, also in a routine. A new one needs only a case in
+  /// [RequestParser].
+  non-sealed interface Action extends Request {
+    /// Returns the columns of its result, unless it returns no rows.
+    default Optional<List<Field>> fields() {
+      return Optional.empty();
+    }
+
+    StatementResult run(Utilities.Host host);
+  }
 
   /// The statements that a failed transaction accepts.
   sealed interface Recovery extends Request {}
 
   record Begin(String command, Modes modes) implements Request {}
-
-  record SetTransaction(Modes modes, boolean isForSession) implements Request {}
 
   /// COMMIT or ROLLBACK.
   record End(boolean commits, boolean chains) implements Recovery {}
@@ -38,14 +53,6 @@ sealed interface Request {
   record RollbackTo(String name) implements Recovery {}
 
   record Release(String name) implements Request {}
-
-  /// SET or RESET. It has no values for the default.
-  record Assign(String command, String name, List<String> values, boolean isLocal)
-      implements Request {}
-
-  record ResetAll() implements Request {}
-
-  record Show(String name) implements Request {}
 
   record Prepare(String name, List<TypeName> types, Data statement) implements Request {}
 

@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import meridian.sql.copy.CopyOptions;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.SqlState;
@@ -27,28 +25,25 @@ final class RequestParser {
       Token.words(
           """
           ( SELECT WITH VALUES TABLE INSERT UPDATE DELETE MERGE CREATE ALTER DROP TRUNCATE COMMENT
-          REFRESH GRANT REVOKE ANALYZE ANALYSE VACUUM REINDEX CHECK""");
+          REFRESH GRANT REVOKE ANALYZE ANALYSE REINDEX CHECK EXPLAIN""");
   private static final Set<String> MISSING_VERBS =
       Token.words(
-          "EXPLAIN LISTEN UNLISTEN NOTIFY LOCK CALL CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
-
-  /// An age such as `5s` is not a token of PostgreSQL's grammar.
-  private static final Pattern SET_READS =
-      Pattern.compile("(?i)\\s*+SET\\s++READS\\b\\s*+(?:TO\\b|=)?+([^;]*+)[;\\s]*+");
+          "CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
 
   private final List<Token> tokens;
   private final Tokens in;
+  private final SettingParser settings;
 
   private RequestParser(List<Token> tokens) {
     this.tokens = tokens;
     this.in = new Tokens(tokens, Profile.EXACT);
+    this.settings = new SettingParser(in);
   }
 
   static Request parse(String sql) {
-    Matcher reads = SET_READS.matcher(sql);
-    if (reads.matches()) {
-      String level = reads.group(1).replace("'", "").replaceAll("\\s+", " ");
-      return new Request.Assign("SET", Setting.READS.key(), List.of(level), false);
+    Optional<Request> reads = SettingParser.setReads(sql);
+    if (reads.isPresent()) {
+      return reads.get();
     }
     var tokens = new ArrayList<>(Lexer.tokens(sql, Profile.EXACT));
     while (tokens.size() > 1 && tokens.get(tokens.size() - 2).is(";")) {
@@ -59,34 +54,40 @@ final class RequestParser {
       Request request = tokens.size() == 1 ? new Request.Empty() : parser.request();
       parser.in.expectEnd();
       return request;
+    } catch (SqlError invalid) {
+      throw FormerStatements.explained(invalid, tokens);
     } catch (StackOverflowError deep) {
       throw SqlError.tooComplex("nested too deeply for this thread's stack (-Xss)");
     }
   }
 
   private Request request() {
-    if (in.is("SET", "CONSTRAINTS")) {
+    if (in.is("SET", "CONSTRAINTS") || in.is("SHOW", "GRANTS")) {
       return shared(0, tokens.size() - 1);
     }
     String verb = in.next().key();
     return switch (verb) {
       case "BEGIN" -> {
         in.takeAny("WORK", "TRANSACTION");
-        yield new Request.Begin("BEGIN", modes());
+        yield new Request.Begin("BEGIN", settings.modes());
       }
       case "START" -> {
         in.expect("TRANSACTION");
-        yield new Request.Begin("START TRANSACTION", modes());
+        yield new Request.Begin("START TRANSACTION", settings.modes());
       }
       case "COMMIT", "END", "ROLLBACK", "ABORT" -> end(verb);
       case "SAVEPOINT" -> new Request.Savepoint(name());
       case "RELEASE" -> new Request.Release(savepoint());
-      case "SET" -> set();
-      case "RESET" ->
-          in.take("ALL")
-              ? new Request.ResetAll()
-              : new Request.Assign("RESET", setting(), List.of(), false);
-      case "SHOW" -> show();
+      case "SET" -> settings.set();
+      case "RESET" -> settings.reset();
+      case "SHOW" -> settings.show();
+      case "LISTEN" -> SessionCommands.listen(in);
+      case "UNLISTEN" -> SessionCommands.unlisten(in);
+      case "NOTIFY" -> SessionCommands.Notify.parse(in);
+      case "LOCK" -> SessionCommands.Lock.parse(in);
+      case "VACUUM" ->
+          SessionCommands.Vacuum.parse(in).orElseGet(() -> shared(0, tokens.size() - 1));
+      case "CALL" -> throw SqlError.unsupported("CALL", "call a function with SELECT");
       case "PREPARE" -> prepare();
       case "EXECUTE" ->
           new Request.Execute(name(), optionalList(() -> StatementParser.expression(in)));
@@ -97,10 +98,7 @@ final class RequestParser {
       case "DECLARE" -> declare();
       case "FETCH", "MOVE" -> fetch(verb.equals("MOVE"));
       case "CLOSE" -> new Request.Close(nameOrAll());
-      case "DISCARD" -> {
-        require(in.take("ALL"), "this form of DISCARD", "use DISCARD ALL");
-        yield new Request.DiscardAll();
-      }
+      case "DISCARD" -> SessionCommands.discard(in);
       case "DO" -> block();
       case "COPY" -> copy();
       default -> {
@@ -123,7 +121,8 @@ final class RequestParser {
     StatementParser.Parsed parsed = StatementParser.parse(part, Profile.EXACT);
     in.seek(to);
     if (parsed.statement() instanceof Statement.Read
-        || parsed.statement() instanceof Statement.Change) {
+        || parsed.statement() instanceof Statement.Change
+        || parsed.statement() instanceof Statement.Explain) {
       return new Request.Data(parsed);
     }
     if (parsed.asOf().isPresent()) {
@@ -138,26 +137,6 @@ final class RequestParser {
       return data;
     }
     throw SqlState.SYNTAX_ERROR.error("syntax error: expected a query or a change").at(at);
-  }
-
-  private Request.Modes modes() {
-    Optional<String> isolation = Optional.empty();
-    Optional<String> readOnly = Optional.empty();
-    while (!in.isAtEnd()) {
-      if (in.take("ISOLATION", "LEVEL")) {
-        isolation =
-            Optional.of(
-                in.expectAny(
-                    "SERIALIZABLE", "REPEATABLE READ", "READ COMMITTED", "READ UNCOMMITTED"));
-      } else if (in.takeAny("DEFERRABLE", "NOT DEFERRABLE").isEmpty()) {
-        readOnly =
-            Optional.of(in.expectAny("READ ONLY", "READ WRITE").equals("READ ONLY") ? "on" : "off");
-      }
-      if (in.take(",") && in.isAtEnd()) {
-        throw in.expected("a transaction mode");
-      }
-    }
-    return new Request.Modes(isolation, readOnly);
   }
 
   private Request end(String verb) {
@@ -176,55 +155,6 @@ final class RequestParser {
       in.take("SAVEPOINT");
     }
     return name();
-  }
-
-  private Request set() {
-    if (in.take("SESSION", "CHARACTERISTICS", "AS", "TRANSACTION")) {
-      return new Request.SetTransaction(modes(), true);
-    }
-    in.refuse("SESSION AUTHORIZATION", "connect as that user");
-    boolean isLocal = in.takeAny("SESSION", "LOCAL").equals("LOCAL");
-    in.refuse("ROLE", "connect as that user");
-    in.refuse("TRANSACTION SNAPSHOT", "use AS OF SYSTEM TIME");
-    in.refuse("TIME ZONE INTERVAL", "name the zone");
-    if (in.take("TRANSACTION")) {
-      return new Request.SetTransaction(modes(), false);
-    }
-    boolean isSpecial = in.is("TIME", "ZONE") || in.is("SCHEMA") || in.is("NAMES");
-    String name =
-        in.take("SCHEMA") ? "search_path" : in.take("NAMES") ? "client_encoding" : setting();
-
-    if (!isSpecial) {
-      in.refuse("FROM CURRENT", "give the value");
-      in.expectAny("TO", "=");
-    }
-    boolean isDefault = in.take("DEFAULT") || (isSpecial && in.take("LOCAL"));
-    return new Request.Assign("SET", name, isDefault ? List.of() : in.list(this::value), isLocal);
-  }
-
-  private String value() {
-    String sign = in.takeAny("-", "+").replace("+", "");
-    return switch (in.peek().category()) {
-      case NUMBER -> sign + in.next().value();
-      case STRING -> in.string();
-      default -> in.label();
-    };
-  }
-
-  private String setting() {
-    return switch (in.takeAny(
-        "TIME ZONE", "TRANSACTION ISOLATION LEVEL", "SESSION AUTHORIZATION", "READS")) {
-      case "TIME ZONE" -> "timezone";
-      case "TRANSACTION ISOLATION LEVEL" -> "transaction_isolation";
-      case "SESSION AUTHORIZATION" -> "session_authorization";
-      case "READS" -> Setting.READS.key();
-      default -> String.join(".", in.dottedLabels());
-    };
-  }
-
-  private Request show() {
-    in.refuse("ALL", "name a setting");
-    return in.is("GRANTS", "FOR") ? shared(0, tokens.size() - 1) : new Request.Show(setting());
   }
 
   private Request prepare() {
@@ -275,10 +205,10 @@ final class RequestParser {
   }
 
   private Request block() {
-    Optional<String> language = in.after("LANGUAGE", this::value);
+    Optional<String> language = in.after("LANGUAGE", settings::value);
     String body = in.string();
     require(
-        language.or(() -> in.after("LANGUAGE", this::value)).orElse("plpgsql").equals("plpgsql"),
+        language.or(() -> in.after("LANGUAGE", settings::value)).orElse("plpgsql").equals("plpgsql"),
         "this language",
         "use plpgsql");
     return new Request.Do(body);

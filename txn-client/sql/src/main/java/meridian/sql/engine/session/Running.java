@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.CatalogFence;
@@ -95,8 +94,8 @@ final class Running extends Planning implements Definer.Step {
               true,
               memory());
       case Request.Utility(var statement) ->
-          new Utilities(environment).run(statement, new Inline(this));
-      case Request.Assign assignment -> SettingCommands.assign(assignment, environment.settings);
+          Utilities.run(statement, new Inline(this));
+      case Request.Action action -> action.run(new Inline(this));
       case Request.Do(String body) -> runBlock(body);
       case Request.Empty _ -> StatementResult.of("");
       default ->
@@ -194,8 +193,13 @@ final class Running extends Planning implements Definer.Step {
   /// Runs the utility statement of a routine as a part of the calling statement.
   private record Inline(Running caller) implements Utilities.Host {
     @Override
-    public Database database() {
-      return caller.environment.kv;
+    public Environment environment() {
+      return caller.environment;
+    }
+
+    @Override
+    public Portal portal() {
+      return caller.portal;
     }
 
     @Override

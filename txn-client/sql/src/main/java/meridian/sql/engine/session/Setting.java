@@ -1,74 +1,120 @@
 package meridian.sql.engine.session;
 
-import java.time.Duration;
+import static meridian.sql.engine.session.SettingValues.bool;
+import static meridian.sql.engine.session.SettingValues.oneOf;
+import static meridian.sql.engine.session.SettingValues.supported;
+
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.sql.engine.time.Zones;
+import meridian.sql.engine.functions.ResourceFiles;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Token;
 
 /// The run-time parameters that the engine knows, with their defaults.
 enum Setting {
   APPLICATION_NAME("application_name", "", text -> text),
   BYTEA_OUTPUT("bytea_output", "hex", oneOf("hex", "escape")),
-  CHECK_FUNCTION_BODIES("check_function_bodies", "on", Setting::bool),
-  CLIENT_ENCODING("client_encoding", "UTF8", Setting::encoding),
-  CLIENT_MIN_MESSAGES(
-      "client_min_messages",
-      "notice",
-      oneOf("debug5", "debug4", "debug3", "debug2", "debug1", "log", "notice", "warning", "error")),
-  DATE_STYLE("DateStyle", "ISO, MDY", Setting::dateStyle),
-  DEFAULT_TABLE_ACCESS_METHOD(
-      "default_table_access_method", "heap", text -> supported(text, "heap")),
+  CHECK_FUNCTION_BODIES("check_function_bodies", "on", SettingValues::bool),
+  CLIENT_ENCODING("client_encoding", "UTF8", SettingValues::encoding),
+  CLIENT_MIN_MESSAGES("client_min_messages", "notice", SettingValues::messageLevel),
+  COPY("meridian.copy", "atomic", oneOf("atomic", "pieces")),
+  DATE_STYLE("DateStyle", "ISO, MDY", SettingValues::dateStyle),
   DEFAULT_TABLESPACE("default_tablespace", "", text -> text),
-  DEFAULT_TRANSACTION_ISOLATION("default_transaction_isolation", "read committed", Setting::level),
-  DEFAULT_TRANSACTION_READ_ONLY("default_transaction_read_only", "off", Setting::bool),
-  EXTRA_FLOAT_DIGITS("extra_float_digits", "1", text -> supported(text, "1", "2", "3")),
+  DEFAULT_TRANSACTION_DEFERRABLE("default_transaction_deferrable", "off", SettingValues::bool),
+  DEFAULT_TRANSACTION_ISOLATION(
+      "default_transaction_isolation", "read committed", SettingValues::level),
+  DEFAULT_TRANSACTION_READ_ONLY("default_transaction_read_only", "off", SettingValues::bool),
+  EXTRA_FLOAT_DIGITS("extra_float_digits", "1", SettingValues::floatDigits),
   HOME("meridian.home", "", text -> text),
-  IDLE_TIMEOUT("idle_in_transaction_session_timeout", "0", text -> supported(text, "0")),
+  IDLE_IN_TRANSACTION_TIMEOUT("idle_in_transaction_session_timeout", "0", SettingValues::timeout),
+  IDLE_SESSION_TIMEOUT("idle_session_timeout", "0", SettingValues::timeout),
   INTERVAL_STYLE(
       "IntervalStyle",
       "postgres",
       oneOf("postgres", "postgres_verbose", "sql_standard", "iso_8601")),
-  LOCK_TIMEOUT("lock_timeout", "0", Setting::timeout),
-  READ_COMMITTED("meridian.read_committed", "off", Setting::bool),
+  LARGE_CHANGES("meridian.large_changes", "atomic", oneOf("atomic", "pieces")),
+  LOCK_TIMEOUT("lock_timeout", "0", SettingValues::timeout),
+  READ_COMMITTED("meridian.read_committed", "off", SettingValues::bool),
   READS("meridian.reads", "strict", text -> ReadLevel.parse(text).text()),
-  ROW_SECURITY("row_security", "on", Setting::bool),
-  SEARCH_PATH("search_path", "\"$user\", public", Setting::searchPath),
+  REPLAY("meridian.replay", "on", SettingValues::bool),
+  ROLE("role", "none", text -> text),
+  SEARCH_PATH("search_path", "\"$user\", public", SettingValues::searchPath),
+  SESSION_AUTHORIZATION("session_authorization", "", text -> text),
+  STATEMENT_TIMEOUT("statement_timeout", "0", SettingValues::timeout),
+  TIME_ZONE("TimeZone", "UTC", SettingValues::zone),
+  TRANSACTION_DEFERRABLE("transaction_deferrable", "off", SettingValues::bool),
+  TRANSACTION_ISOLATION("transaction_isolation", "read committed", SettingValues::level),
+  TRANSACTION_READ_ONLY("transaction_read_only", "off", SettingValues::bool),
+
+  // These have no effect, but drivers and dumps set them.
+  DEFAULT_TABLE_ACCESS_METHOD(
+      "default_table_access_method", "heap", text -> supported(text, "heap")),
+  DEFAULT_WITH_OIDS("default_with_oids", "off", text -> supported(bool(text), "off")),
+  ENABLE_BITMAPSCAN("enable_bitmapscan", "on", SettingValues::bool),
+  ENABLE_HASHJOIN("enable_hashjoin", "on", SettingValues::bool),
+  ENABLE_INDEXSCAN("enable_indexscan", "on", SettingValues::bool),
+  ENABLE_MERGEJOIN("enable_mergejoin", "on", SettingValues::bool),
+  ENABLE_NESTLOOP("enable_nestloop", "on", SettingValues::bool),
+  ENABLE_SEQSCAN("enable_seqscan", "on", SettingValues::bool),
+  ESCAPE_STRING_WARNING("escape_string_warning", "on", SettingValues::bool),
+  JIT("jit", "off", SettingValues::bool),
+  LC_MESSAGES("lc_messages", "C", text -> text),
+  MAINTENANCE_WORK_MEM("maintenance_work_mem", "64MB", SettingValues::memory),
+  PLAN_CACHE_MODE(
+      "plan_cache_mode", "auto", oneOf("auto", "force_generic_plan", "force_custom_plan")),
+  REPLICATION_ROLE("session_replication_role", "origin", SettingValues::replicationRole),
+  ROW_SECURITY("row_security", "on", SettingValues::bool),
   STANDARD_STRINGS("standard_conforming_strings", "on", text -> supported(bool(text), "on")),
-  STATEMENT_TIMEOUT("statement_timeout", "0", Setting::timeout),
-  SYNCHRONIZE_SEQSCANS("synchronize_seqscans", "on", Setting::bool),
-  TIME_ZONE("TimeZone", "UTC", Setting::zone),
-  TRANSACTION_ISOLATION("transaction_isolation", "read committed", Setting::level),
-  TRANSACTION_READ_ONLY("transaction_read_only", "off", Setting::bool),
+  SYNCHRONIZE_SEQSCANS("synchronize_seqscans", "on", SettingValues::bool),
+  SYNCHRONOUS_COMMIT("synchronous_commit", "on", SettingValues::synchronousCommit),
+  TRANSACTION_TIMEOUT("transaction_timeout", "0", text -> supported(text, "0")),
+  WORK_MEM("work_mem", "4MB", SettingValues::memory),
   XML_OPTION("xmloption", "content", oneOf("content", "document")),
 
-  INTEGER_DATETIMES("integer_datetimes", "on", Setting::fixed),
-  LC_COLLATE("lc_collate", "C", Setting::fixed),
-  LC_CTYPE("lc_ctype", "C.UTF-8", Setting::fixed),
-  MAX_IDENTIFIER_LENGTH("max_identifier_length", "63", Setting::fixed),
-  MAX_INDEX_KEYS("max_index_keys", "32", Setting::fixed),
-  SERVER_ENCODING("server_encoding", "UTF8", Setting::fixed),
-  SERVER_VERSION("server_version", "15.0", Setting::fixed),
-  SERVER_VERSION_NUM("server_version_num", "150000", Setting::fixed);
+  IN_HOT_STANDBY("in_hot_standby", "off", SettingValues::fixed),
+  INTEGER_DATETIMES("integer_datetimes", "on", SettingValues::fixed),
+  IS_SUPERUSER("is_superuser", "off", SettingValues::fixed),
+  LC_COLLATE("lc_collate", "C", SettingValues::fixed),
+  LC_CTYPE("lc_ctype", "C.UTF-8", SettingValues::fixed),
+  LC_MONETARY("lc_monetary", "C", text -> supported(text, "C")),
+  LC_NUMERIC("lc_numeric", "C", text -> supported(text, "C")),
+  LC_TIME("lc_time", "C", text -> supported(text, "C")),
+  MAX_CONNECTIONS("max_connections", "100", SettingValues::fixed),
+  MAX_IDENTIFIER_LENGTH("max_identifier_length", "63", SettingValues::fixed),
+  MAX_INDEX_KEYS("max_index_keys", "32", SettingValues::fixed),
+  MAX_PREPARED_TRANSACTIONS("max_prepared_transactions", "0", SettingValues::fixed),
+  SERVER_ENCODING("server_encoding", "UTF8", SettingValues::fixed),
+  SERVER_VERSION("server_version", "15.0", SettingValues::fixed),
+  SERVER_VERSION_NUM("server_version_num", "150000", SettingValues::fixed);
 
-  private static final Pattern TIME =
-      Pattern.compile("\\s*(\\d{1,10}(?:\\.\\d+)?)\\s*(ms|s|min|h|d|)\\s*");
-  private static final List<Map.Entry<String, Long>> UNITS =
+  /// The settings whose changes the protocol reports to the client.
+  static final List<Setting> REPORTED =
       List.of(
-          Map.entry("d", 86_400_000L),
-          Map.entry("h", 3_600_000L),
-          Map.entry("min", 60_000L),
-          Map.entry("s", 1_000L),
-          Map.entry("ms", 1L));
+          APPLICATION_NAME,
+          CLIENT_ENCODING,
+          DATE_STYLE,
+          DEFAULT_TRANSACTION_READ_ONLY,
+          IN_HOT_STANDBY,
+          INTEGER_DATETIMES,
+          INTERVAL_STYLE,
+          IS_SUPERUSER,
+          SERVER_ENCODING,
+          SERVER_VERSION,
+          SESSION_AUTHORIZATION,
+          STANDARD_STRINGS,
+          TIME_ZONE);
+
+  /// Each transaction takes these from the settings whose names begin with `default_`.
+  static final List<Setting> MODES =
+      List.of(TRANSACTION_ISOLATION, TRANSACTION_READ_ONLY, TRANSACTION_DEFERRABLE);
+
   private static final Map<String, Setting> BY_KEY =
       Stream.of(values()).collect(Collectors.toMap(Setting::key, one -> one));
 
@@ -76,13 +122,14 @@ enum Setting {
   final String label;
 
   final String initial;
+  private final String key;
 
-  /// Checks a value, and returns it as SHOW writes it.
   @SuppressWarnings("ImmutableEnumChecker")
-  final UnaryOperator<String> normalizer;
+  private final UnaryOperator<String> normalizer;
 
   Setting(String label, String initial, UnaryOperator<String> normalizer) {
     this.label = label;
+    this.key = Ascii.toLowerCase(label);
     this.initial = initial;
     this.normalizer = normalizer;
   }
@@ -92,128 +139,30 @@ enum Setting {
   }
 
   String key() {
-    return Ascii.toLowerCase(label);
+    return key;
   }
 
-  /// Reads a time, which is in milliseconds unless it has a unit.
-  static Duration duration(String text) {
-    Matcher parts = TIME.matcher(text);
-    if (!parts.matches()) {
-      throw invalid(text, "milliseconds, or a time such as '2s'");
+  /// Checks a value, and returns it as SHOW writes it.
+  String normalized(String value) {
+    try {
+      return normalizer.apply(value);
+    } catch (SqlError invalid) {
+      throw new SqlError(
+          invalid.state(),
+          "invalid value for parameter \"%s\": %s".formatted(label, invalid.getMessage()));
     }
-    long unit =
-        UNITS.stream()
-            .filter(one -> one.getKey().equals(parts.group(2)))
-            .mapToLong(Map.Entry::getValue)
-            .findFirst()
-            .orElse(1);
-    double millis = Math.rint(Double.parseDouble(parts.group(1)) * unit);
-    if (millis > Integer.MAX_VALUE) {
-      throw invalid(text, "at most 24 days");
-    }
-    return Duration.ofMillis((long) millis);
   }
 
-  private static String timeout(String text) {
-    long millis = duration(text).toMillis();
-    return UNITS.stream()
-        .filter(unit -> millis > 0 && millis % unit.getValue() == 0)
-        .map(unit -> millis / unit.getValue() + unit.getKey())
-        .findFirst()
-        .orElse("0");
-  }
-
-  /// Returns the names in a value of `search_path`.
-  static List<String> schemas(String text) {
-    return text.isBlank()
-        ? List.of()
-        : Pattern.compile("\"((?:[^\"]|\"\")*+)\"|[^\\s,\"]+")
-            .matcher(text)
-            .results()
-            .map(
-                one ->
-                    one.group(1) == null
-                        ? Ascii.toLowerCase(one.group())
-                        : one.group(1).replace("\"\"", "\""))
-            .toList();
-  }
-
-  private static String searchPath(String text) {
-    String name = "\\s*(\"([^\"]|\"\")*+\"|[^\\s,\"]+)\\s*";
-    if (!text.isBlank() && !text.matches(name + "(," + name + ")*+")) {
-      throw invalid(text, "a list of schemas");
-    }
-    return text;
-  }
-
-  private static String zone(String text) {
-    if (text.matches("[+-]?[\\d.]+")) {
-      throw SqlError.unsupported("a number as the time zone", "name the zone");
-    }
-    String id = Zones.named(text).orElseThrow(() -> invalid(text, "a time zone")).getId();
-    return id.equalsIgnoreCase(text) ? id : text.toUpperCase(Locale.ROOT);
-  }
-
-  /// A value without an order keeps the present one, which [Settings] has put before it.
-  private static String dateStyle(String text) {
-    String order = "MDY";
-    for (String word : text.toUpperCase(Locale.ROOT).strip().split("\\s*,\\s*", -1)) {
-      order =
-          switch (word) {
-            case "ISO" -> order;
-            case "MDY", "US", "NONEURO", "NONEUROPEAN", "DEFAULT" -> "MDY";
-            case "DMY", "EURO", "EUROPEAN" -> "DMY";
-            case "YMD" -> word;
-            case "SQL", "POSTGRES", "GERMAN" ->
-                throw SqlError.unsupported("the date style " + word, "use ISO");
-            default -> throw invalid(text, "ISO, and MDY, DMY or YMD");
-          };
-    }
-    return "ISO, " + order;
-  }
-
-  private static String encoding(String text) {
-    return supported(
-        text.toUpperCase(Locale.ROOT).replace("-", "").replace("UNICODE", "UTF8"), "UTF8");
-  }
-
-  private static String level(String text) {
-    return oneOf("serializable", "repeatable read", "read committed", "read uncommitted")
-        .apply(text);
-  }
-
-  private static String bool(String text) {
-    String word = Ascii.toLowerCase(text);
-    if (word.matches("on|1|t(r(ue?)?)?|y(es?)?")) {
-      return "on";
-    }
-    if (word.matches("off?|0|f(a(l(se?)?)?)?|no?")) {
-      return "off";
-    }
-    throw invalid(text, "on or off");
-  }
-
-  private static UnaryOperator<String> oneOf(String... choices) {
-    return text ->
-        Stream.of(choices)
-            .filter(text::equalsIgnoreCase)
-            .findFirst()
-            .orElseThrow(() -> invalid(text, "one of " + String.join(", ", choices)));
-  }
-
-  private static String supported(String text, String... choices) {
-    if (!List.of(choices).contains(text)) {
-      throw SqlError.unsupported("the value " + text + " for this setting", "use " + choices[0]);
-    }
-    return text;
-  }
-
-  private static String fixed(String text) {
-    throw SqlState.CANT_CHANGE_RUNTIME_PARAM.error("this parameter cannot be changed to %s", text);
-  }
-
-  private static SqlError invalid(String text, String expected) {
-    return SqlState.INVALID_PARAMETER_VALUE.error(
-        "invalid value \"%s\" for the parameter: use %s", text, expected);
+  /// Returns the error for a name that is neither a setting nor a custom parameter with a value.
+  static SqlError unknown(String name) {
+    String key = Ascii.toLowerCase(name);
+    Set<String> ofPostgres =
+        Token.words(
+            String.join(" ", ResourceFiles.entries(Setting.class, "postgresql-settings.txt")));
+    return ofPostgres.contains(key)
+        ? SqlError.unsupported("the parameter " + name, "see docs/sql/settings.md")
+        : SqlState.UNDEFINED_OBJECT.error(
+            "unrecognized configuration parameter \"%s\"%s",
+            name, FormerStatements.remedyForSetting(key).map(": "::concat).orElse(""));
   }
 }

@@ -4,10 +4,14 @@ import java.time.Duration;
 import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.sql.copy.ClientEncoding;
 import meridian.sql.engine.time.Zones;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.SqlState;
@@ -16,6 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of a session's run-time parameters. A rollback undoes their changes.
 final class Settings {
+  private static final int CUSTOM_NAMES_MAX = 250;
+  private static final int CHARS_MAX = 64 << 10;
+  private static final Pattern CUSTOM = Pattern.compile("(?U)(?!meridian\\.)[\\w$]+\\.[\\w$.]+");
+  private static final Pattern OPTION =
+      Pattern.compile("\\G\\s*+(?:-c\\s*+|--)([\\w.-]++)=((?:[^\\s\\\\]|\\\\.)*+)");
+
+  private final Consumer<String> requireTablespace;
+
+  /// The values that RESET returns to, where they are not the initial ones.
+  private Map<String, String> defaults = Map.of();
+
   /// A map is never changed, so that a savepoint can keep it.
   private Map<String, String> ofSession = Map.of();
 
@@ -25,10 +40,45 @@ final class Settings {
   /// A custom parameter that was ever set stays defined, as an empty text.
   private final Set<String> customNames = new HashSet<>();
 
-  private final Map<String, ZoneId> zones = new HashMap<>();
+  private Map<String, String> reported = Map.of();
+  private Map.Entry<String, ZoneId> zone = Map.entry("UTC", ZoneId.of("UTC"));
+  private final Map<Setting, Map.Entry<String, Duration>> durations = new HashMap<>();
 
   /// Whether the transaction has read or written, after which its modes can only get stricter.
   private boolean areModesFixed;
+
+  Settings(String user, Consumer<String> requireTablespace) {
+    this.requireTablespace = requireTablespace;
+    setDefault(Setting.SESSION_AUTHORIZATION, user);
+  }
+
+  /// Sets the value that RESET returns to, without checking it.
+  void setDefault(Setting setting, String value) {
+    defaults = with(defaults, setting.key(), value);
+  }
+
+  /// Takes the defaults from the parameters of a connection, and from `-c name=value` in the one
+  /// that is named `options`.
+  void configure(Map<String, String> startup) {
+    Map<String, String> given = options(startup.getOrDefault("options", ""));
+    given.putAll(startup);
+    given.keySet().removeAll(Set.of("user", "database", "options"));
+    given.forEach(
+        (name, value) -> defaults = with(defaults, Ascii.toLowerCase(name), checked(name, value)));
+  }
+
+  private static Map<String, String> options(String text) {
+    var options = new LinkedHashMap<String, String>();
+    int end = 0;
+    for (Matcher option = OPTION.matcher(text); option.find(); end = option.end()) {
+      options.put(option.group(1).replace('-', '_'), option.group(2).replaceAll("\\\\(.)", "$1"));
+    }
+    if (!text.substring(end).isBlank()) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "invalid startup option \"%s\": use -c name=value", text.substring(end).strip());
+    }
+    return options;
+  }
 
   /// @param key a name in lower case
   Optional<String> find(String key) {
@@ -36,36 +86,67 @@ final class Settings {
     if (known.isPresent()) {
       return Optional.of(get(known.get()));
     }
-    return customNames.contains(key)
-        ? Optional.of(local.getOrDefault(key, ofSession.getOrDefault(key, "")))
-        : Optional.empty();
+    return Optional.ofNullable(assigned(key))
+        .or(() -> Optional.of("").filter(_ -> customNames.contains(key)));
   }
 
   String get(Setting setting) {
-    String key = setting.key();
-    String value = local.getOrDefault(key, ofSession.get(key));
+    String value = assigned(setting.key());
     return value != null ? value : initial(setting);
+  }
+
+  private @Nullable String assigned(String key) {
+    return local.getOrDefault(key, ofSession.getOrDefault(key, defaults.get(key)));
   }
 
   private String initial(Setting setting) {
     return switch (setting) {
       case TRANSACTION_ISOLATION -> get(Setting.DEFAULT_TRANSACTION_ISOLATION);
       case TRANSACTION_READ_ONLY -> get(Setting.DEFAULT_TRANSACTION_READ_ONLY);
+      case TRANSACTION_DEFERRABLE -> get(Setting.DEFAULT_TRANSACTION_DEFERRABLE);
       default -> setting.initial;
     };
+  }
+
+  /// Returns the values that the protocol reports: the same instance for as long as none changes.
+  Map<String, String> reported() {
+    if (!Setting.REPORTED.stream().allMatch(one -> get(one).equals(reported.get(one.label)))) {
+      var values = new LinkedHashMap<String, String>();
+      Setting.REPORTED.forEach(one -> values.put(one.label, get(one)));
+      reported = values;
+    }
+    return reported;
   }
 
   boolean isOn(Setting setting) {
     return get(setting).equals("on");
   }
 
+  /// Whether `meridian.copy` or `meridian.large_changes` allows several transactions.
+  boolean allowsPieces(Setting setting) {
+    return get(setting).equals("pieces");
+  }
+
   Duration duration(Setting setting) {
-    String value = get(setting);
-    return value.equals("0") ? Duration.ZERO : Setting.duration(value);
+    String text = get(setting);
+    Map.Entry<String, Duration> known = durations.get(setting);
+    if (known == null || !known.getKey().equals(text)) {
+      known = Map.entry(text, SettingValues.duration(text));
+      durations.put(setting, known);
+    }
+    return known.getValue();
   }
 
   ZoneId zone() {
-    return zones.computeIfAbsent(get(Setting.TIME_ZONE), name -> Zones.named(name).orElseThrow());
+    String name = get(Setting.TIME_ZONE);
+    if (!zone.getKey().equals(name)) {
+      zone = Map.entry(name, Zones.named(name).orElseThrow());
+    }
+    return zone.getValue();
+  }
+
+  ClientEncoding encoding() {
+    return ClientEncoding.valueOf(get(Setting.CLIENT_ENCODING));
   }
 
   /// Whether the transaction asks for a level above READ COMMITTED.
@@ -82,47 +163,71 @@ final class Settings {
   void set(String name, @Nullable String value, boolean isLocal) {
     String key = Ascii.toLowerCase(name);
     Optional<Setting> known = Setting.of(key);
-    if (known.isEmpty() && (!key.contains(".") || key.startsWith("meridian."))) {
-      throw SqlError.unsupported("the parameter " + name, "leave it out");
-    }
-    String text = known.map(setting -> checked(setting, value)).orElse(value == null ? "" : value);
-    if (known.isEmpty()) {
-      customNames.add(key);
-    }
-    local = with(local, key, text);
-    if (!isLocal && known.filter(Settings::isOfTransaction).isEmpty()) {
+    String initial = defaults.getOrDefault(key, known.map(one -> one.initial).orElse(""));
+    String text = checked(name, value == null ? initial : value);
+    Map<String, String> changed = with(local, key, text);
+    if (!isLocal && known.filter(Setting.MODES::contains).isEmpty()) {
       ofSession = with(ofSession, key, text);
     }
+    local = changed;
   }
 
-  private String checked(Setting setting, @Nullable String value) {
-    String given = value == null ? setting.initial : value;
+  private String checked(String name, String value) {
+    String key = Ascii.toLowerCase(name);
+    Optional<Setting> known = Setting.of(key);
+    if (known.isEmpty()) {
+      defineCustom(name, key);
+      return value;
+    }
+    Setting setting = known.get();
     String text =
-        setting.normalizer.apply(
-            setting == Setting.DATE_STYLE ? get(setting) + "," + given : given);
-    boolean isStricter = setting == Setting.TRANSACTION_READ_ONLY && text.equals("on");
-    if (areModesFixed && isOfTransaction(setting) && !isStricter && !text.equals(get(setting))) {
-      throw SqlState.ACTIVE_SQL_TRANSACTION.error("%s must be set before any query", setting.label);
+        setting.normalized(setting == Setting.DATE_STYLE ? get(setting) + "," + value : value);
+    switch (setting) {
+      case HOME, DEFAULT_TABLESPACE ->
+          Optional.of(text).filter(one -> !one.isEmpty()).ifPresent(requireTablespace);
+      case ROLE, SESSION_AUTHORIZATION -> {
+        if (!text.equals(get(Setting.SESSION_AUTHORIZATION))
+            && !(setting == Setting.ROLE && text.equals(setting.initial))) {
+          throw SqlError.unsupported("changing the user of a session", "connect as that user");
+        }
+      }
+      case TRANSACTION_ISOLATION, TRANSACTION_READ_ONLY, TRANSACTION_DEFERRABLE -> {
+        boolean isStricter = setting == Setting.TRANSACTION_READ_ONLY && text.equals("on");
+        if (areModesFixed && !isStricter && !text.equals(get(setting))) {
+          throw SqlState.ACTIVE_SQL_TRANSACTION.error(
+              "%s must be set before any query", setting.label);
+        }
+      }
+      default -> {}
     }
     return text;
   }
 
-  private static boolean isOfTransaction(Setting setting) {
-    return setting == Setting.TRANSACTION_ISOLATION || setting == Setting.TRANSACTION_READ_ONLY;
+  private void defineCustom(String name, String key) {
+    if (!CUSTOM.matcher(key).matches()) {
+      throw Setting.unknown(name);
+    }
+    if (!customNames.contains(key) && customNames.size() == CUSTOM_NAMES_MAX) {
+      customNames.removeIf(one -> assigned(one) == null);
+      if (customNames.size() == CUSTOM_NAMES_MAX) {
+        throw tooLarge();
+      }
+    }
+    customNames.add(key);
   }
 
   void resetAll() {
     ofSession = Map.of();
     var modes = new HashMap<>(local);
-    modes.keySet().removeIf(key -> Setting.of(key).filter(Settings::isOfTransaction).isEmpty());
+    modes.keySet().removeIf(key -> Setting.of(key).filter(Setting.MODES::contains).isEmpty());
     local = modes;
   }
 
   /// Gives a new transaction its modes, which later changes of the defaults do not affect.
   void beginTransaction() {
-    for (Setting mode : List.of(Setting.TRANSACTION_ISOLATION, Setting.TRANSACTION_READ_ONLY)) {
-      local = with(local, mode.key(), get(mode));
-    }
+    var modes = new HashMap<>(local);
+    Setting.MODES.forEach(mode -> modes.put(mode.key(), get(mode)));
+    local = modes;
   }
 
   void fixModes() {
@@ -147,6 +252,19 @@ final class Settings {
   private static Map<String, String> with(Map<String, String> values, String key, String value) {
     var changed = new HashMap<>(values);
     changed.put(key, value);
+    long chars =
+        changed.entrySet().stream()
+            .mapToLong(one -> (long) one.getKey().length() + one.getValue().length())
+            .sum();
+    if (chars > CHARS_MAX) {
+      throw tooLarge();
+    }
     return changed;
+  }
+
+  private static SqlError tooLarge() {
+    return SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+        "a session may have %d custom settings, and %d characters in all settings: use RESET ALL",
+        CUSTOM_NAMES_MAX, CHARS_MAX);
   }
 }

@@ -9,6 +9,7 @@ import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.RefusalDetail;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.syntax.SqlError;
 
@@ -21,22 +22,94 @@ public final class StoreErrors {
 
   private StoreErrors() {}
 
+  public static SqlError translated(MeridianException error) {
+    return translated(error, Catalog.EMPTY);
+  }
+
+  /// The error for a failed attempt to connect.
+  public static SqlError notConnected(RuntimeException error) {
+    return error instanceof MeridianException refused
+            && refused.errorReason() == ErrorReason.UNAUTHENTICATED
+        ? translated(refused)
+        : causedBy(error, "08001", String.valueOf(error.getMessage()));
+  }
+
+  /// @param catalog used to name a table instead of its keys
   public static SqlError translated(MeridianException error, Catalog catalog) {
-    String state = state(error);
-    String message = String.valueOf(error.getMessage());
-    if (error.detail() instanceof RefusalDetail.MissingRight(var user, var isWrite, var key)) {
-      message =
-          "permission denied for %s: user %s may not %s it"
-              .formatted(tableOf(key, catalog), user, isWrite ? "change" : "read");
-    } else if (error.errorReason() == ErrorReason.CONFLICT
-        && error.key().flatMap(SqlKeyLayout::tableOf).isPresent()) {
-      message =
-          "could not serialize access: another session has changed %s since it was read"
-              .formatted(tableOf(error.key().get(), catalog));
+    return causedBy(error, state(error), message(error, catalog));
+  }
+
+  private static SqlError causedBy(RuntimeException cause, String state, String message) {
+    var error = new SqlError(state, message);
+    error.initCause(cause);
+    return error;
+  }
+
+  private static String message(MeridianException error, Catalog catalog) {
+    return switch (error.detail()) {
+      case RefusalDetail.MissingRight(var user, var isWrite, var key) ->
+          "permission denied: " + refusal(user, isWrite ? "write" : "read", key, catalog);
+      case RefusalDetail.MissingMemberRight(var member, var key) ->
+          "permission denied: " + memberRefusal(member, key, catalog);
+      case RefusalDetail.Plain _ ->
+          error.errorReason() == ErrorReason.CONFLICT
+                  && error.key().flatMap(SqlKeyLayout::tableOf).isPresent()
+              ? "could not serialize access: another session has changed %s since it was read"
+                  .formatted(tableOf(error.key().get(), catalog))
+              : String.valueOf(error.getMessage());
+    };
+  }
+
+  /// Returns the error message for a user who was denied access to a key.
+  ///
+  /// @param verb `read` or `write`
+  private static String refusal(String user, String verb, Key denied, Catalog catalog) {
+    Key key = SqlKeyLayout.unplaced(denied);
+    boolean reads = verb.equals("read");
+    String remedy = ": an administrator can GRANT " + (reads ? "SELECT" : "ALL") + " ON ";
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+      boolean isOfColumn = one instanceof Definition.Sequence sequence && sequence.isOfColumn();
+      if (!isOfColumn && Grants.prefixes(one).stream().anyMatch(key::startsWith)) {
+        return "user " + user + " may not " + verb + " " + one.name() + remedy + one.name();
+      }
     }
-    var translated = new SqlError(state, message);
-    translated.initCause(error);
-    return translated;
+    if (key.startsWith(SqlKeyLayout.coordination(catalog.database()))) {
+      return "user "
+          + user
+          + " may not use advisory locks or notifications: an administrator can GRANT ALL ON any table";
+    }
+    String ofDefinitions =
+        catalog.database().isDefault()
+            ? "ALL DATABASES"
+            : "ALL OBJECTS IN DATABASE and this database's name";
+    if (key.equals(SqlKeyLayout.truncationGuard(catalog.database()))) {
+      return "user %s may not truncate a table whose DELETE triggers would not fire: use DELETE, or an administrator can GRANT ALL ON %s"
+          .formatted(user, ofDefinitions);
+    }
+    return reads
+            && (key.startsWith(SqlKeyLayout.catalog(catalog.database()))
+                || key.startsWith(SqlKeyLayout.databases()))
+        ? "user " + user + " may not read any table" + remedy + "a table"
+        : "user "
+            + user
+            + " may not change definitions: an administrator can GRANT ALL ON "
+            + ofDefinitions;
+  }
+
+  /// Returns the error message for a federation's member that may not write a key.
+  private static String memberRefusal(String member, Key key, Catalog catalog) {
+    for (Definition.Named one : catalog.all(Definition.Named.class)) {
+      boolean isSequence = key.equals(SqlKeyLayout.counter(one.number()));
+      boolean isTable =
+          SqlKeyLayout.tableOf(key).equals(Optional.of(one.number()))
+              || key.startsWith(SqlKeyLayout.notesOf(one.number()));
+      if (isSequence || isTable) {
+        return "%s may not write %s: a quorum can add %d to its `%s` in the cluster file"
+            .formatted(member, one.name(), one.number(), isTable ? "tables" : "sequences");
+      }
+    }
+    return member
+        + " may not change definitions or other shared SQL data: a quorum can give it `write: [sql]` in the cluster file";
   }
 
   /// Names what a key belongs to.

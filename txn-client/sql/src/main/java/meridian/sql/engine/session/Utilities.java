@@ -1,45 +1,132 @@
 package meridian.sql.engine.session;
 
+import static meridian.sql.engine.types.TextType.TEXT;
+
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.client.Database;
+import meridian.client.MeridianException;
+import meridian.model.ErrorReason;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.define.SchemaRunner;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
+import org.jspecify.annotations.Nullable;
 
 /// Runs the statements that are neither queries nor changes, and that a routine may run too.
-record Utilities(Environment environment) {
+final class Utilities {
+  private Utilities() {}
+
   /// Runs the parts of such a statement, without row locks and with all reads validated.
   interface Host extends Definer {
+    Environment environment();
+
+    Portal portal();
+
     <T> T run(Function<Running, T> work);
+
+    @Override
+    default Database database() {
+      return environment().kv;
+    }
 
     @Override
     default <T> T step(Function<Step, T> work) {
       return run(running -> running.step(work));
     }
+
+    default void refuseInTransaction(String command) {
+      if (isInTransaction()) {
+        throw SqlState.ACTIVE_SQL_TRANSACTION.error(
+            "%s cannot run inside a transaction block: send it alone", command);
+      }
+    }
+
+    default void warnOutsideTransaction(String command) {
+      if (!isInTransaction()) {
+        environment()
+            .notice(
+                "WARNING",
+                SqlState.NO_ACTIVE_SQL_TRANSACTION.error(
+                    "%s can only be used in transaction blocks", command));
+      }
+    }
   }
 
-  StatementResult run(Statement statement, Host host) {
+  /// Returns the columns of a statement's result, unless it returns no rows.
+  static Optional<List<Field>> fields(Statement statement) {
     return switch (statement) {
-      case SchemaStatement _, Statement.Expiry _ -> SchemaRunner.run(statement, host);
-      case Control.SetConstraints modes -> host.run(running -> setConstraints(modes, running));
+      case Control.CheckTables _ -> texts("place", "finding");
+      case Control.ShowGrants _ -> texts("name", "privilege");
+      default -> Optional.empty();
+    };
+  }
+
+  static StatementResult run(Statement statement, Host host) {
+    Environment environment = host.environment();
+    return switch (statement) {
+      case SchemaStatement _, Statement.Expiry _, Control.OnPlacement _, Control.Reindex _ ->
+          SchemaRunner.run(statement, host);
+      case Control.SetConstraints modes -> {
+        host.warnOutsideTransaction("SET CONSTRAINTS");
+        yield host.run(running -> setConstraints(modes, running));
+      }
       case Control.Analyze(var names) -> {
-        host.run(running -> tables(names, running))
-            .forEach(table -> environment.statistics.analyze(table.keys()));
+        host.run(running -> tables(names, running)).forEach(table -> analyze(table, environment));
         environment.catalogs.discardPlans();
         yield StatementResult.of("ANALYZE");
       }
-      default -> throw SqlError.unsupported("this statement", "leave it out");
+      case Control.CheckTables(var names) ->
+          table("CHECK TABLE", fields(statement), new TableChecks(environment, host.portal()).run(names));
+      case Control.OnDatabase onDatabase -> new DatabaseCommands(host).run(onDatabase);
+      case Control.Grant grant -> Grants.outsideTransaction(host).change(grant);
+      case Control.VacuousGrant(boolean isRevoke) -> {
+        environment.warn(
+            "no privileges were changed: a database, a schema or a function has none of its own");
+        yield StatementResult.of(isRevoke ? "REVOKE" : "GRANT");
+      }
+      case Control.ShowGrants(String grantee) ->
+          table("SHOW", fields(statement), Grants.outsideTransaction(host).show(grantee));
+      default -> throw SqlError.unsupported("this statement", "see docs/sql/differences.md");
     };
+  }
+
+  static Optional<List<Field>> texts(String... names) {
+    return Optional.of(Stream.of(names).map(name -> new Field(name, TEXT)).toList());
+  }
+
+  static StatementResult table(
+      String command, Optional<List<Field>> fields, List<List<String>> rows) {
+    return new StatementResult(
+        command,
+        fields,
+        Batches.of(rows.stream().<@Nullable Object[]>map(List::toArray).iterator()),
+        0);
+  }
+
+  /// Like PostgreSQL, it skips a table that the user may not change.
+  private static void analyze(TableDefinition table, Environment environment) {
+    try {
+      environment.statistics.analyze(table.keys());
+    } catch (MeridianException failed) {
+      if (failed.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        throw failed;
+      }
+      environment.warn("permission denied to analyze \"" + table.name() + "\", skipping it");
+    }
   }
 
   private static StatementResult setConstraints(Control.SetConstraints written, Running running) {

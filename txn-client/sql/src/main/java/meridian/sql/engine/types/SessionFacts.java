@@ -19,6 +19,10 @@ public interface SessionFacts {
   /// The objects in the session's present catalog.
   SystemObjects objects();
 
+  default SessionServices services() {
+    throw SqlError.unsupported("this function without a store", "call it in a session");
+  }
+
   static SessionFacts of(Context context) {
     if (context instanceof SessionFacts facts) {
       return facts;

@@ -1,0 +1,161 @@
+package meridian.sql.engine.session;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
+import meridian.client.Transaction;
+import meridian.model.ErrorReason;
+import meridian.model.Key;
+import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Databases;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.coordination.AdvisoryLocks;
+import meridian.sql.coordination.Notification;
+import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.types.SessionServices;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
+
+/// Serves the functions that a statement calls, in that statement's transaction.
+final class Services implements SessionServices {
+  private final Planning context;
+  private final Environment environment;
+  private final DatabaseId database;
+
+  Services(Planning context) {
+    this.context = context;
+    this.environment = context.environment;
+    this.database = environment.options.database();
+  }
+
+  @Override
+  public boolean lock(List<Long> numbers, boolean isOfSession, boolean waits) {
+    Key key = SqlKeyLayout.advisoryLock(database, numbers);
+    AdvisoryLocks locks = environment.locks;
+    while (!locks.tryLock(key, isOfSession)) {
+      if (!waits) {
+        return false;
+      }
+      if (locks.isInScope()) {
+        throw new AdvisoryLocks.Busy(key);
+      }
+      environment.awaitLock(key); // A query that streams cannot start again.
+    }
+    writer().ifPresent(locks::orderBefore);
+    return true;
+  }
+
+  @Override
+  public boolean unlock(List<Long> numbers) {
+    boolean wasHeld = environment.locks.unlock(SqlKeyLayout.advisoryLock(database, numbers));
+    if (!wasHeld) {
+      environment.warn("you don't own a lock of type ExclusiveLock");
+    }
+    return wasHeld;
+  }
+
+  @Override
+  public void unlockAll() {
+    environment.locks.unlockAll();
+  }
+
+  @Override
+  public void notify(String channel, String payload) {
+    new Notification(environment.processId, channel, payload)
+        .send(requireWriter("NOTIFY"), database);
+  }
+
+  @Override
+  public String exportSnapshot() {
+    return SnapshotIds.format(
+        environment
+            .block
+            .get()
+            .map(Block::exportSnapshot)
+            .orElseGet(() -> environment.store().afterAllCommits(SqlKeyLayout.keysOf(database))));
+  }
+
+  @Override
+  public Optional<String> note(String name) {
+    Key key = SqlKeyLayout.note(database, name);
+    return writer()
+        .map(tx -> tx.get(key))
+        .orElseGet(() -> environment.kv.get(key))
+        .map(Value::toUtf8);
+  }
+
+  @Override
+  public void setNote(String name, Optional<String> text) {
+    Transaction tx = requireWriter("meridian_set_note()");
+    Key key = SqlKeyLayout.note(database, name);
+    text.ifPresentOrElse(some -> tx.put(key, Value.utf8(some)), () -> tx.delete(key));
+  }
+
+  private Optional<Transaction> writer() {
+    return context instanceof Running running && !running.storage().isReadOnly()
+        ? Optional.of(running.transaction())
+        : Optional.empty();
+  }
+
+  private Transaction requireWriter(String command) {
+    return writer()
+        .orElseThrow(
+            () ->
+                SqlState.READ_ONLY_SQL_TRANSACTION.error(
+                    "cannot execute %s in a read-only transaction", command));
+  }
+
+  @Override
+  public List<String> databases() {
+    try {
+      return List.copyOf(environment.kv.read(ReadOptions.STRICT, Databases::all).keySet());
+    } catch (PermanentException refused) {
+      // A user of the default database need not have the right to list the others.
+      if (refused.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        throw refused;
+      }
+      return List.of(context.database());
+    }
+  }
+
+  @Override
+  public boolean hasOnDatabase(String user, Optional<String> name, Right right) {
+    Catalog catalog =
+        name.filter(one -> !one.equals(context.database()))
+            .map(one -> SqlError.unchecked(() -> Databases.open(environment.kv, one)))
+            .map(DatabaseId::emptyCatalog)
+            .orElseGet(context.catalog()::stored);
+    boolean isConnected = user.equals(context.user()) && catalog.database().equals(database);
+    return right == Right.DEFINE
+        ? rights(user, catalog).mayDefine()
+        : isConnected || rights(user, catalog).mayReadDefinitions();
+  }
+
+  @Override
+  public boolean hasOnRelation(String user, int oid, Right right) {
+    Catalog catalog = context.catalog().stored();
+    Optional<Definition> object = Oids.owner(catalog, oid);
+    if (object.isEmpty()) {
+      return right == Right.READ; // It is a system table.
+    }
+    UserRights rights = rights(user, catalog);
+    return switch (right) {
+      case READ, CONNECT -> rights.mayRead(object.get());
+      case WRITE -> rights.mayWrite(object.get());
+      case DEFINE -> rights.mayDefine();
+    };
+  }
+
+  private UserRights rights(String user, Catalog catalog) {
+    return environment.rights.compute(
+        user,
+        (_, known) ->
+            known != null && known.isOf(catalog)
+                ? known
+                : new UserRights(environment.kv, catalog, user));
+  }
+}

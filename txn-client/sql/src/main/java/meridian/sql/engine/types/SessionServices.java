@@ -1,0 +1,48 @@
+package meridian.sql.engine.types;
+
+import java.util.List;
+import java.util.Optional;
+
+/// What functions can do in the store apart from tables: advisory locks, notifications, snapshots,
+/// notes and questions about rights.
+public interface SessionServices {
+  /// The things that a user may do, in a database or with one of its relations.
+  enum Right {
+    READ,
+    WRITE,
+    CONNECT,
+    DEFINE
+  }
+
+  /// Takes an advisory lock, and returns whether it has.
+  ///
+  /// @param isOfSession whether the lock outlasts the transaction
+  boolean lock(List<Long> key, boolean isOfSession, boolean waits);
+
+  boolean unlock(List<Long> key);
+
+  void unlockAll();
+
+  void notify(String channel, String payload);
+
+  /// Returns an identifier for SET TRANSACTION SNAPSHOT.
+  String exportSnapshot();
+
+  /// Returns the text that a tool has stored under a name, such as an import's progress.
+  Optional<String> note(String name);
+
+  /// Stores a note in the transaction, or deletes it.
+  void setNote(String name, Optional<String> text);
+
+  /// Returns the names of all databases of the cluster.
+  List<String> databases();
+
+  /// @param database empty for the session's
+  boolean hasOnDatabase(String user, Optional<String> database, Right right);
+
+  boolean hasOnRelation(String user, int oid, Right right);
+
+  static SessionServices of(Context context) {
+    return SessionFacts.of(context).services();
+  }
+}
