@@ -199,6 +199,11 @@ public sealed class Transaction extends ReadTransaction permits OpenTransaction 
     forgetWrites(mark.ops());
   }
 
+  /// Internal: whether a commit would write anything.
+  public boolean hasWrites() {
+    return driver().query(_ -> !attempt().buffer().isReadOnly());
+  }
+
   /// Internal: a savepoint in a transaction's sequence of writes.
   public static final class Mark {
     private final int writes;

@@ -114,7 +114,9 @@ public final class Databases {
     long last = tx.get(LAST).map(Databases::id).orElse(DatabaseId.DEFAULT).number();
     long number = Math.max(last, epoch * NUMBER_STEP) + 1;
     if (number > DatabaseId.NUMBER_MAX) {
-      throw new SqlError("54000", "a cluster can create at most " + DatabaseId.NUMBER_MAX + " databases: reuse one");
+      throw new SqlError(
+          "54000",
+          "a cluster can create at most " + DatabaseId.NUMBER_MAX + " databases: reuse one");
     }
     tx.put(LAST, Value.number(number));
     tx.put(key(name), Value.number(number));

@@ -71,7 +71,9 @@ public final class AdvisoryLocks implements AutoCloseable {
   /// Adds a hold unless another session has the lock.
   public boolean tryLock(Key key, boolean isOfSession) {
     if (holds.size() == HOLDS_MAX) {
-      throw new SqlError("54000", "a session may hold advisory locks at most " + HOLDS_MAX + " times: release some");
+      throw new SqlError(
+          "54000",
+          "a session may hold advisory locks at most " + HOLDS_MAX + " times: release some");
     }
     return acquire(key, Duration.ZERO) && holds.add(new Hold(key, isOfSession));
   }
@@ -81,7 +83,9 @@ public final class AdvisoryLocks implements AutoCloseable {
   /// @param timeout zero for none
   public void await(Key key, Duration timeout) {
     if (!acquire(key, timeout.isZero() ? ChronoUnit.FOREVER.getDuration() : timeout)) {
-      throw new SqlError("55P03", "canceling statement due to lock timeout (lock_timeout is %d ms) on an advisory lock"
+      throw new SqlError(
+          "55P03",
+          "canceling statement due to lock timeout (lock_timeout is %d ms) on an advisory lock"
               .formatted(timeout.toMillis()));
     }
   }
@@ -203,7 +207,9 @@ public final class AdvisoryLocks implements AutoCloseable {
 
   public void requireAlive() {
     if (isLost()) {
-      throw new SqlError("08006", "the session has lost its advisory locks, because its lease has ended: connect again");
+      throw new SqlError(
+          "08006",
+          "the session has lost its advisory locks, because its lease has ended: connect again");
     }
   }
 

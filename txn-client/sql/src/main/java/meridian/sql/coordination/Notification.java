@@ -44,7 +44,9 @@ public record Notification(int sender, String channel, String payload) {
   public void send(Transaction tx, DatabaseId database) {
     checkChannel(channel);
     if (payload.getBytes(UTF_8).length > PAYLOAD_BYTES_MAX) {
-      throw new SqlError("22023", "payload string too long: the limit is "
+      throw new SqlError(
+          "22023",
+          "payload string too long: the limit is "
               + PAYLOAD_BYTES_MAX
               + " bytes; send the key of a row instead");
     }

@@ -1,7 +1,6 @@
 package meridian.sql.protocol;
 
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -9,6 +8,7 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
+import meridian.sql.coordination.Notification;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.session.Portal;
 import meridian.sql.engine.session.Quota;
@@ -110,11 +110,7 @@ public final class Backend implements AutoCloseable {
     var backend =
         new Backend(connection, user, parameters.getOrDefault("database", user), options, channel);
     try {
-      var settings = new LinkedHashMap<>(options.defaults());
-      settings.putAll(parameters);
-      settings.remove("user");
-      settings.remove("database");
-      backend.session.configure(settings);
+      backend.session.configure(options.defaults(), parameters);
       backend.client.send(new BackendMessage.AuthenticationOk());
       backend.client.send(new BackendMessage.KeyData(options.key()));
       backend.ready();
@@ -159,6 +155,38 @@ public final class Backend implements AutoCloseable {
       ready();
     }
     return true;
+  }
+
+  /// Sends the notifications that have arrived, unless a request is in progress. The owner calls
+  /// this after [Session#onNews], and never during a [#step].
+  ///
+  /// @throws FatalError if the session must end
+  public void deliverNews() {
+    if (isReady) {
+      sendNews();
+      client.channel.flush();
+    }
+  }
+
+  /// As in PostgreSQL, a notification that cannot be converted ends the session.
+  private void sendNews() {
+    requireAlive();
+    try {
+      for (Notification one : session.takeNotifications()) {
+        client.send(
+            new BackendMessage.NotificationResponse(one.sender(), one.channel(), one.payload()));
+      }
+    } catch (SqlError lost) {
+      throw new FatalError(lost);
+    }
+  }
+
+  private void requireAlive() {
+    try {
+      session.requireAlive();
+    } catch (SqlError ended) {
+      throw new FatalError(ended);
+    }
   }
 
   /// Whether a message has been answered only in part.
@@ -247,6 +275,7 @@ public final class Backend implements AutoCloseable {
     if (isSkipping) {
       return; // The malformed message would have been ignored.
     }
+    requireAlive();
     isSkipping = !endsRequest;
     SqlError error = failure;
     if (client.portal.filter(Portal::hasCommitted).isPresent()) {
@@ -279,6 +308,7 @@ public final class Backend implements AutoCloseable {
           });
       reported = settings;
     }
+    sendNews();
     client.observer.ready();
     client.send(new BackendMessage.Ready(session.status()));
     client.channel.flush();

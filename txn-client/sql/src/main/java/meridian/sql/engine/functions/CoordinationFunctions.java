@@ -65,9 +65,7 @@ final class CoordinationFunctions {
   }
 
   private static List<Long> key(Call call) {
-    return IntStream.range(0, call.count())
-        .mapToObj(i -> Long.valueOf(call.text(i)))
-        .toList();
+    return IntStream.range(0, call.count()).mapToObj(i -> Long.valueOf(call.text(i))).toList();
   }
 
   private static Optional<String> text(Call call, int index) {

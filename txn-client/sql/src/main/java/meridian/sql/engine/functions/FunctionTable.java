@@ -40,7 +40,11 @@ public final class FunctionTable {
 
   /// The families that need a session or its catalog, whose results differ between databases.
   private static final List<Consumer<Rows>> SYSTEM_FAMILIES =
-      List.of(CatalogTypeFunctions::declare, CatalogFunctions::declare, SessionFunctions::declare, PrivilegeFunctions::declare);
+      List.of(
+          CatalogTypeFunctions::declare,
+          CatalogFunctions::declare,
+          SessionFunctions::declare,
+          PrivilegeFunctions::declare);
 
   /// The rows whose results depend only on their arguments, the settings, the clock and chance.
   public static final List<Overload> SELF_CONTAINED_ROWS = declare(FAMILIES);

@@ -57,8 +57,8 @@ record Autocommit(Environment environment) {
       boolean isQuery,
       Function<Running, T> work) {
     boolean isReadOnly = environment.settings.isOn(Setting.TRANSACTION_READ_ONLY);
-    Runnable restoreSettings = environment.settings.savepoint();
-    Runnable dropNotices = environment.noticesSavepoint();
+    Runnable restoreSettings = environment.savepoint();
+    Runnable dropNotices = environment.rerunPoint();
     Catalog catalog = environment.catalogs.confirmed();
     var attempts = new Attempts(environment.options.clock(), store.options().timeout());
     Work<Finished<T>, RuntimeException> attempt =
@@ -73,6 +73,7 @@ record Autocommit(Environment environment) {
               attempts.timed(
                   () -> runner.run(portal, isQuery, running -> withDeferredChecks(running, work)));
           state.finish(tx);
+          environment.beforeCommit(tx);
           return new Finished<>(result, state);
         };
     try {
@@ -142,7 +143,7 @@ record Autocommit(Environment environment) {
           : withoutLocks(portal, true, work);
     }
     Catalog catalog = environment.catalogs.confirmed();
-    Runnable dropNotices = environment.noticesSavepoint();
+    Runnable dropNotices = environment.rerunPoint();
     Finished<T> finished =
         environment
             .store()

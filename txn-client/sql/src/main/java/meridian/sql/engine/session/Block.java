@@ -58,7 +58,7 @@ final class Block {
     this.environment = environment;
     this.isRetry = isRetry;
     this.state = new TransactionState(environment.statementTime, environment.catalogs.confirmed());
-    this.restoreSettings = environment.settings.savepoint();
+    this.restoreSettings = environment.savepoint();
     environment.settings.beginTransaction();
   }
 
@@ -220,8 +220,7 @@ final class Block {
   /// @param undoOthers what else ROLLBACK TO does
   void setSavepoint(String name, Runnable undoOthers) {
     OpenTransaction tx = atStore();
-    var undos =
-        new ArrayList<>(List.of(state.savepoint(), environment.settings.savepoint(), undoOthers));
+    var undos = new ArrayList<>(List.of(state.savepoint(), environment.savepoint(), undoOthers));
     if (!beganReadOnly) {
       Transaction.Mark mark = tx.mark();
       undos.add(() -> tx.undoTo(mark));
@@ -270,6 +269,7 @@ final class Block {
       // With a held snapshot there is nothing to commit, and the transaction may have expired.
       if (open != null && held.isEmpty()) {
         state.finish(open);
+        environment.beforeCommit(open);
         open.commit();
         environment.committed(state);
       }
@@ -287,7 +287,7 @@ final class Block {
   }
 
   private void end() {
-    environment.settings.endTransaction();
+    environment.endTransaction();
     held.ifPresent(Snapshot::close);
     if (open != null) {
       open.close();

@@ -54,9 +54,6 @@ final class Environment {
   /// What the servers have reported about each user's rights during the present statement.
   final Map<String, UserRights> rights = new HashMap<>();
 
-  /// Identifies the session in its notifications.
-  int processId;
-
   /// Gives the open transaction block.
   Supplier<Optional<Block>> block = Optional::empty;
 
@@ -96,7 +93,7 @@ final class Environment {
 
   /// A statement that may commit in pieces has the whole `statement_timeout` for each of them.
   private void afterStep() {
-    if (settings.find("meridian.large_changes").equals(Optional.of("pieces"))) {
+    if (settings.allowsPieces(Setting.LARGE_CHANGES)) {
       cancellation.restartTimeout();
     }
   }
@@ -221,17 +218,19 @@ final class Environment {
 
   /// Returns an action that undoes what even a rollback would keep, before a statement runs again.
   Runnable rerunPoint() {
-    Runnable dropNotices = noticesSavepoint();
+    int count = notices.size();
     Runnable rewindLocks = locks.mark();
     return () -> {
-      dropNotices.run();
+      notices.subList(count, notices.size()).clear();
       rewindLocks.run();
     };
   }
 
-  /// Lets a transaction that may have written commit only while the advisory locks are held.
+  /// Lets a transaction that has written commit only while the advisory locks are held.
   void beforeCommit(Transaction tx) {
-    locks.fence(tx);
+    if (locks.isAnyHeld() && tx.hasWrites()) {
+      locks.fence(tx);
+    }
   }
 
   /// Ends a transaction that has committed, or has been rolled back to its first [#savepoint].
@@ -271,12 +270,6 @@ final class Environment {
     if (severity.equals("INFO") || SEVERITIES.indexOf(severity) >= SEVERITIES.indexOf(least)) {
       notices.add(new Session.Notice(severity, message));
     }
-  }
-
-  /// Returns an action that drops the later messages.
-  Runnable noticesSavepoint() {
-    int count = notices.size();
-    return () -> notices.subList(count, notices.size()).clear();
   }
 
   void sendNotices() {

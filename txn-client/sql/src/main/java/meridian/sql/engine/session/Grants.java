@@ -151,15 +151,16 @@ record Grants(Database kv, Planning context) {
             kv.read(ReadOptions.STRICT, tx -> Databases.find(tx, name))
                 .orElseThrow(() -> DatabaseCommands.unknown(name));
         if (database.isDefault() && !grant.isRevoke()) {
-          throw new SqlError("0A000", "a right on the whole default database would cover all other databases too: name ALL TABLES or ALL DATABASES, or create a database for this user");
+          throw new SqlError(
+              "0A000",
+              "a right on the whole default database would cover all other databases too: name ALL TABLES or ALL DATABASES, or create a database for this user");
         }
         yield prefixes(database, grant);
       }
       case Grant.Target.AllTables(Optional<String> schema) ->
           tablesIn(schema).flatMap(table -> prefixes(table).stream()).toList();
-      case Grant.Target.Named(List<List<String>> names, boolean areSequences) -> {
-        yield names.stream().flatMap(name -> prefixes(name, areSequences).stream()).toList();
-      }
+      case Grant.Target.Named(List<List<String>> names, boolean areSequences) ->
+          names.stream().flatMap(name -> prefixes(name, areSequences).stream()).toList();
     };
   }
 

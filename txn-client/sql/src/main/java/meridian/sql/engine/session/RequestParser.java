@@ -27,8 +27,7 @@ final class RequestParser {
           ( SELECT WITH VALUES TABLE INSERT UPDATE DELETE MERGE CREATE ALTER DROP TRUNCATE COMMENT
           REFRESH GRANT REVOKE ANALYZE ANALYSE REINDEX CHECK EXPLAIN""");
   private static final Set<String> MISSING_VERBS =
-      Token.words(
-          "CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
+      Token.words("CHECKPOINT CLUSTER LOAD IMPORT REASSIGN SECURITY");
 
   private final List<Token> tokens;
   private final Tokens in;
@@ -208,7 +207,10 @@ final class RequestParser {
     Optional<String> language = in.after("LANGUAGE", settings::value);
     String body = in.string();
     require(
-        language.or(() -> in.after("LANGUAGE", settings::value)).orElse("plpgsql").equals("plpgsql"),
+        language
+            .or(() -> in.after("LANGUAGE", settings::value))
+            .orElse("plpgsql")
+            .equals("plpgsql"),
         "this language",
         "use plpgsql");
     return new Request.Do(body);

@@ -93,8 +93,7 @@ final class Running extends Planning implements Definer.Step {
               parameters,
               true,
               memory());
-      case Request.Utility(var statement) ->
-          Utilities.run(statement, new Inline(this));
+      case Request.Utility(var statement) -> Utilities.run(statement, new Inline(this));
       case Request.Action action -> action.run(new Inline(this));
       case Request.Do(String body) -> runBlock(body);
       case Request.Empty _ -> StatementResult.of("");
@@ -126,8 +125,7 @@ final class Running extends Planning implements Definer.Step {
 
   /// Returns an action that undoes the later effects of the run.
   Runnable savepoint() {
-    List<Runnable> undos =
-        List.of(storage.savepoint(), state.savepoint(), environment.settings.savepoint());
+    List<Runnable> undos = List.of(storage.savepoint(), state.savepoint(), environment.savepoint());
     return () -> undos.forEach(Runnable::run);
   }
 

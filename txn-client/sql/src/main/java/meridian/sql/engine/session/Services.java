@@ -65,7 +65,7 @@ final class Services implements SessionServices {
 
   @Override
   public void notify(String channel, String payload) {
-    new Notification(environment.processId, channel, payload)
+    new Notification(environment.options.processId(), channel, payload)
         .send(requireWriter("NOTIFY"), database);
   }
 

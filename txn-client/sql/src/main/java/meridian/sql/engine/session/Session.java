@@ -2,7 +2,6 @@ package meridian.sql.engine.session;
 
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,9 +13,11 @@ import meridian.client.Database;
 import meridian.client.MeridianException;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
+import meridian.sql.coordination.Notification;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.Rerun;
+import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
@@ -74,29 +75,42 @@ public final class Session implements AutoCloseable {
     this.commands = new Commands(environment, transactions, statements, this::newPortal);
   }
 
-  /// Applies the settings of a startup message.
-  public void configure(Map<String, String> parameters) {
-    parameters.forEach((name, value) -> environment.settings.set(name, value, false));
-    environment.settings.endTransaction();
+  /// Applies the parameters of a startup message, as the values that RESET returns to.
+  ///
+  /// @param defaults the owner's values of settings, which the parameters can override
+  public void configure(Map<String, String> defaults, Map<String, String> parameters) {
+    guarded(
+        () -> {
+          defaults.forEach(
+              (name, value) ->
+                  environment.settings.setDefault(
+                      Setting.of(Ascii.toLowerCase(name)).orElseThrow(), value));
+          environment.settings.configure(parameters);
+        });
   }
 
   /// Returns the settings of which a client is told each change.
   public Map<String, String> reportedSettings() {
-    var reported = new LinkedHashMap<String, String>();
-    for (Setting setting :
-        List.of(
-            Setting.APPLICATION_NAME,
-            Setting.CLIENT_ENCODING,
-            Setting.DATE_STYLE,
-            Setting.INTEGER_DATETIMES,
-            Setting.INTERVAL_STYLE,
-            Setting.SERVER_ENCODING,
-            Setting.SERVER_VERSION,
-            Setting.STANDARD_STRINGS,
-            Setting.TIME_ZONE)) {
-      reported.put(setting.label, environment.settings.get(setting));
-    }
-    return reported;
+    return environment.settings.reported();
+  }
+
+  /// Removes and returns the notifications that have arrived. There are none within a transaction.
+  ///
+  /// @throws SqlError if some were lost, after which the session must end
+  public List<Notification> takeNotifications() {
+    return transactions.block().isPresent() ? List.of() : environment.listener.take();
+  }
+
+  /// Sets an action that runs on another thread when [#takeNotifications] or [#requireAlive] has
+  /// news.
+  public void onNews(Runnable action) {
+    environment.listener.onArrival(action);
+    environment.locks.onLoss(action);
+  }
+
+  /// Throws if the session must end, because it has lost its advisory locks or its database's name.
+  public void requireAlive() {
+    environment.requireAlive();
   }
 
   /// @param name in lower case
@@ -354,7 +368,11 @@ public final class Session implements AutoCloseable {
     environment.cancellation.end();
     List.copyOf(portals).forEach(Portal::close);
     statements.clear();
-    transactions.rollback();
+    try {
+      transactions.rollback();
+    } finally {
+      environment.close();
+    }
   }
 
   private List<@Nullable Object[]> fetch(Portal portal, StatementResult result, int max) {
@@ -394,7 +412,7 @@ public final class Session implements AutoCloseable {
       guarded(work);
     } finally {
       if (transactions.block().isEmpty()) {
-        environment.settings.endTransaction();
+        environment.endTransaction();
       }
     }
   }

@@ -69,8 +69,7 @@ record SettingParser(Tokens in) {
     Interval offset = IntervalType.INTERVAL.parse(in.string(), NeutralContext.INSTANCE);
     in.take("HOUR", "TO", "MINUTE");
     return List.of(
-        SettingValues.zone(
-            Zones.of(offset).getRules().getOffset(Instant.EPOCH).getTotalSeconds()));
+        SettingValues.zone(Zones.of(offset).getRules().getOffset(Instant.EPOCH).getTotalSeconds()));
   }
 
   /// Reads a name, a string or a signed number. An integer loses its leading zeros.

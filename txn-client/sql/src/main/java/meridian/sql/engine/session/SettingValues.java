@@ -136,7 +136,7 @@ final class SettingValues {
   }
 
   static String memory(String text) {
-    if (!text.matches("\d{1,10} *([kMGT]?B)?")) {
+    if (!text.matches("\\d{1,10} *([kMGT]?B)?")) {
       throw invalid(text, "a size, such as '64MB'");
     }
     return text;
@@ -188,6 +188,7 @@ final class SettingValues {
     return text;
   }
 
+  @SuppressWarnings("DoNotCallSuggester")
   static String fixed(String text) {
     throw SqlState.CANT_CHANGE_RUNTIME_PARAM.error("it cannot be changed to \"%s\"", text);
   }

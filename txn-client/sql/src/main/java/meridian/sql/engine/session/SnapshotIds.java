@@ -24,6 +24,7 @@ final class SnapshotIds {
         return snapshot;
       }
     }
-    throw SqlState.INVALID_PARAMETER_VALUE.error("invalid snapshot identifier: \"%s\": use a result of pg_export_snapshot()", id);
+    throw SqlState.INVALID_PARAMETER_VALUE.error(
+        "invalid snapshot identifier: \"%s\": use a result of pg_export_snapshot()", id);
   }
 }

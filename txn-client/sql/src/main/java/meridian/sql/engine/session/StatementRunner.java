@@ -31,7 +31,12 @@ record StatementRunner(
         isolation.map(
             how ->
                 new RowLocks(
-                    tx, how, isQuery, key -> StoreErrors.tableOf(key, state.catalog), () -> 0));
+                    tx,
+                    how,
+                    isQuery,
+                    key -> StoreErrors.tableOf(key, state.catalog),
+                    environment.locks::count));
+    environment.locks.orderBefore(tx);
     Runnable abandon =
         locks.isPresent() || portal.cost.limitsScans() ? RowLocks.abandonment(tx, locks) : () -> {};
     try {
@@ -49,7 +54,7 @@ record StatementRunner(
                 portal.cost);
         var running = new Running(environment, state, storage, writer, portal);
         Runnable undo = running.savepoint();
-        Runnable dropNotices = environment.noticesSavepoint();
+        Runnable dropNotices = environment.rerunPoint();
         try {
           T result = environment.cancellation.interruptibly(() -> once(running, locks, work));
           locks.ifPresent(RowLocks::succeed);

@@ -1,5 +1,6 @@
 package meridian.sql.engine.session;
 
+import java.util.Optional;
 import java.util.Set;
 import meridian.client.MeridianException;
 import meridian.client.PermanentException;

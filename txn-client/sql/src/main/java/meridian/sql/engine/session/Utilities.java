@@ -90,7 +90,10 @@ final class Utilities {
         yield StatementResult.of("ANALYZE");
       }
       case Control.CheckTables(var names) ->
-          table("CHECK TABLE", fields(statement), new TableChecks(environment, host.portal()).run(names));
+          table(
+              "CHECK TABLE",
+              fields(statement),
+              new TableChecks(environment, host.portal()).run(names));
       case Control.OnDatabase onDatabase -> new DatabaseCommands(host).run(onDatabase);
       case Control.Grant grant -> Grants.outsideTransaction(host).change(grant);
       case Control.VacuousGrant(boolean isRevoke) -> {

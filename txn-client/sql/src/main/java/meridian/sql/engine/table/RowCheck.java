@@ -3,6 +3,7 @@ package meridian.sql.engine.table;
 import static meridian.sql.catalog.SchemaChangeGuards.isGuard;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -87,8 +88,7 @@ final class RowCheck {
             .filter(one -> one.isUnique() && one.definition().isFilled())
             .filter(one -> Set.copyOf(one.positions()).equals(Set.copyOf(referenced)))
             .findFirst()
-            .orElseThrow(
-                () -> new SqlError("XX001", key.name() + " references no unique index"));
+            .orElseThrow(() -> new SqlError("XX001", key.name() + " references no unique index"));
     List<Integer> positions =
         index.positions().stream().map(at -> own.get(referenced.indexOf(at))).toList();
     parents.add(new Parent(TableDescription.shownName(key.name()), positions, parent, index));
@@ -160,7 +160,8 @@ final class RowCheck {
         problems.add(new Problem(field.name(), name + " has NULL"));
       }
       Evaluator expression = generated.get(at);
-      if (expression != null && !holds(() -> equal(field, value, expression.evaluate(row, frame)))) {
+      if (expression != null
+          && !holds(() -> equal(field, value, expression.evaluate(row, frame)))) {
         problems.add(
             new Problem(
                 field.name(),
@@ -178,10 +179,13 @@ final class RowCheck {
   }
 
   private static boolean equal(Field field, @Nullable Object left, @Nullable Object right) {
-    return left == null || right == null
-        ? left == null && right == null
-        : Objects.deepEquals(stored(field, left), stored(field, right))
-            || field.type().erased().equal(left, right);
+    if (left == null || right == null) {
+      return left == null && right == null;
+    }
+    // Equal numbers can differ in their scale, and a type such as json has no equality.
+    return field.type().category() == Category.NUMERIC
+        ? field.type().erased().equal(left, right)
+        : Arrays.equals(stored(field, left), stored(field, right));
   }
 
   private static byte[] stored(Field field, Object value) {
