@@ -1,6 +1,5 @@
 package meridian.gateway.activity;
 
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -11,19 +10,20 @@ import meridian.admin.SqlActivity;
 import meridian.admin.SqlRequest;
 import meridian.gateway.access.CallerCredentials;
 import meridian.model.ErrorReason;
+import meridian.sql.syntax.SqlError;
 
 /// The cluster's SQL activity as one user may see and cancel it. The servers check the user's
 /// rights at each request. If they cannot, the view has only that user's sessions on this gateway.
 public record ActivityView(
     ClusterLink link, String user, CallerCredentials credentials, String address) {
-  public SqlActivity show(boolean statements) throws SQLException {
+  public SqlActivity show(boolean statements) {
     return ask(
         Routes.SQL_ACTIVITY,
         new SqlRequest.Show(statements, false),
         new SqlRequest.Question(Optional.of(user), statements, Optional.empty()));
   }
 
-  public SqlActivity cancel(int pid, boolean terminate) throws SQLException {
+  public SqlActivity cancel(int pid, boolean terminate) {
     var cancel = new SqlRequest.Cancel(pid, terminate, false);
     return ask(
         Routes.SQL_CANCEL,
@@ -32,14 +32,14 @@ public record ActivityView(
   }
 
   private <Q extends SqlRequest> SqlActivity ask(
-      Route<Q, SqlActivity> route, Q request, SqlRequest.Question fallback) throws SQLException {
+      Route<Q, SqlActivity> route, Q request, SqlRequest.Question fallback) {
     var headers = new TreeMap<>(credentials.forwardedFrom(address).headers());
     credentials.login().ifPresent(login -> headers.put("authorization", login.authorization()));
     try {
       return link.send(route, request, headers);
     } catch (AdminException failure) {
       if (failure.reason() == ErrorReason.UNAUTHENTICATED && credentials.user().isPresent()) {
-        throw new SQLException(failure.getMessage(), "28000", failure);
+        throw new SqlError("28000", String.valueOf(failure.getMessage()));
       }
       return SqlActivity.merge(
           List.of(
@@ -48,7 +48,7 @@ public record ActivityView(
                   "only your own sessions on this gateway are included: " + failure.getMessage())));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw new SQLException("interrupted", "57014", interrupted);
+      throw new SqlError("57014", "interrupted");
     }
   }
 }

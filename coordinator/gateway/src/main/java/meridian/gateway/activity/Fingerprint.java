@@ -1,10 +1,8 @@
 package meridian.gateway.activity;
 
-import java.sql.SQLException;
 import java.util.HexFormat;
 import java.util.Set;
 import meridian.sql.syntax.Lexer;
-import meridian.sql.syntax.StatementText;
 import meridian.sql.syntax.Token;
 
 /// A statement without its values. Constants and parameters become `?`, lists of them `...`, and
@@ -34,11 +32,6 @@ public record Fingerprint(String id, String text) {
 
   public static Fingerprint of(String sql) {
     return ofNormalized(StatementNormalizer.normalize(sql, HASHED_CHARS_MAX));
-  }
-
-  public static Fingerprint of(StatementText statement) throws SQLException {
-    return ofNormalized(
-        StatementNormalizer.normalize(statement.tokens().iterator()::next, HASHED_CHARS_MAX));
   }
 
   private static Fingerprint ofNormalized(String text) {

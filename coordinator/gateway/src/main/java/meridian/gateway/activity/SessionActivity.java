@@ -1,14 +1,15 @@
 package meridian.gateway.activity;
 
-import java.sql.SQLException;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import meridian.admin.SqlActivity;
-import meridian.sql.SqlSession.Action;
+import meridian.sql.engine.session.Session;
+import meridian.sql.protocol.Observer.Phase;
 
 /// What one SQL session is doing. Its own thread reports; any thread may look.
-
 public final class SessionActivity implements AutoCloseable {
   static final String IN_TRANSACTION = "idle in transaction";
   static final String ABORTED = "idle in transaction (aborted)";
@@ -25,15 +26,6 @@ public final class SessionActivity implements AutoCloseable {
     void cancel();
 
     void terminate();
-
-    /// The SQLSTATE that the client receives for a failure.
-    String sqlState(SQLException failure);
-  }
-
-  private enum Phase {
-    PREPARE,
-    EXECUTE,
-    FETCH
   }
 
   private final GatewayActivity gateway;
@@ -52,8 +44,14 @@ public final class SessionActivity implements AutoCloseable {
   /// The round trips that have been recorded. Those of preparing count for the next execution.
   private long roundTripsRecorded;
 
-  private Fingerprint identified = Fingerprint.NONE;
-  private boolean isAccepted = true;
+  /// The fingerprints of the texts that are still in use, such as those of prepared statements.
+  private final Map<String, Fingerprint> fingerprints = new WeakHashMap<>();
+
+  // The work between `begin` and `end`.
+  private Phase phase = Phase.PREPARE;
+  private String text = "";
+  private boolean isAccepted;
+  private long startNanos;
 
   SessionActivity(GatewayActivity gateway, Owner owner, Control control) {
     this.gateway = gateway;
@@ -75,72 +73,49 @@ public final class SessionActivity implements AutoCloseable {
     roundTripsRecorded = total.getAsLong();
   }
 
-  /// Runs a statement, and records it.
-  public void execute(String sql, Fingerprint known, Action work) throws SQLException {
-    run(sql, known, Phase.EXECUTE, work);
-  }
-
-  /// Continues a suspended statement. That adds to its time and rows, but not to its calls.
-  public void fetch(String sql, Fingerprint known, Action work) throws SQLException {
-    run(sql, known, Phase.FETCH, work);
-  }
-
-  /// Prepares a statement. That counts as an execution only if it fails.
-  public void prepare(String sql, Action work) throws SQLException {
-    run(sql, Fingerprint.PENDING, Phase.PREPARE, work);
-  }
-
-  /// Names the statement that runs next. Others see it only after [#accept], because until its
-  /// names are resolved, any of them may be a wrongly quoted value.
-  public void identify(Fingerprint next) {
-    identified = next;
+  /// Begins work on a statement or a script. Preparing counts as an execution only if it fails, and
+  /// a fetch adds to the time and the rows of its statement, but not to its calls.
+  public void begin(Phase next, String sql) {
+    phase = next;
+    text = sql;
     isAccepted = false;
-  }
-
-  /// Shows the identified statement, which has proved valid.
-  public void accept() {
-    if (!isAccepted) {
-      isAccepted = true;
-      show(identified);
-    }
-  }
-
-  private void run(String sql, Fingerprint known, Phase phase, Action work) throws SQLException {
-    long startNanos = System.nanoTime();
-    begin();
-    identify(known);
     rows = 0;
-    Optional<String> error = Optional.of("08006"); // an unchecked exception ends the connection
-    try {
-      if (phase == Phase.FETCH) {
-        accept();
-      }
-      work.run();
-      error = Optional.empty();
-    } catch (SQLException failure) {
-      error = Optional.of(control.sqlState(failure));
-      throw failure;
-    } finally {
-      if (error.isPresent() && (!isAccepted || REJECTED.matcher(error.get()).matches())) {
-        identify(Fingerprint.rejected(sql));
-      }
-      accept();
-      if (phase != Phase.PREPARE || error.isPresent()) {
-        long before = roundTripsRecorded;
-        roundTripsRecorded = roundTrips.getAsLong();
-        gateway.record(
-            owner,
-            identified,
-            phase != Phase.FETCH,
-            (System.nanoTime() - startNanos) / 1_000,
-            rows,
-            roundTripsRecorded - before,
-            error);
-      }
+    startNanos = System.nanoTime();
+    activate();
+  }
+
+  /// Shows a statement that has proved valid. Until its names are resolved, any of them may be a
+  /// wrongly quoted value.
+  public void accept(String sql) {
+    isAccepted = sql.equals(text);
+    show(fingerprints.computeIfAbsent(sql, Fingerprint::of));
+  }
+
+  public void count(long more) {
+    rows += more;
+  }
+
+  /// @param error the SQLSTATE
+  public void end(Optional<String> error) {
+    if (error.isPresent() && (!isAccepted || REJECTED.matcher(error.get()).matches())) {
+      show(Fingerprint.rejected(text));
+    }
+    text = "";
+    if (phase != Phase.PREPARE || error.isPresent()) {
+      long before = roundTripsRecorded;
+      roundTripsRecorded = roundTrips.getAsLong();
+      gateway.record(
+          owner,
+          statement,
+          phase != Phase.FETCH,
+          (System.nanoTime() - startNanos) / 1_000,
+          rows,
+          roundTripsRecorded - before,
+          error);
     }
   }
 
-  private synchronized void begin() {
+  private synchronized void activate() {
     statement = Fingerprint.PENDING;
     state = SqlActivity.Session.ACTIVE;
     stateChangedMillis = System.currentTimeMillis();
@@ -152,23 +127,16 @@ public final class SessionActivity implements AutoCloseable {
     statement = shown;
   }
 
-  public void suspended(long rowsSent) {
-    rows += rowsSent;
-  }
-
-  /// Counts the rows that a command tag, such as `UPDATE 3`, reports.
-  public void completed(String tag) {
-    if (!tag.isEmpty() && Character.isDigit(tag.charAt(tag.length() - 1))) {
-      rows += Long.parseLong(tag, tag.lastIndexOf(' ') + 1, tag.length(), 10);
-    }
-  }
-
-  /// @param status the transaction status of a ReadyForQuery message
-  public synchronized void ready(char status, String applicationName) {
+  public synchronized void ready(Session.Status status, String applicationName) {
     application = applicationName;
-    state = status == 'I' ? SqlActivity.Session.IDLE : status == 'T' ? IN_TRANSACTION : ABORTED;
+    state =
+        switch (status) {
+          case IDLE -> SqlActivity.Session.IDLE;
+          case IN_TRANSACTION -> IN_TRANSACTION;
+          case FAILED -> ABORTED;
+        };
     stateChangedMillis = System.currentTimeMillis();
-    transactionStartedMillis = transactionStartedMillis.filter(_ -> status != 'I');
+    transactionStartedMillis = transactionStartedMillis.filter(_ -> status != Session.Status.IDLE);
   }
 
   synchronized SqlActivity.Session snapshot() {

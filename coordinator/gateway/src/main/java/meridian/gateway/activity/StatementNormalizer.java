@@ -8,7 +8,7 @@ import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
 /// Removes the values from SQL text. A malformed token counts as a value that extends to the end.
-public final class StatementNormalizer {
+final class StatementNormalizer {
   private final StringBuilder out = new StringBuilder();
 
   /// Whether the current statement is a SET, whose values need no quotes.
@@ -19,14 +19,10 @@ public final class StatementNormalizer {
   private StatementNormalizer() {}
 
   /// Stops after the token with which the result reaches `charsMax`.
-  public static String normalize(String sql, int charsMax) {
-    return normalize(Lexer.of(sql, Profile.GATEWAY)::next, charsMax);
-  }
-
-  static String normalize(Supplier<Token> tokens, int charsMax) {
+  static String normalize(String sql, int charsMax) {
     var normalizer = new StatementNormalizer();
     try {
-      normalizer.appendAll(tokens, charsMax);
+      normalizer.appendAll(Lexer.of(sql, Profile.EXACT)::next, charsMax);
     } catch (SqlError malformed) {
       normalizer.append("?", true);
       normalizer.replaceEnd("? ?", "?");

@@ -1,7 +1,6 @@
 package meridian.gateway.pg;
 
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,9 +9,10 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.LoginFailure;
 import meridian.gateway.activity.SessionActivity;
-import meridian.gateway.pg.wire.BackendMessage;
-import meridian.gateway.pg.wire.FrontendMessage;
-import meridian.gateway.pg.wire.StartupPacket;
+import meridian.sql.protocol.BackendMessage;
+import meridian.sql.protocol.FatalError;
+import meridian.sql.protocol.FrontendMessage;
+import meridian.sql.protocol.StartupPacket;
 
 /// Negotiates TLS and the protocol version, and authenticates the client.
 final class Handshake {
@@ -28,7 +28,7 @@ final class Handshake {
   }
 
   /// @return the startup parameters; empty if the client only came to cancel a statement
-  Optional<Map<String, String>> negotiate() throws SQLException, IOException {
+  Optional<Map<String, String>> negotiate() throws IOException {
     if (channel.opensWithTls()) {
       // Such a client cannot read an error in plain text.
       var context =
@@ -81,7 +81,7 @@ final class Handshake {
     return parameters;
   }
 
-  CallerConnectionPool.Lease login(String user) throws SQLException {
+  CallerConnectionPool.Lease login(String user) {
     if (user.isEmpty()) {
       throw new FatalError("no user name in the startup message", "28000");
     }
@@ -111,7 +111,7 @@ final class Handshake {
 
   /// Requests the client's cleartext password. SCRAM is not possible, because the servers store
   /// Argon2id hashes.
-  private String password() throws SQLException {
+  private String password() {
     channel.send(new BackendMessage.PasswordRequest());
     channel.flush();
     if (channel.receiveBeforeLogin() instanceof FrontendMessage.Password(String secret)) {

@@ -8,25 +8,24 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.Socket;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.MessageBudget;
 import meridian.gateway.access.TcpKeepAlive;
-import meridian.gateway.pg.wire.BackendMessage;
-import meridian.gateway.pg.wire.Format;
-import meridian.gateway.pg.wire.FrontendMessage;
-import meridian.gateway.pg.wire.StartupPacket;
 import meridian.sql.copy.ClientEncoding;
+import meridian.sql.protocol.BackendMessage;
+import meridian.sql.protocol.Channel;
+import meridian.sql.protocol.FatalError;
+import meridian.sql.protocol.FrontendMessage;
+import meridian.sql.protocol.StartupPacket;
 
 /// Reads and writes the PostgreSQL messages of one socket. I/O errors are unchecked, because they
 /// always end the connection.
-final class MessageChannel implements AutoCloseable {
+final class MessageChannel implements Channel, AutoCloseable {
   /// The size limit of a message before login.
   private static final int LOGIN_BYTES_MAX = 10_000;
 
@@ -44,8 +43,7 @@ final class MessageChannel implements AutoCloseable {
   private final Deadline transfer = new Deadline();
   private DataInputStream in;
   private OutputStream out;
-  private long traffic;
-  private volatile ClientEncoding encoding = ClientEncoding.UTF8;
+  private boolean limitsWaits;
 
   private interface Transfer<T> {
     T run() throws IOException;
@@ -65,22 +63,17 @@ final class MessageChannel implements AutoCloseable {
     return socket.getInetAddress().getHostAddress();
   }
 
-  /// Sets the encoding of the strings in messages. Values are converted by their [Format].
-  void setEncoding(ClientEncoding next) {
-    encoding = next;
+  /// Sets whether a client that sends no further message counts as stalled, as it does in COPY.
+  void limitWaits(boolean on) {
+    limitsWaits = on;
   }
 
-  /// The bytes of all messages so far.
-  long traffic() {
-    return traffic;
-  }
-
-  StartupPacket opening() throws SQLException {
+  StartupPacket opening() {
     return StartupPacket.decode(body(LOGIN_BYTES_MAX));
   }
 
   void declineEncryption() {
-    write(new byte[] {'N'});
+    send(new byte[] {'N'});
     flush();
   }
 
@@ -88,14 +81,14 @@ final class MessageChannel implements AutoCloseable {
     if (in.available() > 0) { // a man in the middle may have injected these bytes
       throw new FatalError("received unencrypted data after the SSL request", "08P01");
     }
-    write(new byte[] {'S'});
+    send(new byte[] {'S'});
     flush();
     return handshake((SSLSocket) context.getSocketFactory().createSocket(socket, null, true));
   }
 
   /// Whether the client omits the SSL request, as with `sslnegotiation=direct`.
   boolean opensWithTls() {
-    return timed(this::peekType) == TLS_HANDSHAKE;
+    return timed(this::peek) == TLS_HANDSHAKE;
   }
 
   /// Requires ALPN, as PostgreSQL does, so that no client of another protocol can be diverted here.
@@ -121,11 +114,13 @@ final class MessageChannel implements AutoCloseable {
     return CallerCredentials.of(secure.getSession());
   }
 
-  /// Waits for the next message without a time limit.
-  ///
-  /// @return its type, or -1 at the end of the stream
-  int peekType() {
+  @Override
+  public int peekType() {
     memory.close();
+    return limitsWaits ? timed(this::peek) : peek();
+  }
+
+  private int peek() {
     try {
       in.mark(1);
       int type = in.read();
@@ -136,20 +131,15 @@ final class MessageChannel implements AutoCloseable {
     }
   }
 
-  FrontendMessage receiveBeforeLogin() throws SQLException {
-    return receive(LOGIN_BYTES_MAX);
-  }
-
-  FrontendMessage receive() throws SQLException {
-    return receive(MessageBudget.MESSAGE_BYTES_MAX);
-  }
-
-  private FrontendMessage receive(int bytesMax) throws SQLException {
+  FrontendMessage receiveBeforeLogin() {
     int type = timed(in::readUnsignedByte);
-    if (!FrontendMessage.isType(type)) {
-      throw new FatalError("invalid frontend message type " + type, "08P01");
-    }
-    return FrontendMessage.decode(type, body(bytesMax), encoding);
+    return FrontendMessage.decode(type, body(LOGIN_BYTES_MAX), ClientEncoding.UTF8);
+  }
+
+  @Override
+  public byte[] receive() {
+    timed(in::readUnsignedByte);
+    return body(MessageBudget.MESSAGE_BYTES_MAX);
   }
 
   private byte[] body(int bytesMax) {
@@ -173,7 +163,6 @@ final class MessageChannel implements AutoCloseable {
             "08P01");
       }
     }
-    traffic += length;
     return body;
   }
 
@@ -185,21 +174,13 @@ final class MessageChannel implements AutoCloseable {
         });
   }
 
+  /// Sends a message from outside the session, which does not know the client's encoding.
   void send(BackendMessage message) {
-    write(message.encode(encoding));
+    send(message.encode(ClientEncoding.UTF8));
   }
 
-  /// Refuses a text that [#send] would alter, because the client's encoding lacks a character.
-  void requireEncodable(String text) throws SQLException {
-    encoding.check(text);
-  }
-
-  void warn(String message, String state) {
-    send(new BackendMessage.Report(BackendMessage.Severity.WARNING, state, message, Map.of()));
-  }
-
-  private void write(byte[] bytes) {
-    traffic += bytes.length;
+  @Override
+  public void send(byte[] bytes) {
     for (int done = 0; done < bytes.length; done += CHUNK_BYTES) {
       write(bytes, done, Math.min(bytes.length - done, CHUNK_BYTES));
     }
@@ -213,7 +194,8 @@ final class MessageChannel implements AutoCloseable {
         });
   }
 
-  void flush() {
+  @Override
+  public void flush() {
     timed(
         () -> {
           out.flush();

@@ -3,35 +3,34 @@ package meridian.gateway.pg;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
-import meridian.client.MeridianException;
 import meridian.gateway.access.CallerConnectionPool;
-import meridian.gateway.activity.ActivityView;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
-import meridian.gateway.pg.wire.BackendMessage;
-import meridian.jdbc.MeridianDriver;
-import meridian.sql.SqlErrorTranslator;
-import meridian.sql.SqlSession;
-import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.DatabaseId;
-import meridian.sql.catalog.Databases;
-import meridian.sql.coordination.SharedSequences;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.StatementMemory;
+import meridian.sql.protocol.Backend;
+import meridian.sql.protocol.Channel;
+import meridian.sql.protocol.ErrorReports;
+import meridian.sql.protocol.FatalError;
+import meridian.sql.syntax.SqlError;
 
 /// Serves one connection, from its handshake to its last message.
 final class PgConnection implements Runnable, SessionActivity.Control {
   private static final System.Logger LOG = System.getLogger("meridian.pg");
 
+  /// Makes a statement without a timeout wait for the store as long as a transaction can last.
+  private static final Duration UNLIMITED = Duration.ofDays(36_500);
+
   private final MessageChannel channel;
   private final long key;
   private final PgServer.Shared server;
-  private final StatementCanceller canceller;
   private final Deadline login = new Deadline();
   private final Deadline idle = new Deadline();
+  private volatile Optional<StatementWatch> statements = Optional.empty();
   private volatile boolean isBetweenTransactions;
   private volatile boolean isDraining;
   private volatile boolean isTerminated;
@@ -40,7 +39,6 @@ final class PgConnection implements Runnable, SessionActivity.Control {
     this.channel = channel;
     this.key = key;
     this.server = server;
-    this.canceller = new StatementCanceller(server.heap());
     login.start(server.limits().login());
   }
 
@@ -61,14 +59,14 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       var handshake = new Handshake(channel, server);
       Optional<Map<String, String>> parameters = handshake.negotiate();
       if (parameters.isPresent()) {
-        var settings = new SessionSettings(parameters.get(), (int) (key >>> 32), server.options());
-        try (CallerConnectionPool.Lease lease = handshake.login(settings.user())) {
+        try (CallerConnectionPool.Lease lease =
+            handshake.login(parameters.get().getOrDefault("user", ""))) {
           login.clear(); // The first session loads the SQL engine, which is slow on a busy machine.
-          serve(lease, settings);
+          serve(lease, parameters.get());
         }
       }
-    } catch (SQLException failure) {
-      channel.send(ErrorResponses.of(BackendMessage.Severity.FATAL, failure, Catalog.EMPTY));
+    } catch (SqlError failure) {
+      channel.send(ErrorReports.fatal(failure));
     } catch (FatalError fatal) {
       channel.send(fatal.report());
     } catch (UncheckedIOException gone) {
@@ -84,68 +82,60 @@ final class PgConnection implements Runnable, SessionActivity.Control {
     }
   }
 
-  private void serve(CallerConnectionPool.Lease lease, SessionSettings settings)
-      throws SQLException {
+  private void serve(CallerConnectionPool.Lease lease, Map<String, String> parameters) {
     if (!server.sessions().tryAcquire()) {
-      throw FatalError.tooManyConnections(server.options().connections());
+      throw PgServer.tooManyConnections(server.options().connections());
     }
     ClusterLink link = server.options().link();
+    String user = parameters.getOrDefault("user", "");
     var owner =
         new SessionActivity.Owner(
-            settings.processId(), settings.user(), settings.database(), channel.address());
-    var view = new ActivityView(link, settings.user(), lease.credentials(), channel.address());
-    try (SessionActivity activity = link.activity().open(owner, this);
-        Connection jdbc = MeridianDriver.connect(lease.database(), open(lease, settings));
-        var session =
-            new PgSession(
-                jdbc,
-                settings,
-                channel,
-                canceller,
-                server.limits().retained(),
-                view,
-                activity::accept)) {
-      SqlSession sql = jdbc.unwrap(SqlSession.class);
-      sql.engine().sequences().share(SharedSequences.of(lease.database()));
-      activity.countRoundTrips(sql::wideAreaRoundTrips);
-      sql.setOpenedAs(settings.database());
-      channel.send(new BackendMessage.AuthenticationOk());
-      channel.send(new BackendMessage.KeyData(key));
-      var protocol = new QueryProtocol(channel, session, settings, canceller, activity);
-      protocol.ready();
-      while (awaitMessage(protocol.isReady(), session.transaction(), settings)) {
-        sql.requireAlive();
-        protocol.answerNext();
+            (int) (key >>> Integer.SIZE),
+            user,
+            parameters.getOrDefault("database", user),
+            channel.address());
+    try (SessionActivity activity = link.activity().open(owner, this)) {
+      var watch = new StatementWatch(activity, server.heap());
+      statements = Optional.of(watch);
+      try (Backend backend = Backend.start(lease.database(), parameters, options(watch), channel)) {
+        backend.session().setClientTimeout(UNLIMITED);
+        var wait = new IdleWait(backend, channel);
+        backend.session().onNews(wait::announceNews);
+        while ((backend.isBusy() || awaitMessage(backend, wait)) && backend.step()) {
+          channel.limitWaits(backend.isBusy());
+        }
       }
-      sql.requireAlive();
     } finally {
       server.sessions().release();
     }
   }
 
-  private static DatabaseId open(CallerConnectionPool.Lease lease, SessionSettings settings)
-      throws SQLException {
-    try {
-      return Databases.open(lease.database(), settings.database());
-    } catch (MeridianException failed) {
-      throw SqlErrorTranslator.translated(failed);
-    }
+  private Backend.Options options(StatementWatch watch) {
+    return new Backend.Options(
+        key,
+        InstantSource.system(),
+        StatementMemory.standard(),
+        server.limits().quota(),
+        Map.of(
+            "statement_timeout",
+            "1min",
+            "max_connections",
+            Integer.toString(server.options().connections()),
+            "meridian.read_committed",
+            server.options().isReadCommitted() ? "on" : "off"),
+        false,
+        watch);
   }
 
   /// Waits for the next message within the idle timeout, and returns false if the client has
   /// disconnected.
-  private boolean awaitMessage(
-      boolean isReady, TransactionBlock transaction, SessionSettings settings) {
-    boolean isInTransaction = transaction.isExplicit();
-    Setting timeout =
-        isInTransaction
-            ? Setting.IDLE_IN_TRANSACTION_SESSION_TIMEOUT
-            : Setting.IDLE_SESSION_TIMEOUT;
-    idle.start(isReady ? settings.duration(timeout) : Duration.ZERO);
-    isBetweenTransactions = isReady && !isInTransaction;
-    transaction.listener().setIdle(isBetweenTransactions);
-    int type = channel.peekType();
-    transaction.listener().setIdle(false);
+  private boolean awaitMessage(Backend backend, IdleWait wait) {
+    boolean isInTransaction = backend.session().status() != Session.Status.IDLE;
+    String timeout =
+        isInTransaction ? "idle_in_transaction_session_timeout" : "idle_session_timeout";
+    idle.start(backend.isReady() ? backend.session().timeSetting(timeout) : Duration.ZERO);
+    isBetweenTransactions = backend.isReady() && !isInTransaction;
+    int type = wait.await();
     if (isTerminated) {
       throw new FatalError("terminating connection due to administrator command", "57P01");
     }
@@ -154,18 +144,18 @@ final class PgConnection implements Runnable, SessionActivity.Control {
     }
     if (idle.hasPassed()) {
       throw new FatalError(
-          "terminating connection due to " + timeout.label(), isInTransaction ? "25P03" : "57P05");
+          "terminating connection due to " + timeout, isInTransaction ? "25P03" : "57P05");
     }
     isBetweenTransactions = false;
     idle.clear();
-    return type != -1 && type != 'X';
+    return type != Channel.NONE;
   }
 
   // --- for other threads ---
 
   @Override
   public void cancel() {
-    canceller.request();
+    statements.ifPresent(StatementWatch::cancel);
   }
 
   @Override
@@ -175,23 +165,18 @@ final class PgConnection implements Runnable, SessionActivity.Control {
     channel.endInput();
   }
 
-  @Override
-  public String sqlState(SQLException failure) {
-    return ErrorResponses.of(BackendMessage.Severity.ERROR, failure, Catalog.EMPTY).state();
-  }
-
   /// Enforces the time limits.
   void check(boolean drains) {
     isDraining = drains;
     if (isTerminated) {
       cancel();
     }
-    canceller.poll();
+    statements.ifPresent(StatementWatch::poll);
     // Disconnect a cancelled statement that is blocked on client I/O. Otherwise it would appear to
     // ignore its cancellation, which restarts the gateway.
     if (login.hasPassed()
         || channel.isStalled()
-        || (canceller.isIgnored() && channel.isTransferring())) {
+        || (statements.filter(StatementWatch::isIgnored).isPresent() && channel.isTransferring())) {
       abort();
     } else if (idle.hasPassed() || (drains && isBetweenTransactions)) {
       channel.endInput();

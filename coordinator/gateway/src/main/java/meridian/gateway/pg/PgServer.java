@@ -23,6 +23,7 @@ import meridian.gateway.activity.CancelForwarder;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
 import meridian.sql.copy.ClientEncoding;
+import meridian.sql.protocol.FatalError;
 
 /// Listens for PostgreSQL clients. Each connection gets a platform thread: on a virtual thread, a
 /// long CPU-bound statement would monopolize a carrier thread that other connections need.
@@ -139,7 +140,7 @@ public final class PgServer implements AutoCloseable {
       try (socket) {
         socket
             .getOutputStream()
-            .write(FatalError.tooManyConnections(limit).report().encode(ClientEncoding.UTF8));
+            .write(tooManyConnections(limit).report().encode(ClientEncoding.UTF8));
       }
       return;
     }
@@ -148,6 +149,12 @@ public final class PgServer implements AutoCloseable {
         new PgConnection(new MessageChannel(socket, budget, shared.limits().stall()), key, shared);
     shared.connections().put(key, connection);
     thread("session", connection).start();
+  }
+
+  static FatalError tooManyConnections(int limit) {
+    return new FatalError(
+        "too many connections: the limit is " + limit + "; use a pool, or raise --connections",
+        "53300");
   }
 
   private void enforceDeadlines() {

@@ -1,5 +1,3 @@
-/// A server for PostgreSQL clients, with one thread and one JDBC connection for each. [PgServer]
-/// accepts connections, [Handshake] logs them in, [QueryProtocol] answers their messages, and
-/// [PgSession] runs their commands. [Planner] translates statements for the SQL engine, and
-/// [ReplayJournal] replays a transaction that loses a conflict.
+/// A server for PostgreSQL clients, with one thread for each. [PgServer] accepts connections,
+/// [Handshake] logs them in, and [PgConnection] serves each with a [meridian.sql.protocol.Backend].
 package meridian.gateway.pg;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.admin.SqlRequest;
+import meridian.sql.protocol.Observer.Phase;
 import org.junit.jupiter.api.Test;
 
 class GatewayActivityTest {
@@ -52,7 +52,7 @@ class GatewayActivityTest {
   }
 
   @Test
-  void theRoundTripsOfPreparingCountForTheExecution() throws SQLException {
+  void theRoundTripsOfPreparingCountForTheExecution() {
     var activity = new GatewayActivity(Long.MAX_VALUE);
     var control =
         new SessionActivity.Control() {
@@ -61,18 +61,16 @@ class GatewayActivityTest {
 
           @Override
           public void terminate() {}
-
-          @Override
-          public String sqlState(SQLException failure) {
-            return failure.getSQLState();
-          }
         };
     var total = new AtomicLong(7);
     try (var session = activity.open(new SessionActivity.Owner(1, "ada", "shop", ""), control)) {
       session.countRoundTrips(total::get);
-      session.prepare("table t", () -> total.addAndGet(1));
-      session.execute("table t", Fingerprint.of("table t"), () -> total.addAndGet(2));
-      session.execute("table t", Fingerprint.of("table t"), () -> total.addAndGet(2));
+      for (Phase phase : List.of(Phase.PREPARE, Phase.EXECUTE, Phase.EXECUTE)) {
+        session.begin(phase, "table t");
+        session.accept("table t");
+        total.addAndGet(phase == Phase.PREPARE ? 1 : 2);
+        session.end(Optional.empty());
+      }
     }
     var question = new SqlRequest.Question(Optional.empty(), true, Optional.empty());
     assertEquals(5, activity.answer(question).statements().getFirst().wideAreaRoundTrips());

@@ -206,12 +206,11 @@ class LimitsTest {
   void statementsAndPortalsAreLimitedInNumberAndSize() throws Exception {
     try (var gateway = small(LONG, LONG);
         var client = WireClient.login(gateway)) {
-      for (int i = 0; i < StatementRegistry.COUNT_MAX; i++) {
+      for (int i = 0; i < PgLimits.NAMES_MAX; i++) {
         client.request("> P s%d select 1 | B p%d s0".formatted(i, i));
       }
       assertEquals(
-          "1, 2, ".repeat(StatementRegistry.COUNT_MAX) + "E 54000, Z I",
-          client.ask("> B more s0 | S"));
+          "1, 2, ".repeat(PgLimits.NAMES_MAX) + "E 54000, Z I", client.ask("> B more s0 | S"));
       assertEquals("E 54000, Z I", client.ask("> P more select 1 | S"));
       String cursor = " cursor with hold for select n from generate_series(1, 1200) s(n)";
       assertEquals("C DECLARE CURSOR, Z I", client.ask("declare a" + cursor));

@@ -1,7 +1,6 @@
 package meridian.gateway.pg;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.sql.Local;
-import meridian.sql.SqlSession;
 import meridian.txn.ClientMessage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -264,19 +262,12 @@ class ReplayTest {
   }
 
   @Test
+  @Tag("slow")
   void anUnknownOutcomeIsNeverReplayed() throws Exception {
-    SqlSession session = other.unwrap(SqlSession.class);
-    session.begin();
-    var journal = new ReplayJournal(session.replay());
-    journal.run(
-        () -> {
-          Local.each(other, INCREMENT);
-          return Result.of("UPDATE 1");
-        },
-        0);
-    session.commit();
-    var unknown = new SQLException("no answer", "08007");
-    assertEquals(unknown, assertThrows(SQLException.class, () -> journal.recover(unknown)));
+    client.ask("set statement_timeout = '2s'; begin; " + INCREMENT);
+    store.transport().lose(0, _ -> false, ClientMessage.Ended.class::isInstance);
+    assertEquals("E 08007, Z I", client.ask("commit"));
+    store.transport().lose(0, _ -> false, _ -> false);
     assertEquals("1", counter());
   }
 

@@ -25,8 +25,10 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.gateway.pg.wire.PgType;
 import meridian.sql.Local;
+import meridian.sql.engine.time.IntervalType;
+import meridian.sql.engine.types.IntegerType;
+import meridian.sql.engine.types.TextType;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,9 +125,9 @@ class SameAsPostgresTest {
     var samples =
         new TreeMap<>(
             Map.of(
-                PgType.INT4.arrayOid(), List.of("{1, NULL,3}", "{}", "{1,}", "{1}x"),
-                PgType.TEXT.arrayOid(), List.of("{a b ,\"NULL\",null,\"\",\"\\\"{\\\\\"}"),
-                PgType.INTERVAL.oid(),
+                IntegerType.INT4.array().oid(), List.of("{1, NULL,3}", "{}", "{1,}", "{1}x"),
+                TextType.TEXT.array().oid(), List.of("{a b ,\"NULL\",null,\"\",\"\\\"{\\\\\"}"),
+                IntervalType.INTERVAL.oid(),
                     List.of("1 day 02:03:04.5", "-14 mons", "36 hours", "-1.5 days", "0 secs")));
     compare(
         (_, log) -> {

@@ -173,6 +173,7 @@ public final class Backend implements AutoCloseable {
     requireAlive();
     try {
       for (Notification one : session.takeNotifications()) {
+        client.encoding().check(one.channel() + one.payload());
         client.send(
             new BackendMessage.NotificationResponse(one.sender(), one.channel(), one.payload()));
       }
@@ -309,7 +310,7 @@ public final class Backend implements AutoCloseable {
       reported = settings;
     }
     sendNews();
-    client.observer.ready();
+    client.observer.ready(session);
     client.send(new BackendMessage.Ready(session.status()));
     client.channel.flush();
     isReady = true;

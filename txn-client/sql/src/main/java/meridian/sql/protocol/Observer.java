@@ -1,6 +1,7 @@
 package meridian.sql.protocol;
 
 import java.util.Optional;
+import meridian.sql.engine.session.Session;
 import meridian.sql.syntax.SqlError;
 
 /// Watches what a [Backend] does. It is called on the backend's thread.
@@ -29,5 +30,5 @@ public interface Observer {
   default void end(Optional<SqlError> failure) {}
 
   /// Says that a request has been answered.
-  default void ready() {}
+  default void ready(Session session) {}
 }

@@ -38,9 +38,7 @@ final class SimpleQuery implements Task {
     if (progress != Progress.DONE || statements.isEmpty()) {
       return progress;
     }
-    // Each statement has the whole timeout.
-    session.endStatement();
-    session.beginStatement();
+    session.nextStatement();
     current = startNext();
     return Progress.MORE;
   }

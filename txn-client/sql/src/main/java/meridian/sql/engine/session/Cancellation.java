@@ -50,6 +50,13 @@ final class Cancellation {
     cause = null;
   }
 
+  /// Goes on with the next statement of a script.
+  synchronized void renew(Duration limit) {
+    check();
+    end();
+    var _ = begin(limit);
+  }
+
   /// Gives the running statement its full time again, for one more of its pieces.
   synchronized void restartTimeout() {
     Object running = statement;

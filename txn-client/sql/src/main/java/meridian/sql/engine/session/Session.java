@@ -310,6 +310,12 @@ public final class Session implements AutoCloseable {
     var _ = environment.cancellation.begin(environment.timeout());
   }
 
+  /// Gives the next statement of a script the whole timeout, unless the script has been canceled.
+  public void nextStatement() {
+    cursors().endStatement(false);
+    guarded(() -> environment.cancellation.renew(environment.timeout()));
+  }
+
   public void endStatement() {
     cursors().endStatement(false);
     environment.cancellation.end();
