@@ -20,7 +20,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.RestoredTable;
+import meridian.sql.engine.recorded.RestoredTable;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;

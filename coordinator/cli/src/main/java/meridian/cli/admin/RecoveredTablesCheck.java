@@ -1,5 +1,8 @@
 package meridian.cli.admin;
 
+import meridian.sql.engine.upgrade.Upgrade;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.catalog.QualifiedName;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -24,6 +27,10 @@ import meridian.sql.syntax.Token;
 
 /// Advances sequences beyond the values in their columns, and runs `CHECK TABLE` on every table.
 final class RecoveredTablesCheck {
+  /// A default that is only a call of `nextval`, perhaps with parentheses and casts.
+  private static final Pattern NEXT_VALUE =
+      Pattern.compile("(?i)/\\*5\\*/[ (]*(pg_catalog\\.)?nextval ?\\('([^']|'')*'[ )]*(::[\\w )]+)*");
+
   private final Database database;
   private final PrintWriter progress;
   private final List<RecoveryFinding> findings = new ArrayList<>();
@@ -46,7 +53,7 @@ final class RecoveredTablesCheck {
   }
 
   private void check(DatabaseId id) throws SQLException {
-    Catalog catalog = database.read(ReadOptions.STRICT, id::catalog);
+    Catalog catalog = new Upgrade(database.read(ReadOptions.STRICT, id::catalog)).catalog();
     if (catalog.version() > 0 && !catalog.isOfOtherEpoch(Catalog.EMPTY)) {
       CatalogFence.raiseOverCopy(database);
     }
@@ -60,7 +67,7 @@ final class RecoveredTablesCheck {
         progress.println("checking table " + table.name() + suffix);
         try {
           advanceSequences(sql, catalog, table);
-          check(sql, table);
+          check(sql, catalog.qualified(table.name()));
         } catch (SQLException failure) {
           findings.add(
               new RecoveryFinding(
@@ -75,7 +82,7 @@ final class RecoveredTablesCheck {
     for (ColumnDefinition column : table.columns()) {
       for (Definition.Sequence sequence : catalog.all(Definition.Sequence.class)) {
         if (fills(sequence, column)) {
-          advance(sql, sequence, table, column);
+          advance(sql, sequence, catalog.qualified(table.name()), column);
         }
       }
     }
@@ -85,23 +92,21 @@ final class RecoveredTablesCheck {
     return switch (column.filling()) {
       case Filling.Identity identity -> identity.sequence() == sequence.number();
       case Filling.Default(String expression) ->
-          expression.matches(
-              "(?i)\\W*NEXT ?VAL(UE FOR)?\\W+(main\\W+)?"
-                  + Pattern.quote(sequence.name())
-                  + "\\W*");
+          NEXT_VALUE.matcher(expression).matches()
+              && StoredTexts.objects(expression).contains(sequence.number());
       case Filling.Nothing _, Filling.Generated _ -> false;
     };
   }
 
   private void advance(
-      Statement sql, Definition.Sequence sequence, TableDefinition table, ColumnDefinition column)
+      Statement sql, Definition.Sequence sequence, QualifiedName table, ColumnDefinition column)
       throws SQLException {
     String query =
         "SELECT %s(%s) FROM %s"
             .formatted(
                 sequence.step() > 0 ? "max" : "min",
                 Token.quoted(column.name()),
-                Token.quoted(table.name()));
+                table.sql());
     try (ResultSet result = sql.executeQuery(query)) {
       if (result.next()
           && result.getObject(1) instanceof Number used
@@ -111,14 +116,14 @@ final class RecoveredTablesCheck {
         findings.add(
             new RecoveryFinding(
                 "advanced",
-                table.name() + "." + column.name() + suffix,
+                table.stored() + "." + column.name() + suffix,
                 "its sequence continues after " + used));
       }
     }
   }
 
-  private void check(Statement sql, TableDefinition table) throws SQLException {
-    try (ResultSet result = sql.executeQuery("CHECK TABLE " + Token.quoted(table.name()))) {
+  private void check(Statement sql, QualifiedName table) throws SQLException {
+    try (ResultSet result = sql.executeQuery("CHECK TABLE " + table.sql())) {
       while (result.next()) {
         String finding = result.getString(2);
         findings.add(

@@ -25,7 +25,7 @@ import meridian.model.Timestamp;
 import meridian.model.TxnId;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.snapshot.RecordedRows;
+import meridian.sql.engine.recorded.RecordedRows;
 import meridian.terminal.TableLayout;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -109,10 +109,9 @@ final class LedgerHistory extends VerifyingCommand {
 
   /// Reads the export twice, because the keys of a row follow from definitions in any shard.
   private void listRow(String name) throws IOException {
-    try (var catalog = new KeyHistory(List.of(), SqlKeyLayout.definitions());
-        var rows = new RecordedRows()) {
+    try (var catalog = new KeyHistory(List.of(), SqlKeyLayout.definitions())) {
       Hash heads = collect(catalog);
-      Map<RecordedTable, Key> keys = rowKeys(name, catalog, rows);
+      Map<RecordedTable, Key> keys = rowKeys(name, catalog);
       try (var history = new KeyHistory(keys.values(), KeyRange.NONE)) {
         if (!collect(history).equals(heads)) {
           throw new AuditException(
@@ -124,19 +123,19 @@ final class LedgerHistory extends VerifyingCommand {
               .forEachChange(
                   row.getValue(),
                   history,
-                  change -> print(change, decode(change, row.getKey(), rows)));
+                  change -> print(change, decode(change, row.getKey())));
         }
       }
     }
   }
 
-  private Map<RecordedTable, Key> rowKeys(String name, KeyHistory catalog, RecordedRows rows)
+  private Map<RecordedTable, Key> rowKeys(String name, KeyHistory catalog)
       throws IOException {
     Map<RecordedTable, Key> keys = new LinkedHashMap<>();
     List<String> misfits = new ArrayList<>();
     for (RecordedTable one : RecordedTable.named(name, catalog, this::warn)) {
       try {
-        keys.put(one, rows.keyOf(one.last(), key));
+        keys.put(one, RecordedRows.keyOf(one.last(), key));
       } catch (IllegalArgumentException misfit) {
         misfits.add(String.valueOf(misfit.getMessage()));
       }
@@ -172,7 +171,7 @@ final class LedgerHistory extends VerifyingCommand {
     return Hash.of(verified.heads().encode());
   }
 
-  private JsonObject decode(KeyHistory.Change change, RecordedTable owner, RecordedRows rows) {
+  private JsonObject decode(KeyHistory.Change change, RecordedTable owner) {
     Optional<TableDefinition> definition = owner.definitionOf(change);
     var fields = JsonObject.of("table", definition.orElse(owner.last()).name());
     if (change.value().isEmpty() || change.kind().equals("add")) {
@@ -185,7 +184,7 @@ final class LedgerHistory extends VerifyingCommand {
     try {
       return fields.put(
           "columns",
-          LedgerOutputFields.columns(rows.columns(definition.get(), change.value().get())));
+          LedgerOutputFields.columns(RecordedRows.columns(definition.get(), change.value().get())));
     } catch (IllegalArgumentException malformed) {
       warn("values that are not valid rows are shown as bytes");
       return fields;

@@ -38,7 +38,7 @@ import meridian.program.Syntax;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.snapshot.RecordedRows;
+import meridian.sql.engine.recorded.RecordedRows;
 import meridian.terminal.DurationConverter;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -202,14 +202,13 @@ final class LedgerProve extends LedgerSubcommand {
 
   /// Returns the keys of the table's definition and of the row.
   private List<Key> keysOfRow(String name) {
-    try (Database database = source.cluster.database();
-        var rows = new RecordedRows()) {
+    try (Database database = source.cluster.database()) {
       Catalog catalog = database.read(ReadOptions.STRICT, Catalog::read);
       TableDefinition table =
           catalog
               .table(StoredTable.storedName(name))
               .orElseThrow(() -> new IllegalArgumentException("there is no table " + name));
-      return List.of(StoredTable.keyOf(table), rows.keyOf(table, primaryKey));
+      return List.of(StoredTable.keyOf(table), RecordedRows.keyOf(table, primaryKey));
     }
   }
 

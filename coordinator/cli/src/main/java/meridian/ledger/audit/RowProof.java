@@ -13,7 +13,7 @@ import meridian.ledger.format.InvalidChain;
 import meridian.model.Value;
 import meridian.sql.catalog.StoredTable;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.snapshot.RecordedRows;
+import meridian.sql.engine.recorded.RecordedRows;
 
 /// Proves the columns of a row, or its absence. A row's bytes mean nothing without its table's
 /// definition, so it consists of the proofs of two reads at the same time (rule T29).
@@ -38,7 +38,7 @@ public record RowProof(List<String> primaryKey, Value definition, Value row) {
     if (!definitionRead.ts().equals(rowRead.ts())) {
       throw new InvalidChain("the row and its table's definition were read at different times");
     }
-    try (var rows = new RecordedRows()) {
+    try {
       TableDefinition table =
           definitionRead
               .value()
@@ -47,10 +47,10 @@ public record RowProof(List<String> primaryKey, Value definition, Value row) {
                   () ->
                       new InvalidChain(
                           "the table did not exist when the row was read: make a new proof"));
-      if (!rows.keyOf(table, primaryKey).equals(rowRead.key())) {
+      if (!RecordedRows.keyOf(table, primaryKey).equals(rowRead.key())) {
         throw new InvalidChain("the proven key is not that of the named row");
       }
-      return new Row(table.name(), rowRead.value().map(value -> rows.columns(table, value)));
+      return new Row(table.name(), rowRead.value().map(value -> RecordedRows.columns(table, value)));
     } catch (IllegalArgumentException malformed) {
       throw new InvalidChain("the proven row cannot be decoded: " + malformed.getMessage());
     }

@@ -1,7 +1,6 @@
 package meridian.backup.feed;
 
 import java.io.IOException;
-import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,8 +27,7 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.h2.Engine;
-import meridian.sql.h2.snapshot.RowDecoder;
+import meridian.sql.engine.recorded.RowDecoder;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -48,6 +46,9 @@ public final class TableEventWriter implements EventFormat {
   /// servers retain more history than that anyway.
   private static final long CAUGHT_UP_MILLIS = 10_000;
 
+  /// Consumers may route by this name, so it is not that of the table's schema.
+  private static final String SCHEMA = "main";
+
   private final Database database;
 
   /// Table definitions sort before all rows, so they come first in a revision.
@@ -56,12 +57,15 @@ public final class TableEventWriter implements EventFormat {
   private final Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
   private final boolean expandsTruncation;
   private final EventOutput out;
-  private RowDecoder current;
-  private RowDecoder previous;
+  private Catalog current = Catalog.EMPTY;
+  private Catalog previous = Catalog.EMPTY;
   private Timestamp redefinedAt = Timestamp.ZERO;
 
   /// The followed tables that exist, by number.
-  private Map<Long, TableDefinition> tables = Map.of();
+  private Map<Long, RowDecoder> tables = Map.of();
+
+  /// The same before `redefinedAt`.
+  private Map<Long, RowDecoder> previousTables = Map.of();
 
   /// The tables whose rows were all written out at `redefinedAt`.
   private final Set<Long> copied = new HashSet<>();
@@ -77,12 +81,6 @@ public final class TableEventWriter implements EventFormat {
     this.database = database;
     this.names.addAll(names);
     this.out = out;
-    try {
-      current = new RowDecoder();
-      previous = new RowDecoder();
-    } catch (SQLException failure) {
-      throw unreadable(failure);
-    }
   }
 
   /// Reads the definitions as of the start of the watch, and optionally writes all rows.
@@ -90,13 +88,13 @@ public final class TableEventWriter implements EventFormat {
     readDefinitions(at);
     Catalog present = database.read(ReadOptions.STRICT, Catalog::read);
     for (String name : names) {
-      if (find(current.catalog(), name).or(() -> find(present, name)).isEmpty()) {
+      if (find(current, name).or(() -> find(present, name)).isEmpty()) {
         throw new BackupException(ExitCode.USAGE, "there is no table " + name + ": check --table");
       }
     }
     if (withRows) {
-      for (TableDefinition table : tables.values()) {
-        copy("r", table, at);
+      for (RowDecoder rows : tables.values()) {
+        copy("r", rows.table(), at);
       }
     }
   }
@@ -112,26 +110,28 @@ public final class TableEventWriter implements EventFormat {
       if (definitions.contains(change.key()) && at.isAfter(redefinedAt)) {
         redefine(at);
       }
-      Optional<TableDefinition> table =
+      Optional<RowDecoder> table =
           SqlKeyLayout.tableOf(change.key())
               .filter(number -> !(at.equals(redefinedAt) && copied.contains(number)))
               .map(tables::get)
               .filter(
                   owner ->
-                      owner.keys().rows().stream().anyMatch(rows -> rows.contains(change.key())));
+                      owner.table().keys().rows().stream().anyMatch(rows -> rows.contains(change.key())));
       if (table.isPresent()) {
-        writeChange(table.get().name(), change, at);
+        writeChange(table.get(), change, at);
       }
     }
   }
 
-  private void writeChange(String table, Change change, Timestamp at) throws IOException {
-    RowDecoder earlier = at.equals(redefinedAt) ? previous : current;
-    var before = change.oldValue().map(old -> earlier.decode(table, old));
-    var after = change.value().map(value -> current.decode(table, value));
+  private void writeChange(RowDecoder rows, Change change, Timestamp at) throws IOException {
+    TableDefinition table = rows.table();
+    RowDecoder earlier =
+        at.equals(redefinedAt) ? previousTables.getOrDefault(table.number(), rows) : rows;
+    var before = change.oldValue().map(earlier::decode);
+    var after = change.value().map(rows::decode);
     // Online schema changes rewrite rows without changing a visible column.
     if (!before.equals(after)) {
-      ObjectNode line = event(before.isEmpty() ? "c" : after.isEmpty() ? "d" : "u", table, at);
+      ObjectNode line = event(before.isEmpty() ? "c" : after.isEmpty() ? "d" : "u", table.name(), at);
       before.ifPresent(row -> fill(line.putObject("before"), row));
       after.ifPresent(row -> fill(line.putObject("after"), row));
     }
@@ -141,8 +141,8 @@ public final class TableEventWriter implements EventFormat {
     readDefinitions(at);
     copied.clear();
     for (String name : names) {
-      Optional<TableDefinition> was = find(previous.catalog(), name);
-      Optional<TableDefinition> is = find(current.catalog(), name);
+      Optional<TableDefinition> was = find(previous, name);
+      Optional<TableDefinition> is = find(current, name);
       if (!was.map(TableDefinition::number).equals(is.map(TableDefinition::number))
           || (was.isPresent() && is.isPresent() && replacesColumn(was.get(), is.get()))) {
         if (was.isPresent() && expandsTruncation) {
@@ -171,18 +171,13 @@ public final class TableEventWriter implements EventFormat {
   private void readDefinitions(Timestamp at) {
     Catalog catalog =
         new RequestRetrier().retry(() -> database.read(ReadOptions.at(at), Catalog::read));
-    RowDecoder next = previous;
-    try {
-      next.install(catalog);
-    } catch (SQLException failure) {
-      throw unreadable(failure);
-    }
     previous = current;
-    current = next;
+    previousTables = tables;
+    current = catalog;
     redefinedAt = at;
     tables = new TreeMap<>();
     names.forEach(
-        name -> find(catalog, name).ifPresent(table -> tables.put(table.number(), table)));
+        name -> find(catalog, name).ifPresent(table -> tables.put(table.number(), new RowDecoder(table))));
   }
 
   private static Optional<TableDefinition> find(Catalog catalog, String name) {
@@ -208,6 +203,7 @@ public final class TableEventWriter implements EventFormat {
   private void copy(String op, TableDefinition table, Timestamp at, KeyRange keys, Timestamp state)
       throws IOException {
     boolean isDeletion = op.equals("d");
+    var decoder = new RowDecoder(table);
     try (var rows =
         new ClusterRowScanner(
             database,
@@ -218,8 +214,7 @@ public final class TableEventWriter implements EventFormat {
       for (var row = rows.next(); row.isPresent(); row = rows.next()) {
         fill(
             event(op, table.name(), at).putObject(isDeletion ? "before" : "after"),
-            (isDeletion ? previous : current)
-                .decode(table.name(), row.get().value().orElseThrow()));
+            decoder.decode(row.get().value().orElseThrow()));
       }
     }
   }
@@ -228,7 +223,7 @@ public final class TableEventWriter implements EventFormat {
     ObjectNode line = out.add(op).putNull("before").putNull("after");
     line.putObject("source")
         .put("connector", "meridian")
-        .put("schema", Engine.SCHEMA)
+        .put("schema", SCHEMA)
         .put("table", table)
         .put("snapshot", String.valueOf(op.equals("r")))
         .put("ts_ms", at.millis())
@@ -249,19 +244,8 @@ public final class TableEventWriter implements EventFormat {
     return value.isPresent() ? factory.pojoNode(value.get()) : factory.nullNode();
   }
 
-  private static BackupException unreadable(SQLException why) {
-    return new BackupException(
-        ExitCode.DATA, "cannot load the table definitions: " + why.getMessage());
-  }
-
   @Override
-  public void close() throws IOException {
+  public void close() {
     retained.ifPresent(Snapshot::close);
-    try {
-      current.close();
-      previous.close();
-    } catch (SQLException failure) {
-      throw new IOException(failure);
-    }
   }
 }

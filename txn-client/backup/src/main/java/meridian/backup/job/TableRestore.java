@@ -3,7 +3,6 @@ package meridian.backup.job;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.math.BigInteger;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,14 +32,15 @@ import meridian.sql.catalog.CatalogFence;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
-import meridian.sql.catalog.RestoredTable;
-import meridian.sql.catalog.RoutineCatalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
 import meridian.sql.catalog.Tablespaces;
-import meridian.sql.h2.snapshot.RowDecoder;
+import meridian.sql.engine.dump.SchemaPrinter;
+import meridian.sql.engine.recorded.RestoredTable;
+import meridian.sql.engine.upgrade.FormatGate;
+import meridian.sql.engine.upgrade.Upgrade;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Token;
 
 /// Restores one SQL table into a running cluster. It reserves a new table number, copies the keys
 /// under it, and then adds the definition, so the table appears whole or not at all.
@@ -52,6 +52,10 @@ public final class TableRestore {
 
   /// Holds the number of the unfinished copy. Only the run that reserved it may publish it.
   private final Key claim;
+
+  /// Whether the definitions are copied without their translation, because both the backup and the
+  /// cluster have them as release 0.5.0 reads them.
+  private boolean keepsFormat;
 
   /// @param name the table's name in the cluster
   public TableRestore(Database database, String name, Set<Extra> omitted, PrintWriter err) {
@@ -69,12 +73,22 @@ public final class TableRestore {
     boolean isCopy = !name.equalsIgnoreCase(source.table().name());
     boolean keepsTriggers = !isCopy && !omitted.contains(Extra.TRIGGERS);
     boolean keepsForeignKeys = !isCopy && !omitted.contains(Extra.FOREIGN_KEYS);
-    var table = new RestoredTable(source.catalog(), source.table(), name, keepsTriggers);
+    Catalog stored = database.read(ReadOptions.STRICT, Catalog::read);
+    keepsFormat =
+        source.catalog().former().contains(source.table().number())
+            && !FormatGate.allowsFormat5(database, stored);
+    Catalog translated = new Upgrade(source.catalog()).catalog();
+    TableDefinition original = translated.table(source.table().number()).orElseThrow();
+    var seen = new RestoredTable(translated, original, isCopy ? name : original.name(), keepsTriggers);
+    var table =
+        keepsFormat
+            ? new RestoredTable(source.catalog(), source.table(), name, keepsTriggers)
+            : seen;
     var ranges = new ArrayList<>(source.table().keys().all());
     table
         .sequences()
         .forEach(one -> ranges.add(KeyRange.point(SqlKeyLayout.counter(one.number()))));
-    Catalog before = database.read(ReadOptions.STRICT, Catalog::read);
+    Catalog before = usable(stored);
     if (keepsForeignKeys) {
       requireParents(before, table);
     }
@@ -101,7 +115,8 @@ public final class TableRestore {
         copied.add(keys);
       }
       Catalog current = database.read(ReadOptions.STRICT, Catalog::read);
-      List<String> foreignKeys = table.foreignKeyStatements(withTable(current, table, number));
+      Catalog next = new Upgrade(withTable(current, table, number)).catalog();
+      List<String> foreignKeys = seen.foreignKeyStatements(next);
       for (int i = 0; i < counters.size(); i++) {
         Definition.Sequence saved = table.sequences().get(i);
         long taken = counters.get(i).asNumber().orElseThrow();
@@ -113,7 +128,7 @@ public final class TableRestore {
       }
       var later = new ArrayList<String>();
       if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
-        later.add("ALTER TABLE %s SET (replicated = true)".formatted(Token.quoted(name)));
+        later.add("ALTER TABLE %s SET (replicated = true)".formatted(next.qualified(next.table(number).orElseThrow().name()).sql()));
       }
       if (keepsForeignKeys) {
         later.addAll(foreignKeys);
@@ -121,8 +136,9 @@ public final class TableRestore {
         foreignKeys.forEach(sql -> err.println("note: to add its foreign key, run " + sql));
       }
       if (!keepsTriggers) {
-        new RoutineCatalog(source.catalog())
-            .createTriggers(source.table())
+        new SchemaPrinter(translated)
+            .create(original).stream()
+            .filter(sql -> sql.startsWith("CREATE TRIGGER"))
             .forEach(sql -> err.println("note: it has no triggers; the original had " + sql));
       }
       err.flush();
@@ -130,7 +146,7 @@ public final class TableRestore {
       database.transact(
           tx -> {
             if (keepsForeignKeys) {
-              requireParents(Catalog.read(tx), table);
+              requireParents(usable(Catalog.read(tx)), table);
             }
             publish(tx, table, target, counters);
             completion.store(tx, number, later);
@@ -139,6 +155,10 @@ public final class TableRestore {
       completion.run();
       return copied.getFirst();
     }
+  }
+
+  private Catalog usable(Catalog stored) {
+    return keepsFormat ? stored : new Upgrade(stored).catalog();
   }
 
   /// Keeps an existing sequence from repeating the restored values. A copy leaves it unchanged, as
@@ -196,7 +216,7 @@ public final class TableRestore {
         .map(value -> value.asNumber().orElseThrow())
         .ifPresent(
             old -> definitions.putIfAbsent(old, new Definition.Dropped(old, old, 0, everywhere)));
-    new Catalog(stored.version() + 1, stored.numberLast() + count, definitions).write(tx, stored);
+    new Catalog(stored.version() + 1, stored.numberLast() + count, definitions).withFormer(stored.former()).write(tx, stored);
     tx.put(claim, Value.number(stored.numberLast() + 1));
     tx.put(reservation(stored.numberLast() + 1), Value.number(epoch.first().id()));
     return stored.numberLast() + 1;
@@ -246,15 +266,16 @@ public final class TableRestore {
     }
   }
 
-  /// Loads the result into an SQL engine: a catalog that cannot be loaded would stop all sessions.
+  /// Returns the catalog to store.
   private Catalog withTable(Catalog stored, RestoredTable table, long number) {
-    if (stored.named(name).isPresent()) {
+    Catalog target = usable(stored);
+    if (target.named(name).isPresent()) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
           "%s exists in the cluster, and a restore replaces nothing: use --as %s_restored"
               .formatted(name, name));
     }
-    List<String> missing = table.missingRelations(stored);
+    List<String> missing = table.missingRelations(target);
     if (!missing.isEmpty()) {
       throw new BackupException(
           ExitCode.CANNOT_CREATE,
@@ -262,7 +283,7 @@ public final class TableRestore {
               .formatted(name, String.join(", ", missing)));
     }
     table
-        .conflictingFunction(stored)
+        .conflictingFunction(target)
         .ifPresent(
             function -> {
               throw new BackupException(
@@ -271,7 +292,7 @@ public final class TableRestore {
                       .formatted(name, function.signature(), function.source().result()));
             });
     table
-        .conflictingType(stored)
+        .conflictingType(target)
         .ifPresent(
             type -> {
               throw new BackupException(
@@ -282,12 +303,13 @@ public final class TableRestore {
                       : "table %s needs another definition of the domain %s: rename the existing type"
                           .formatted(name, type.name()));
             });
-    try (var engine = new RowDecoder()) {
-      var _ = table.partsIn(stored);
-      Catalog next = table.addTo(stored, number);
-      engine.install(next);
-      return next;
-    } catch (SQLException | SqlError misfit) {
+    try {
+      var _ = table.partsIn(target);
+      Catalog next = table.addTo(target, number);
+      return keepsFormat
+          ? FormatGate.withFormerCopies(stored, next)
+          : FormatGate.storable(database, stored, next);
+    } catch (SqlError misfit) {
       throw unfit(misfit);
     }
   }

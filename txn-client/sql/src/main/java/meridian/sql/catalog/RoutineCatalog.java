@@ -127,7 +127,8 @@ public record RoutineCatalog(Catalog catalog) {
     return stored.anyMatch(sql -> calls(sql, function));
   }
 
-  static boolean calls(String storedSql, Definition.Routine function) {
+  /// Whether a text of formats 1 to 4 calls a function.
+  public static boolean calls(String storedSql, Definition.Routine function) {
     return storedSql.contains(CALL)
         && Lexer.tokens(storedSql, Profile.JDBC).stream()
             .anyMatch(token -> token.value().equals(function.signature()));

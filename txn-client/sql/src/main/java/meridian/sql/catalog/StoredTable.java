@@ -1,17 +1,12 @@
 package meridian.sql.catalog;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import meridian.model.Key;
 import meridian.model.Value;
 
 /// Reads one table's definition without the rest of the catalog, for tools that decode recorded
 /// rows.
 public final class StoredTable {
-  private static final Pattern TYPE =
-      Pattern.compile("[A-Z ]++(\\(\\d+(, ?\\d+)?\\))?[A-Z ]*+(\\[\\d+])?");
-
   private StoredTable() {}
 
   public static Key keyOf(TableDefinition table) {
@@ -42,19 +37,6 @@ public final class StoredTable {
         : new QualifiedName(name.substring(0, dot), name.substring(dot + 1)).stored();
   }
 
-  /// Returns a catalog with only the table's column types and primary key. It refers to no other
-  /// object, and loading it evaluates no expression of a definition that may be untrusted.
-  public static Catalog layoutOf(TableDefinition table) {
-    requireUnplaced(table);
-    return Catalog.EMPTY.with(
-        table
-            .mapColumns(StoredTable::withoutExpressions)
-            .constrained(List.of())
-            .with(
-                table.index(IndexDefinition.ROWS).filter(rows -> rows.computed().isEmpty()).stream()
-                    .toList()));
-  }
-
   /// @throws IllegalArgumentException if the table is placed, so that a row has no single key
   public static void requireUnplaced(TableDefinition table) {
     if (!table.placement().isDefault()) {
@@ -62,21 +44,5 @@ public final class StoredTable {
           "the ledger cannot follow a row of %s, which has used a tablespace: name its keys instead"
               .formatted(table.name()));
     }
-  }
-
-  private static ColumnDefinition withoutExpressions(ColumnDefinition column) {
-    if (!TYPE.matcher(column.type()).matches()) {
-      throw new IllegalArgumentException("column " + column.name() + " has an unknown type");
-    }
-    return new ColumnDefinition(
-        column.name(),
-        column.place(),
-        column.type(),
-        column.isNullable(),
-        new ColumnDefinition.Filling.Nothing(),
-        Optional.empty(),
-        "",
-        column.added(),
-        ColumnDeclaration.NONE);
   }
 }

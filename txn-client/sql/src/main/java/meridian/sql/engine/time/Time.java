@@ -6,7 +6,12 @@ import meridian.sql.engine.types.SqlState;
 /// A time of day from 00:00:00 to 24:00:00 inclusive.
 ///
 /// @param micros the microseconds since midnight
-public record Time(long micros) implements Comparable<Time> {
+/// @param nanos as in a [Timestamp]
+public record Time(long micros, int nanos) implements Comparable<Time> {
+  public Time(long micros) {
+    this(micros, 0);
+  }
+
   public static Time ofMicros(long micros) {
     if (micros < 0 || micros > Micros.DAY) {
       throw TimeErrors.outOfRange("time");
@@ -53,11 +58,11 @@ public record Time(long micros) implements Comparable<Time> {
 
   @Override
   public int compareTo(Time other) {
-    return Long.compare(micros, other.micros);
+    return micros == other.micros ? nanos - other.nanos : Long.compare(micros, other.micros);
   }
 
   @Override
   public String toString() {
-    return TimeText.clock(new StringBuilder(), micros).toString();
+    return TimeText.clock(new StringBuilder(), micros, nanos).toString();
   }
 }

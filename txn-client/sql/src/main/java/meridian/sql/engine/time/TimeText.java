@@ -33,7 +33,7 @@ public final class TimeText {
     long local = value.micros() + offset * Micros.SECOND;
     LocalDate day = Date.calendar(Math.floorDiv(local, Micros.DAY));
     StringBuilder out = calendar(new StringBuilder(32), day).append(json ? 'T' : ' ');
-    clock(out, Math.floorMod(local, Micros.DAY));
+    clock(out, Math.floorMod(local, Micros.DAY), value.nanos());
     if (zoned) {
       offset(out, offset).append(json && offset % 3600 == 0 ? ":00" : "");
     }
@@ -57,6 +57,16 @@ public final class TimeText {
   /// Appends the magnitude of `micros` as `hh:mm:ss.f`.
   static StringBuilder clock(StringBuilder out, long micros) {
     return afterHours(padded(out, Math.abs(micros / Micros.HOUR), 2), micros);
+  }
+
+  /// Appends a time of day that may have nanoseconds beyond its microseconds.
+  static StringBuilder clock(StringBuilder out, long micros, int nanos) {
+    if (nanos == 0) {
+      return clock(out, micros);
+    }
+    long fraction = micros % Micros.SECOND;
+    String digits = padded(new StringBuilder(), fraction * 1000 + nanos, 9).toString();
+    return clock(out, micros - fraction).append('.').append(digits.replaceFirst("0+$", ""));
   }
 
   static StringBuilder afterHours(StringBuilder out, long micros) {

@@ -42,11 +42,12 @@ public final class TimeType extends FractionalType<Time> {
   /// Stores the nanoseconds since midnight.
   @Override
   public void store(TupleWriter out, Time value, int modifier) {
-    out.integer(value.micros() * 1000);
+    out.integer(value.micros() * 1000 + value.nanos());
   }
 
   @Override
   public Time load(TupleReader in, int modifier) {
-    return new Time(in.integer() / 1000);
+    long nanos = in.integer();
+    return new Time(nanos / 1000, (int) (nanos % 1000));
   }
 }

@@ -13,7 +13,9 @@ import meridian.sql.syntax.SqlError;
 /// this value as an instant; with UTC, it gives the result for a local time.
 ///
 /// @param micros the microseconds since 2000-01-01 00:00:00
-public record Timestamp(long micros) implements Comparable<Timestamp> {
+/// @param nanos the nanoseconds beyond them. Only a value that an earlier release has stored in a
+///   column of more than six decimal places has any, and computations drop them.
+public record Timestamp(long micros, int nanos) implements Comparable<Timestamp> {
   public static final Timestamp INFINITY = new Timestamp(Long.MAX_VALUE);
   public static final Timestamp MINUS_INFINITY = new Timestamp(Long.MIN_VALUE);
 
@@ -25,6 +27,10 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
   private static final long FIRST = -Date.JULIAN_DAYS * Micros.DAY;
   private static final long END_DAYS = 106_751_983;
   private static final long END = END_DAYS * Micros.DAY;
+
+  public Timestamp(long micros) {
+    this(micros, 0);
+  }
 
   /// Returns the finite timestamp that is `micros` after 2000-01-01.
   public static Timestamp ofMicros(long micros) {
@@ -70,24 +76,24 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
 
   public Instant toInstant() {
     return Instant.ofEpochSecond(
-        UNIX_SECONDS + micros / Micros.SECOND, micros % Micros.SECOND * 1000);
+        UNIX_SECONDS + micros / Micros.SECOND, micros % Micros.SECOND * 1000 + nanos);
   }
 
   /// Returns the nanoseconds since 1970, which is the stored form. It also orders the infinities.
   public BigInteger toUnixNanos() {
-    return BigInteger.valueOf(micros).multiply(THOUSAND).add(UNIX_NANOS);
+    return BigInteger.valueOf(micros).multiply(THOUSAND).add(UNIX_NANOS).add(BigInteger.valueOf(nanos));
   }
 
-  /// Reads the stored form. It may have nanoseconds, which are dropped.
+  /// Reads the stored form.
   public static Timestamp ofUnixNanos(BigInteger nanos) {
     if (nanos.bitLength() < Long.SIZE) {
-      return new Timestamp(Math.floorDiv(nanos.longValue(), 1000) - UNIX_SECONDS * Micros.SECOND);
+      return new Timestamp(Math.floorDiv(nanos.longValue(), 1000) - UNIX_SECONDS * Micros.SECOND, Math.floorMod(nanos.longValue(), 1000));
     }
     BigInteger micros = nanos.subtract(nanos.mod(THOUSAND)).subtract(UNIX_NANOS).divide(THOUSAND);
     if (micros.bitLength() >= Long.SIZE) {
       throw TimeErrors.outOfRange("stored timestamp");
     }
-    return new Timestamp(micros.longValue());
+    return new Timestamp(micros.longValue(), nanos.mod(THOUSAND).intValue());
   }
 
   public boolean isFinite() {
@@ -234,7 +240,7 @@ public record Timestamp(long micros) implements Comparable<Timestamp> {
 
   @Override
   public int compareTo(Timestamp other) {
-    return Long.compare(micros, other.micros);
+    return micros == other.micros ? nanos - other.nanos : Long.compare(micros, other.micros);
   }
 
   @Override

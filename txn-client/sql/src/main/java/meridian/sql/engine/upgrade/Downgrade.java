@@ -5,7 +5,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
@@ -47,12 +46,9 @@ final class Downgrade {
     var definitions = new TreeMap<>(changed.definitions());
     definitions.replaceAll((_, one) -> former(one));
     Catalog former =
-        new Catalog(changed.version(), changed.numberLast(), definitions, changed.extent())
-            .withFormer(
-                definitions.values().stream()
-                    .filter(one -> !(one instanceof Definition.Dropped))
-                    .map(Definition::number)
-                    .collect(Collectors.toSet()));
+        FormatGate.withFormerCopies(
+            stored,
+            new Catalog(changed.version(), changed.numberLast(), definitions, changed.extent()));
     Catalog reread = new Upgrade(former).catalog();
     for (Definition wanted : changed.definitions().values()) {
       Definition written = former.get(wanted.number());

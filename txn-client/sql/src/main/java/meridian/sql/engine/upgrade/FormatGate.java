@@ -1,5 +1,6 @@
 package meridian.sql.engine.upgrade;
 
+import java.util.stream.Collectors;
 import java.util.TreeMap;
 import meridian.client.Database;
 import meridian.client.Transaction;
@@ -30,9 +31,26 @@ public final class FormatGate {
   ///
   /// @throws meridian.sql.syntax.SqlError if the change has to wait for the end of the upgrade
   public static Catalog storable(Database kv, Catalog stored, Catalog changed) {
-    return hasFormat5(stored) || kv.isUpgraded()
+    return allowsFormat5(kv, stored)
         ? converted(stored, changed)
         : new Downgrade(stored, changed).catalog();
+  }
+
+  public static boolean allowsFormat5(Database kv, Catalog stored) {
+    return hasFormat5(stored) || kv.isUpgraded();
+  }
+
+  /// Marks the definitions that a change has copied, untranslated, from a catalog of formats 1 to
+  /// 4, so that they are written in format 4.
+  ///
+  /// @param changed a later version of `stored` itself
+  public static Catalog withFormerCopies(Catalog stored, Catalog changed) {
+    return changed.withFormer(
+        changed.definitions().values().stream()
+            .filter(one -> !(one instanceof Definition.Dropped))
+            .map(Definition::number)
+            .filter(one -> stored.former().contains(one) || !stored.definitions().containsKey(one))
+            .collect(Collectors.toSet()));
   }
 
   private static boolean hasFormat5(Catalog stored) {

@@ -1,5 +1,12 @@
-package meridian.sql.catalog;
+package meridian.sql.engine.recorded;
 
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.Catalog;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -28,7 +35,7 @@ final class TableDependencies {
     table.expressions().forEach(this::searchStored);
     for (Definition.Trigger trigger : triggers) {
       add(catalog.get(trigger.function()));
-      trigger.source().condition().ifPresent(this::searchSource);
+      trigger.source().condition().ifPresent(this::searchCondition);
     }
     while (!unexamined.isEmpty()) {
       examine(unexamined.remove());
@@ -59,8 +66,18 @@ final class TableDependencies {
     }
   }
 
-  /// Searches SQL that the engine has printed, which identifies functions and types exactly.
+  /// Formats 1 to 4 store the condition of a trigger as it was written.
+  private void searchCondition(String sql) {
+    if (StoredSql.isCurrent(sql)) {
+      searchStored(sql);
+    } else {
+      searchSource(sql);
+    }
+  }
+
+  /// Searches SQL that an engine has printed, which identifies functions and types exactly.
   private void searchStored(String sql) {
+    StoredTexts.objects(sql).forEach(number -> add(catalog.get(number)));
     for (Definition one : catalog.definitions().values()) {
       if ((one instanceof Definition.UserType type && type.isUsedIn(sql))
           || (one instanceof Definition.Routine function && RoutineCatalog.calls(sql, function))) {
@@ -71,7 +88,7 @@ final class TableDependencies {
 
   /// Searches SQL as a user wrote it.
   private void searchSource(String sql) {
-    List<Token> tokens = Lexer.tokens(sql, Profile.GATEWAY);
+    List<Token> tokens = Lexer.tokens(sql, Profile.EXACT);
     for (int at = 0; at < tokens.size(); at++) {
       if (tokens.get(at).isName() || tokens.get(at).category() == Token.Category.STRING) {
         for (Definition one : catalog.definitions().values()) {

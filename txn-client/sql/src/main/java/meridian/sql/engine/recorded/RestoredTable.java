@@ -1,5 +1,18 @@
-package meridian.sql.catalog;
+package meridian.sql.engine.recorded;
 
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.catalog.Tablespaces;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.ConstraintDefinition;
+import meridian.sql.catalog.ColumnDefinition;
+import meridian.sql.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +64,7 @@ public final class RestoredTable {
     this.triggers =
         keepsTriggers ? new RoutineCatalog(source).triggersOf(stored.name()) : List.of();
     this.dependencies = new TableDependencies(source, table, triggers);
-    List<Definition.Sequence> inFunctions = dependencies.all(Definition.Sequence.class);
+    List<Definition.Sequence> inTexts = dependencies.all(Definition.Sequence.class);
     this.sequences =
         source.all(Definition.Sequence.class).stream()
             .filter(
@@ -59,7 +72,7 @@ public final class RestoredTable {
                     isIdentity(one)
                         || isOwned(one)
                         || isInDefault(one)
-                        || inFunctions.contains(one))
+                        || inTexts.contains(one))
             .toList();
   }
 
@@ -72,6 +85,7 @@ public final class RestoredTable {
     return table.identitySequences().contains(sequence.number());
   }
 
+  /// Searches the defaults of formats 1 to 4, which name a sequence without its number.
   private boolean isInDefault(Definition.Sequence sequence) {
     Pattern use =
         Pattern.compile(
@@ -138,7 +152,50 @@ public final class RestoredTable {
             table.comment(),
             TableDefinition.Contents.WRITTEN,
             placementIn(target)));
-    return target.nextVersion(withTriggers(prepared.withRelations(all, prepared.numberLast())));
+    Catalog next = withTriggers(prepared.withRelations(all, prepared.numberLast()));
+    return target.nextVersion(withNumbersOf(next, target, number));
+  }
+
+  /// Makes the texts of the added definitions name the objects of the catalog that they are now in.
+  private Catalog withNumbersOf(Catalog next, Catalog target, long number) {
+    UnaryOperator<String> change =
+        sql ->
+            StoredTexts.renumbered(
+                sql, old -> old == table.number() ? number : numberIn(next, source.get(old)));
+    Catalog result = next;
+    for (Definition one : next.definitions().values()) {
+      if (!target.definitions().containsKey(one.number())) {
+        result = result.with(mapTexts(one, change));
+      }
+    }
+    return result;
+  }
+
+  private static Definition mapTexts(Definition definition, UnaryOperator<String> change) {
+    return switch (definition) {
+      case TableDefinition one -> one.mapExpressions(change);
+      case Definition.Domain domain -> domain.mapTerms(term -> term.map(change));
+      case Definition.Trigger trigger -> trigger.with(trigger.source().mapCondition(change));
+      default -> definition;
+    };
+  }
+
+  /// Returns the number of the object that has the name and the kind of a saved one.
+  private static long numberIn(Catalog target, Definition saved) {
+    Optional<? extends Definition> live =
+        switch (saved) {
+          case Definition.Routine function -> counterpart(target, function);
+          case Definition.UserType type -> target.userType(type.name());
+          case Definition.Named named ->
+              target.named(named.name()).filter(named.getClass()::isInstance);
+          default -> Optional.empty();
+        };
+    return live.orElseThrow(
+            () ->
+                SqlState.WRONG_OBJECT_TYPE.error(
+                    "another kind of object has the name %s: rename it",
+                    new Names(target, List.of()).of(saved).name()))
+        .number();
   }
 
   private Catalog withTriggers(Catalog target) {
@@ -247,7 +304,11 @@ public final class RestoredTable {
   private static boolean accepts(Definition.UserType live, Definition.UserType saved) {
     return (live instanceof Definition.EnumType now && saved instanceof Definition.EnumType then)
         ? now.labels().stream().filter(then.labels()::contains).toList().equals(then.labels())
-        : live.identified(saved.number(), saved.name()).equals(saved);
+        : withoutNumbers(live).equals(withoutNumbers(saved));
+  }
+
+  private static Definition withoutNumbers(Definition.UserType type) {
+    return mapTexts(type.identified(1, ""), sql -> StoredTexts.renumbered(sql, _ -> 1));
   }
 
   /// Returns a type of the table that exists in `target`, but may not fit its rows.
@@ -342,10 +403,10 @@ public final class RestoredTable {
         statements.add(
             "ALTER TABLE %s ADD CONSTRAINT %s FOREIGN KEY (%s) REFERENCES %s (%s) ON DELETE %s ON UPDATE %s"
                 .formatted(
-                    Token.quoted(name),
-                    Token.quoted(names.apply(key.name())),
+                    target.qualified(name).sql(),
+                    Token.quoted(names.apply(Names.of(key))),
                     table.columnList(key.places(), Token::quoted),
-                    Token.quoted(parent.name()),
+                    source.qualified(parent.name()).sql(),
                     parent.columnList(key.parentPlaces(), Token::quoted),
                     key.onDelete().name().replace('_', ' '),
                     key.onUpdate().name().replace('_', ' ') + key.timing().clause()));
