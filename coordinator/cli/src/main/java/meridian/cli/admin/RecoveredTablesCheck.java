@@ -1,8 +1,5 @@
 package meridian.cli.admin;
 
-import meridian.sql.engine.upgrade.Upgrade;
-import meridian.sql.engine.schema.StoredTexts;
-import meridian.sql.catalog.QualifiedName;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -22,14 +19,18 @@ import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.upgrade.Upgrade;
 import meridian.sql.syntax.Token;
 
 /// Advances sequences beyond the values in their columns, and runs `CHECK TABLE` on every table.
 final class RecoveredTablesCheck {
   /// A default that is only a call of `nextval`, perhaps with parentheses and casts.
   private static final Pattern NEXT_VALUE =
-      Pattern.compile("(?i)/\\*5\\*/[ (]*(pg_catalog\\.)?nextval ?\\('([^']|'')*'[ )]*(::[\\w )]+)*");
+      Pattern.compile(
+          "(?i)/\\*5\\*/[ (]*(pg_catalog\\.)?nextval ?\\('([^']|'')*'[ )]*(::[\\w )]+)*");
 
   private final Database database;
   private final PrintWriter progress;
@@ -104,9 +105,7 @@ final class RecoveredTablesCheck {
     String query =
         "SELECT %s(%s) FROM %s"
             .formatted(
-                sequence.step() > 0 ? "max" : "min",
-                Token.quoted(column.name()),
-                table.sql());
+                sequence.step() > 0 ? "max" : "min", Token.quoted(column.name()), table.sql());
     try (ResultSet result = sql.executeQuery(query)) {
       if (result.next()
           && result.getObject(1) instanceof Number used

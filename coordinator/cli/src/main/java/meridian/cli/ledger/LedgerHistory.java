@@ -121,16 +121,13 @@ final class LedgerHistory extends VerifyingCommand {
         for (var row : keys.entrySet()) {
           row.getKey()
               .forEachChange(
-                  row.getValue(),
-                  history,
-                  change -> print(change, decode(change, row.getKey())));
+                  row.getValue(), history, change -> print(change, decode(change, row.getKey())));
         }
       }
     }
   }
 
-  private Map<RecordedTable, Key> rowKeys(String name, KeyHistory catalog)
-      throws IOException {
+  private Map<RecordedTable, Key> rowKeys(String name, KeyHistory catalog) throws IOException {
     Map<RecordedTable, Key> keys = new LinkedHashMap<>();
     List<String> misfits = new ArrayList<>();
     for (RecordedTable one : RecordedTable.named(name, catalog, this::warn)) {

@@ -50,7 +50,8 @@ public record RowProof(List<String> primaryKey, Value definition, Value row) {
       if (!RecordedRows.keyOf(table, primaryKey).equals(rowRead.key())) {
         throw new InvalidChain("the proven key is not that of the named row");
       }
-      return new Row(table.name(), rowRead.value().map(value -> RecordedRows.columns(table, value)));
+      return new Row(
+          table.name(), rowRead.value().map(value -> RecordedRows.columns(table, value)));
     } catch (IllegalArgumentException malformed) {
       throw new InvalidChain("the proven row cannot be decoded: " + malformed.getMessage());
     }

@@ -116,7 +116,8 @@ public final class TableEventWriter implements EventFormat {
               .map(tables::get)
               .filter(
                   owner ->
-                      owner.table().keys().rows().stream().anyMatch(rows -> rows.contains(change.key())));
+                      owner.table().keys().rows().stream()
+                          .anyMatch(rows -> rows.contains(change.key())));
       if (table.isPresent()) {
         writeChange(table.get(), change, at);
       }
@@ -131,7 +132,8 @@ public final class TableEventWriter implements EventFormat {
     var after = change.value().map(rows::decode);
     // Online schema changes rewrite rows without changing a visible column.
     if (!before.equals(after)) {
-      ObjectNode line = event(before.isEmpty() ? "c" : after.isEmpty() ? "d" : "u", table.name(), at);
+      ObjectNode line =
+          event(before.isEmpty() ? "c" : after.isEmpty() ? "d" : "u", table.name(), at);
       before.ifPresent(row -> fill(line.putObject("before"), row));
       after.ifPresent(row -> fill(line.putObject("after"), row));
     }
@@ -177,7 +179,9 @@ public final class TableEventWriter implements EventFormat {
     redefinedAt = at;
     tables = new TreeMap<>();
     names.forEach(
-        name -> find(catalog, name).ifPresent(table -> tables.put(table.number(), new RowDecoder(table))));
+        name ->
+            find(catalog, name)
+                .ifPresent(table -> tables.put(table.number(), new RowDecoder(table))));
   }
 
   private static Optional<TableDefinition> find(Catalog catalog, String name) {

@@ -33,13 +33,13 @@ import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.TableKeys;
 import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.dump.SchemaPrinter;
 import meridian.sql.engine.recorded.RestoredTable;
 import meridian.sql.engine.upgrade.FormatGate;
 import meridian.sql.engine.upgrade.Upgrade;
-import meridian.sql.catalog.TableDefinition;
 import meridian.sql.syntax.SqlError;
 
 /// Restores one SQL table into a running cluster. It reserves a new table number, copies the keys
@@ -79,7 +79,8 @@ public final class TableRestore {
             && !FormatGate.allowsFormat5(database, stored);
     Catalog translated = new Upgrade(source.catalog()).catalog();
     TableDefinition original = translated.table(source.table().number()).orElseThrow();
-    var seen = new RestoredTable(translated, original, isCopy ? name : original.name(), keepsTriggers);
+    var seen =
+        new RestoredTable(translated, original, isCopy ? name : original.name(), keepsTriggers);
     var table =
         keepsFormat
             ? new RestoredTable(source.catalog(), source.table(), name, keepsTriggers)
@@ -128,7 +129,9 @@ public final class TableRestore {
       }
       var later = new ArrayList<String>();
       if (target.placement() instanceof Placement.Copies copies && copies.isReplicated()) {
-        later.add("ALTER TABLE %s SET (replicated = true)".formatted(next.qualified(next.table(number).orElseThrow().name()).sql()));
+        later.add(
+            "ALTER TABLE %s SET (replicated = true)"
+                .formatted(next.qualified(next.table(number).orElseThrow().name()).sql()));
       }
       if (keepsForeignKeys) {
         later.addAll(foreignKeys);
@@ -138,8 +141,8 @@ public final class TableRestore {
       if (!keepsTriggers) {
         new SchemaPrinter(translated)
             .create(original).stream()
-            .filter(sql -> sql.startsWith("CREATE TRIGGER"))
-            .forEach(sql -> err.println("note: it has no triggers; the original had " + sql));
+                .filter(sql -> sql.startsWith("CREATE TRIGGER"))
+                .forEach(sql -> err.println("note: it has no triggers; the original had " + sql));
       }
       err.flush();
       var completion = new TableCompletion(database, name, at);
@@ -216,7 +219,9 @@ public final class TableRestore {
         .map(value -> value.asNumber().orElseThrow())
         .ifPresent(
             old -> definitions.putIfAbsent(old, new Definition.Dropped(old, old, 0, everywhere)));
-    new Catalog(stored.version() + 1, stored.numberLast() + count, definitions).withFormer(stored.former()).write(tx, stored);
+    new Catalog(stored.version() + 1, stored.numberLast() + count, definitions)
+        .withFormer(stored.former())
+        .write(tx, stored);
     tx.put(claim, Value.number(stored.numberLast() + 1));
     tx.put(reservation(stored.numberLast() + 1), Value.number(epoch.first().id()));
     return stored.numberLast() + 1;

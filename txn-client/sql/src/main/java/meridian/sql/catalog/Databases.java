@@ -87,7 +87,7 @@ public final class Databases {
         .or(() -> Optional.ofNullable(all.get(DEFAULT_NAME)).filter(DatabaseId::isDefault));
   }
 
-  private static String nameOfDefault(ReadTransaction tx) {
+  public static String nameOfDefault(ReadTransaction tx) {
     return all(tx).entrySet().stream()
         .filter(entry -> entry.getValue().isDefault())
         .findFirst()

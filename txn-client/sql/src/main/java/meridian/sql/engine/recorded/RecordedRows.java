@@ -54,7 +54,8 @@ public final class RecordedRows {
               .formatted(table.name(), table.columnNames(places)));
     }
     var key =
-        new TupleWriter().raw(SqlKeyLayout.index(table.number(), IndexDefinition.ROWS).unsafeBytes());
+        new TupleWriter()
+            .raw(SqlKeyLayout.index(table.number(), IndexDefinition.ROWS).unsafeBytes());
     for (int i = 0; i < places.size(); i++) {
       ColumnDefinition column = table.columnAt(places.get(i));
       if (!writeExactly(key, primaryKey.get(i), column)) {
@@ -109,7 +110,10 @@ public final class RecordedRows {
     StoredTable.requireUnplaced(table);
     try {
       return new RowDecoder(table).decode(row);
-    } catch (SqlError | ArithmeticException | DateTimeException | IndexOutOfBoundsException malformed) {
+    } catch (SqlError
+        | ArithmeticException
+        | DateTimeException
+        | IndexOutOfBoundsException malformed) {
       throw new IllegalArgumentException("the value is not a row of " + table.name(), malformed);
     }
   }

@@ -1,18 +1,5 @@
 package meridian.sql.engine.recorded;
 
-import meridian.sql.engine.types.SqlState;
-import meridian.sql.engine.schema.Names;
-import meridian.sql.engine.schema.StoredTexts;
-import meridian.sql.catalog.Tablespaces;
-import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.SchemaChangeGuards;
-import meridian.sql.catalog.RoutineCatalog;
-import meridian.sql.catalog.Placement;
-import meridian.sql.catalog.IndexDefinition;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.ConstraintDefinition;
-import meridian.sql.catalog.ColumnDefinition;
-import meridian.sql.catalog.Catalog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,8 +11,22 @@ import java.util.TreeSet;
 import java.util.function.LongUnaryOperator;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
+import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.IndexDefinition;
+import meridian.sql.catalog.Placement;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.catalog.SchemaChangeGuards;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
+import meridian.sql.engine.schema.Names;
+import meridian.sql.engine.schema.StoredTexts;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Token;
 
 /// Fits a table of an earlier catalog into the current one. Rows and index entries do not contain
@@ -35,6 +36,9 @@ import meridian.sql.syntax.Token;
 /// Unfinished schema changes are left out. So are foreign keys to other tables, whose rows may have
 /// changed since: [#foreignKeyStatements] adds and validates them.
 public final class RestoredTable {
+  /// A number above all those of the default database.
+  private static final long UNUSED_NUMBERS = new DatabaseId(1).base();
+
   private final Catalog source;
   private final TableDefinition original;
   private final TableDefinition table;
@@ -68,11 +72,7 @@ public final class RestoredTable {
     this.sequences =
         source.all(Definition.Sequence.class).stream()
             .filter(
-                one ->
-                    isIdentity(one)
-                        || isOwned(one)
-                        || isInDefault(one)
-                        || inTexts.contains(one))
+                one -> isIdentity(one) || isOwned(one) || isInDefault(one) || inTexts.contains(one))
             .toList();
   }
 
@@ -160,7 +160,7 @@ public final class RestoredTable {
   private Catalog withNumbersOf(Catalog next, Catalog target, long number) {
     UnaryOperator<String> change =
         sql ->
-            StoredTexts.renumbered(
+            renumbered(
                 sql, old -> old == table.number() ? number : numberIn(next, source.get(old)));
     Catalog result = next;
     for (Definition one : next.definitions().values()) {
@@ -169,6 +169,19 @@ public final class RestoredTable {
       }
     }
     return result;
+  }
+
+  /// Takes two steps, because the new number of one object can be the old number of another.
+  private static String renumbered(String sql, LongUnaryOperator numbers) {
+    Set<Long> objects = StoredTexts.objects(sql);
+    String text = sql;
+    for (long old : objects) {
+      text = StoredTexts.renumbered(text, old, UNUSED_NUMBERS + old);
+    }
+    for (long old : objects) {
+      text = StoredTexts.renumbered(text, UNUSED_NUMBERS + old, numbers.applyAsLong(old));
+    }
+    return text;
   }
 
   private static Definition mapTexts(Definition definition, UnaryOperator<String> change) {
@@ -308,7 +321,7 @@ public final class RestoredTable {
   }
 
   private static Definition withoutNumbers(Definition.UserType type) {
-    return mapTexts(type.identified(1, ""), sql -> StoredTexts.renumbered(sql, _ -> 1));
+    return mapTexts(type.identified(1, ""), sql -> renumbered(sql, _ -> 1));
   }
 
   /// Returns a type of the table that exists in `target`, but may not fit its rows.

@@ -1,18 +1,18 @@
 package meridian.sql.engine.recorded;
 
-import meridian.sql.catalog.StoredSql;
-import meridian.sql.engine.schema.StoredTexts;
-import meridian.sql.catalog.TableDefinition;
-import meridian.sql.catalog.RoutineCatalog;
-import meridian.sql.catalog.QualifiedName;
-import meridian.sql.catalog.Definition;
-import meridian.sql.catalog.Catalog;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.RoutineCatalog;
+import meridian.sql.catalog.StoredSql;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.syntax.Lexer;
 import meridian.sql.syntax.Profile;
 import meridian.sql.syntax.Token;

@@ -1,6 +1,5 @@
 package meridian.sql.engine.schema;
 
-import java.util.function.LongUnaryOperator;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -41,22 +40,14 @@ public final class StoredTexts {
 
   /// Makes a text follow an object that has a new number.
   public static String renumbered(String stored, long from, long to) {
-    return stored.contains(StoredSql.qualifier(from))
-        ? renumbered(stored, number -> number == from ? to : number)
-        : stored;
-  }
-
-  /// Gives all objects of a text other numbers at once.
-  public static String renumbered(String stored, LongUnaryOperator numbers) {
-    if (!StoredSql.isCurrent(stored)) {
+    if (!StoredSql.isCurrent(stored) || !stored.contains(StoredSql.qualifier(from))) {
       return stored;
     }
     var text = new TokenText(stored);
     for (int i = 0; i < text.size(); i++) {
-      OptionalLong from = number(text, i);
-      if (from.isPresent()) {
-        String to = StoredSql.qualifier(numbers.applyAsLong(from.getAsLong()));
-        text.replace(i, i, text.get(i).sql().replace(StoredSql.qualifier(from.getAsLong()), to));
+      if (number(text, i).equals(OptionalLong.of(from))) {
+        text.replace(
+            i, i, text.get(i).sql().replace(StoredSql.qualifier(from), StoredSql.qualifier(to)));
       }
     }
     return text.toString();

@@ -81,13 +81,18 @@ public record Timestamp(long micros, int nanos) implements Comparable<Timestamp>
 
   /// Returns the nanoseconds since 1970, which is the stored form. It also orders the infinities.
   public BigInteger toUnixNanos() {
-    return BigInteger.valueOf(micros).multiply(THOUSAND).add(UNIX_NANOS).add(BigInteger.valueOf(nanos));
+    return BigInteger.valueOf(micros)
+        .multiply(THOUSAND)
+        .add(UNIX_NANOS)
+        .add(BigInteger.valueOf(nanos));
   }
 
   /// Reads the stored form.
   public static Timestamp ofUnixNanos(BigInteger nanos) {
     if (nanos.bitLength() < Long.SIZE) {
-      return new Timestamp(Math.floorDiv(nanos.longValue(), 1000) - UNIX_SECONDS * Micros.SECOND, Math.floorMod(nanos.longValue(), 1000));
+      return new Timestamp(
+          Math.floorDiv(nanos.longValue(), 1000) - UNIX_SECONDS * Micros.SECOND,
+          Math.floorMod(nanos.longValue(), 1000));
     }
     BigInteger micros = nanos.subtract(nanos.mod(THOUSAND)).subtract(UNIX_NANOS).divide(THOUSAND);
     if (micros.bitLength() >= Long.SIZE) {

@@ -1,7 +1,7 @@
 package meridian.sql.engine.upgrade;
 
-import java.util.stream.Collectors;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import meridian.client.Database;
 import meridian.client.Transaction;
 import meridian.sql.catalog.Catalog;

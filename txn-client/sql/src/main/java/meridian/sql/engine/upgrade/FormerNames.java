@@ -51,7 +51,8 @@ final class FormerNames {
   /// Returns a name as a statement without quotes spells it, unless it has always needed quotes.
   static String folded(String name) {
     String lower = Ascii.toLowerCase(name);
-    boolean isKeyword = lower.matches("[a-z_]+") && !Identifiers.quotedIfNeeded(lower).equals(lower);
+    boolean isKeyword =
+        lower.matches("[a-z_]+") && !Identifiers.quotedIfNeeded(lower).equals(lower);
     return UNQUOTED.matcher(name).matches() && !isKeyword ? lower : name;
   }
 
