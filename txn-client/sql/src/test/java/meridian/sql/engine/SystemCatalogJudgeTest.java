@@ -144,7 +144,6 @@ class SystemCatalogJudgeTest {
               "to_regtype('point')",
               "format_type(600, NULL)",
               "to_regproc('txid_current')",
-              "last_value FROM pg_sequences",
               "has_table_privilege('orders', 'SELECT')")) {
         assertEquals("0A000", client.state("SELECT " + query), query);
       }

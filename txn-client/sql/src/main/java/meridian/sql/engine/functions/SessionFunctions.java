@@ -7,6 +7,7 @@ import static meridian.sql.engine.types.ObjectNameType.REGCLASS;
 import static meridian.sql.engine.types.TextType.NAME;
 import static meridian.sql.engine.types.TextType.TEXT;
 
+import java.util.OptionalLong;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Sequences;
@@ -54,6 +55,9 @@ final class SessionFunctions {
     rows.function("currval", REGCLASS)
         .computes(INT8, call -> Sequences.of(call.context()).current(sequence(call)))
         .volatility(Overload.Volatility.VOLATILE);
+    rows.function("pg_sequence_last_value", REGCLASS)
+        .computes(INT8, SessionFunctions::lastValue)
+        .volatility(Overload.Volatility.VOLATILE);
     rows.function("setval", REGCLASS, INT8)
         .computes(INT8, SessionFunctions::setValue)
         .volatility(Overload.Volatility.VOLATILE);
@@ -64,6 +68,11 @@ final class SessionFunctions {
 
   private static long sequence(Call call) {
     return session(call).objects().sequence(call.get(0, REGCLASS));
+  }
+
+  private static @Nullable Long lastValue(Call call) {
+    OptionalLong last = Sequences.of(call.context()).lastReserved(sequence(call));
+    return last.isPresent() ? last.getAsLong() : null;
   }
 
   private static long setValue(Call call) {

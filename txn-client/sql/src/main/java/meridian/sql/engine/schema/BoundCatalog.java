@@ -154,8 +154,15 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
     return switch (definition) {
       case TableDefinition table -> Optional.of(table(table));
       case Definition.Sequence sequence ->
-          throw SqlError.unsupported(
-              "using the sequence " + sequence.name() + " as a table", "call currval");
+          Optional.of(
+              cached(
+                  tables,
+                  sequence,
+                  () ->
+                      new SequenceTable(
+                          names.of(sequence).schema(),
+                          rowType(sequence, SequenceTable.COLUMNS),
+                          sequence)));
       case Definition.Unknown unknown ->
           throw SqlError.unsupported(
               "the format " + unknown.format() + " of " + unknown.name(), "upgrade this program");

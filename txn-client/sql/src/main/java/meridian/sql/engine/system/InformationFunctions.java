@@ -2,7 +2,6 @@ package meridian.sql.engine.system;
 
 import static meridian.sql.engine.types.IntegerType.INT2;
 import static meridian.sql.engine.types.IntegerType.INT4;
-import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.OidType.OID;
 import static meridian.sql.engine.types.TextType.TEXT;
 import static meridian.sql.engine.types.VectorType.INT2VECTOR;
@@ -43,16 +42,7 @@ final class InformationFunctions {
                   property("_pg_numeric_precision", InformationFunctions::precision),
                   property("_pg_numeric_precision_radix", InformationFunctions::radix),
                   property("_pg_numeric_scale", InformationFunctions::scale),
-                  property("_pg_datetime_precision", InformationFunctions::fractionDigits),
-                  function(
-                      "_pg_sequence_last_value",
-                      List.of(OID),
-                      INT8,
-                      (Body.Unary<Integer, Long>)
-                          _ -> {
-                            throw SqlError.unsupported(
-                                "the last value of a sequence", "select the other columns");
-                          })),
+                  property("_pg_datetime_precision", InformationFunctions::fractionDigits)),
               Stream.<ArrayType>of(
                       INT2VECTOR, OIDVECTOR, INT2.array(), INT4.array(), OID.array(), TEXT.array())
                   .map(InformationFunctions::expansion))

@@ -1,6 +1,5 @@
 package meridian.sql.engine.system;
 
-import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.IntegerType.INT2;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.IntegerType.INT8;
@@ -23,6 +22,7 @@ import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
+import meridian.sql.engine.schema.SequenceTable;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SystemObjects.Text;
 import meridian.sql.engine.types.Type;
@@ -97,11 +97,7 @@ final class RelationRows {
             ? INT2
             : isWidest && bound == Integer.MAX_VALUE ? INT4 : INT8;
     Row relation = relation(sequence, "S");
-    for (Field column :
-        List.of(
-            new Field("last_value", INT8),
-            new Field("log_cnt", INT8),
-            new Field("is_called", BOOL))) {
+    for (Field column : SequenceTable.COLUMNS) {
       rows.attribute(relation, column).set("attnotnull", true);
     }
     rows.add("pg_sequence")

@@ -26,7 +26,7 @@ pg_indexes
 pg_sequences
   select nspname schemaname, relname sequencename, pg_get_userbyid(relowner) sequenceowner, seqtypid data_type,
     seqstart start_value, seqmin min_value, seqmax max_value, seqincrement increment_by, seqcycle as cycle, seqcache cache_size,
-    _pg_sequence_last_value(seqrelid) last_value
+    pg_sequence_last_value(seqrelid) last_value
   from pg_sequence join pg_class c on c.oid = seqrelid join pg_namespace n on n.oid = relnamespace
 
 -- Clients read the statistics views for their names. The counters are unknown.

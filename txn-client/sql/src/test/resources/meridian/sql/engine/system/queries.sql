@@ -58,5 +58,8 @@ CREATE SEQUENCE restored;
 CREATE TABLE dumped (n bigint DEFAULT nextval('public.restored'::regclass));
 INSERT INTO dumped DEFAULT VALUES RETURNING n, currval('restored'::regclass), pg_get_serial_sequence('dumped', 'n');
 SELECT setval('restored'::regclass, 7, false), nextval('restored'::regclass::oid), nextval('restored');
+SELECT last_value, is_called, pg_sequence_last_value('restored') FROM restored;
+SELECT last_value, is_called, pg_sequence_last_value('sales.ticket') FROM sales.ticket;
+SELECT last_value FROM pg_sequences WHERE sequencename = 'restored';
 SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef WHERE adrelid = 'dumped'::regclass;
 ROLLBACK;
