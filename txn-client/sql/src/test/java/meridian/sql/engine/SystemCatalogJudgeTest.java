@@ -139,12 +139,10 @@ class SystemCatalogJudgeTest {
       for (String query :
           List.of(
               "* FROM pg_locks",
-              "* FROM information_schema.table_privileges",
               "to_regclass('pg_locks')",
               "to_regtype('point')",
               "format_type(600, NULL)",
-              "to_regproc('txid_current')",
-              "has_table_privilege('orders', 'SELECT')")) {
+              "to_regproc('txid_current')")) {
         assertEquals("0A000", client.state("SELECT " + query), query);
       }
     }

@@ -1,7 +1,9 @@
 package meridian.sql.engine.session;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import meridian.client.PermanentException;
 import meridian.client.ReadOptions;
 import meridian.client.Transaction;
@@ -110,15 +112,16 @@ final class Services implements SessionServices {
   }
 
   @Override
-  public List<String> databases() {
+  public Map<String, Long> databases() {
     try {
-      return List.copyOf(environment.kv.read(ReadOptions.STRICT, Databases::all).keySet());
+      return environment.kv.read(ReadOptions.STRICT, Databases::all).entrySet().stream()
+          .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().number()));
     } catch (PermanentException refused) {
       // A user of the default database need not have the right to list the others.
       if (refused.errorReason() != ErrorReason.PERMISSION_DENIED) {
         throw refused;
       }
-      return List.of(context.database());
+      return Map.of(context.database(), context.catalog().stored().database().number());
     }
   }
 

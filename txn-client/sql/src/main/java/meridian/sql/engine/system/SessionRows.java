@@ -3,20 +3,24 @@ package meridian.sql.engine.system;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.time.Interval;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SessionFacts;
+import meridian.sql.engine.types.SessionServices;
 
 /// The rows of the system tables that depend on the session or the moment.
 final class SessionRows {
   /// The owner of all objects. It stands for the users who may change definitions.
   private static final String OWNER = "meridian";
 
+  private static final int DEFAULT_DATABASE_OID = 5;
   private static final int OWNER_OID = 10;
   private static final int DATABASE_OWNER_OID = 6_171;
   private static final int USER_OID = 16_384;
@@ -28,8 +32,7 @@ final class SessionRows {
     return Optional.ofNullable(
         switch (table) {
           case "pg_roles" -> roles(SessionFacts.of(context).user());
-          case "pg_database" ->
-              List.of(new Row(table).set("datname", SessionFacts.of(context).database()));
+          case "pg_database" -> databases(SessionServices.of(context).databases());
           case "pg_settings" -> settings(SessionFacts.of(context).settings());
           case "pg_timezone_names" -> timeZones(context.transactionTime());
           default -> null;
@@ -49,6 +52,20 @@ final class SessionRows {
                     .set("oid", role.getValue())
                     .set("rolcanlogin", role.getValue() != DATABASE_OWNER_OID))
         .toList();
+  }
+
+  private static List<Row> databases(Map<String, Long> numbers) {
+    var rows = new ArrayList<Row>();
+    new TreeMap<>(numbers)
+        .forEach(
+            (name, number) ->
+                rows.add(
+                    new Row("pg_database")
+                        .set("datname", name)
+                        .set(
+                            "oid",
+                            number == 0 ? DEFAULT_DATABASE_OID : Oids.FIRST + number.intValue())));
+    return rows;
   }
 
   private static List<Row> settings(Map<String, String> settings) {

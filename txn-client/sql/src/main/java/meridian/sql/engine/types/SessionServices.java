@@ -1,6 +1,7 @@
 package meridian.sql.engine.types;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// What functions can do in the store apart from tables: advisory locks, notifications, snapshots,
@@ -34,8 +35,8 @@ public interface SessionServices {
   /// Stores a note in the transaction, or deletes it.
   void setNote(String name, Optional<String> text);
 
-  /// Returns the names of all databases of the cluster.
-  List<String> databases();
+  /// Returns the number of each database of the cluster by its name. The default one has 0.
+  Map<String, Long> databases();
 
   /// @param database empty for the session's
   boolean hasOnDatabase(String user, Optional<String> database, Right right);

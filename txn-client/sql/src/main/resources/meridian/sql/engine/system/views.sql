@@ -217,3 +217,10 @@ information_schema.parameters
     cross join unnest(coalesce(proallargtypes, proargtypes::oid[])) with ordinality a (type, position)
     join pg_type t on t.oid = a.type join pg_namespace tn on tn.oid = t.typnamespace
   where prolang <> 12
+
+information_schema.table_privileges
+  select 'meridian' grantor, current_user grantee, current_database() table_catalog, schemaname table_schema,
+    relname table_name, privilege_type, 'NO' is_grantable, case privilege_type when 'SELECT' then 'YES' else 'NO' end with_hierarchy
+  from pg_stat_user_tables, unnest('{SELECT,INSERT,UPDATE,DELETE,TRUNCATE,REFERENCES,TRIGGER}'::text[]) privilege_type
+  where has_table_privilege(relid, privilege_type)
+information_schema.role_table_grants select * from information_schema.table_privileges
