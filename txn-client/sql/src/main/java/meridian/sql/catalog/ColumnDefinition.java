@@ -51,6 +51,11 @@ public record ColumnDefinition(
         other, place, type, isNullable, filling, onUpdate, comment, added, declared);
   }
 
+  public ColumnDefinition at(int other) {
+    return new ColumnDefinition(
+        name, other, type, isNullable, filling, onUpdate, comment, added, declared);
+  }
+
   public ColumnDefinition nullable(boolean allowsNull) {
     return new ColumnDefinition(
         name, place, type, allowsNull, filling, onUpdate, comment, added, declared);

@@ -87,6 +87,11 @@ public sealed interface ConstraintDefinition {
       return onDelete.changesChildren() || onUpdate.changesChildren();
     }
 
+    ForeignKey on(List<Integer> others) {
+      return new ForeignKey(
+          name, others, index, parent, parentPlaces, key, onDelete, onUpdate, timing);
+    }
+
     /// Returns a copy with another index, parent table and referenced constraint.
     public ForeignKey linking(int otherIndex, long otherParent, String otherKey) {
       return new ForeignKey(

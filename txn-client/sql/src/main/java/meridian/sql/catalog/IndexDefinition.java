@@ -44,7 +44,7 @@ public record IndexDefinition(
       this.code = code;
     }
 
-    int code() {
+    public int code() {
       return code;
     }
   }
@@ -63,6 +63,15 @@ public record IndexDefinition(
   public IndexDefinition filledAs(int entries) {
     return new IndexDefinition(
         entries, name, kind, places, isOfConstraint, true, computed, declared);
+  }
+
+  public IndexDefinition ofConstraint() {
+    return new IndexDefinition(number, name, kind, places, true, isFilled, computed, declared);
+  }
+
+  public IndexDefinition on(List<Integer> others) {
+    return new IndexDefinition(
+        number, name, kind, others, isOfConstraint, isFilled, computed, declared);
   }
 
   public IndexDefinition named(String other) {

@@ -36,8 +36,13 @@ public final class SchemaChangeGuards {
   }
 
   private static String prefix(SchemaChangeRequirement requirement) {
+    return prefix(requirement.identity());
+  }
+
+  /// Returns the name of a requirement's guard, up to the version.
+  public static String prefix(String identity) {
     var hash = new CRC32C();
-    hash.update(requirement.identity().getBytes(StandardCharsets.UTF_8));
+    hash.update(identity.getBytes(StandardCharsets.UTF_8));
     return "pending_%08x_".formatted(hash.getValue());
   }
 

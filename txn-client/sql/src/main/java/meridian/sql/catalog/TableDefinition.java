@@ -226,7 +226,41 @@ public record TableDefinition(
     return with(indexes.stream().map(change).toList());
   }
 
-  TableDefinition plusUnfilled(String indexName, IndexDefinition.Kind kind, IndexDefinition like) {
+  /// Moves columns to other places, also in its indexes and in its own side of its constraints.
+  public TableDefinition mapPlaces(UnaryOperator<Integer> change) {
+    UnaryOperator<List<Integer>> all = places -> places.stream().map(change).toList();
+    return mapColumns(column -> column.at(change.apply(column.place())))
+        .mapIndexes(index -> index.on(all.apply(index.places())))
+        .mapConstraints(
+            one ->
+                switch (one) {
+                  case ConstraintDefinition.Unique key ->
+                      new ConstraintDefinition.Unique(
+                          key.name(), all.apply(key.places()), key.index(), key.isPrimary());
+                  case ConstraintDefinition.ForeignKey key -> key.on(all.apply(key.places()));
+                  case ConstraintDefinition.Check check -> check;
+                });
+  }
+
+  /// Frees the places and index numbers that neither this table has nor an earlier version had.
+  public TableDefinition countingFrom(TableDefinition earlier) {
+    return new TableDefinition(
+            number,
+            name,
+            stamp,
+            columns,
+            earlier.placesUsed,
+            indexes,
+            earlier.indexesUsed,
+            constraints,
+            comment,
+            contents,
+            placement)
+        .withParts(columns, indexes, constraints);
+  }
+
+  public TableDefinition plusUnfilled(
+      String indexName, IndexDefinition.Kind kind, IndexDefinition like) {
     var index =
         new IndexDefinition(
             indexesUsed + 1,

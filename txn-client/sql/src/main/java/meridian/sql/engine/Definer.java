@@ -1,5 +1,6 @@
 package meridian.sql.engine;
 
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import meridian.client.Database;
 import meridian.client.Transaction;
@@ -10,12 +11,34 @@ import meridian.sql.catalog.Definition;
 public interface Definer {
   Database database();
 
+  Steps steps();
+
   /// Whether all [steps][#step] belong to a transaction that is already open.
   boolean isInTransaction();
 
   /// Runs some work in the open transaction, or else in a new one, which is repeated after a
   /// conflict. The work starts from the current catalog, and is undone if it throws.
   <T> T step(Function<Step, T> work);
+
+  /// Edits the catalog in one step.
+  default void redefine(BiFunction<Transaction, Catalog, Catalog> edit) {
+    var _ =
+        step(
+            step -> {
+              Catalog stored = step.catalog().stored();
+              Catalog edited = edit.apply(step.transaction(), stored);
+              if (!edited.equals(stored)) {
+                step.define(stored.nextVersion(edited));
+              }
+              return edited;
+            });
+  }
+
+  /// Runs some work on a snapshot that includes all earlier steps, without limits of size or time.
+  <T> T onSnapshot(Function<Execution, T> work);
+
+  /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
+  void ignoreCancellation();
 
   /// A part of a schema change that commits as a whole.
   interface Step extends Execution {

@@ -15,11 +15,13 @@ import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.engine.eval.Frame;
+import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.RowExpression;
+import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
@@ -250,8 +252,11 @@ record Columns(Draft draft) {
 
     TableDescription description = draft.description(table);
     TableDescription.Column column = description.columns().get(description.position(place));
-    if (column.stored().filling() instanceof Filling.Generated) {
-      var _ = draft.copy(table);
+    var part = new Part.Column(table, place);
+    if (column.stored().filling() instanceof Filling.Generated(String sql)) {
+      // The copy computes the generated columns itself.
+      draft.copy(table).put(place, new Scalar.Constant(field.type().base(), null));
+      draft.columnWork.put(part, new ColumnWork.Compute(sql));
       return;
     }
     TableRules.initial(draft.catalog(), description, column)
@@ -260,6 +265,8 @@ record Columns(Draft draft) {
               if (Scalars.isVolatile(value)
                   || (field.type() instanceof DomainType<?> domain && domain.hasConstraints())) {
                 draft.copy(table).put(place, value);
+                sharedDefault(column.stored(), value)
+                    .ifPresent(sql -> draft.columnWork.put(part, new ColumnWork.Compute(sql)));
                 return;
               }
               Optional<Value> added =
@@ -268,6 +275,29 @@ record Columns(Draft draft) {
                       .map(result -> encoded(result, field));
               draft.editColumn(table, place, old -> old.addedAs(added));
             });
+  }
+
+  /// Returns the default of a new column, if every session that writes a row can evaluate it.
+  private Optional<String> sharedDefault(ColumnDefinition column, Scalar value) {
+    boolean dependsOnSession =
+        value.contains(
+            part ->
+                part instanceof Scalar.Call call
+                    && !call.is(Forms.CHECK)
+                    && (call.function().body() instanceof Body.UserDefined
+                        ? call.function().volatility() != Overload.Volatility.IMMUTABLE
+                        : call.function().volatility() == Overload.Volatility.STABLE
+                            && !call.function().kind().isCast()));
+    return TableRules.initialText(draft.catalog(), column)
+        .filter(
+            sql ->
+                !dependsOnSession
+                    && draft
+                        .before
+                        .stored()
+                        .definitions()
+                        .keySet()
+                        .containsAll(StoredTexts.objects(sql)));
   }
 
   private static Value encoded(Object value, Field field) {

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
@@ -28,6 +29,7 @@ import meridian.sql.syntax.SqlError;
 /// work on the rows from the differences to the old tables.
 record Completion(Draft draft) {
   SchemaChange change(String command) {
+    Optional<InPlace> inPlace = Optional.empty();
     if (!draft.stored().equals(draft.before.stored()) || !draft.copies.isEmpty()) {
       Set<String> referenced =
           draft.stored().all(TableDefinition.class).stream()
@@ -45,6 +47,7 @@ record Completion(Draft draft) {
                                   !(one instanceof Unique key && key.isImplied())
                                       || referenced.contains(one.name())))));
       checkViews();
+      inPlace = inPlace();
       addWork();
     }
     return new SchemaChange(
@@ -52,7 +55,8 @@ record Completion(Draft draft) {
         draft.stored(),
         List.copyOf(draft.work),
         List.copyOf(draft.notices),
-        draft.isNotValid);
+        draft.isNotValid,
+        inPlace);
   }
 
   /// Returns the columns of a view, unless it cannot be bound.
@@ -81,6 +85,29 @@ record Completion(Draft draft) {
             "drop the view first");
       }
     }
+  }
+
+  private Optional<InPlace> inPlace() {
+    var change = new InPlace(draft.stored(), Map.copyOf(draft.columnWork));
+    Catalog stored = draft.before.stored();
+    boolean isPossible =
+        draft.copies.entrySet().stream()
+                .allMatch(
+                    copy ->
+                        !copy.getValue().isEmpty()
+                            && copy.getValue().keySet().stream()
+                                .allMatch(
+                                    place ->
+                                        change
+                                            .columns()
+                                            .containsKey(new Part.Column(copy.getKey(), place))))
+            && draft.stored().all(TableDefinition.class).stream()
+                .allMatch(
+                    table ->
+                        (stored.table(table.number()).equals(Optional.of(table))
+                                && !change.hasWork(table))
+                            || change.isReachable(stored, table));
+    return Optional.of(change).filter(_ -> isPossible);
   }
 
   private void addWork() {
@@ -119,14 +146,7 @@ record Completion(Draft draft) {
   private void compare(TableDefinition old, TableDefinition table, List<Part.Constraint> parents) {
     long number = table.number();
     for (ForeignKey key : table.constraints(ForeignKey.class)) {
-      boolean isKnown =
-          old.constraints(ForeignKey.class).stream()
-              .anyMatch(
-                  one ->
-                      one.places().equals(key.places())
-                          && one.parent() == key.parent()
-                          && one.parentPlaces().equals(key.parentPlaces()));
-      if (!isKnown
+      if ((Guards.needsProof(key) && !Guards.holds(old, key))
           || isComputed(number, key.places())
           || isComputed(key.parent(), key.parentPlaces())) {
         parents.add(new Part.Constraint(number, key.name()));
@@ -143,7 +163,8 @@ record Completion(Draft draft) {
         .forEach(index -> draft.work.add(new RowWork.Build(number, index.number())));
     // A sequence's new number changes the texts that name it, which at worst checks them again.
     boolean hasNewCheck =
-        !old.constraints().containsAll(table.constraints(ConstraintDefinition.Check.class));
+        table.constraints(ConstraintDefinition.Check.class).stream()
+            .anyMatch(check -> Guards.needsProof(check) && !Guards.holds(old, check.expression()));
     boolean hasNewNotNull =
         table.columns().stream()
             .anyMatch(
@@ -163,7 +184,8 @@ record Completion(Draft draft) {
 
   /// Returns the definition for a new copy of the rows, which are stored by their primary key.
   private static TableDefinition afresh(TableDefinition table) {
-    TableDefinition filled = table.mapIndexes(IndexDefinition::filled);
+    TableDefinition filled =
+        Guards.without(table, Guards.names(table).toList()).mapIndexes(IndexDefinition::filled);
     return filled
         .primaryKey()
         .flatMap(key -> filled.index(key.index()))

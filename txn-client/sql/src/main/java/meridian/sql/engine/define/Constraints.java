@@ -18,6 +18,7 @@ import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Normalizer;
@@ -319,7 +320,8 @@ record Constraints(Draft draft) {
                 one ->
                     one.kind() != IndexDefinition.Kind.PLAIN
                         && one.computed().isEmpty()
-                        && one.isFilled())
+                        && one.isFilled()
+                        && !SchemaChangeGuards.isGuard(one.name()))
             .filter(
                 one ->
                     one.places().size() == places.size()
@@ -363,16 +365,25 @@ record Constraints(Draft draft) {
                 case NUMERIC ->
                     !(parent instanceof IntegerType)
                         && !(parent.equals(NUMERIC) && own instanceof FloatType);
-                case STRING, DATETIME, NETWORK -> true;
+                case STRING, NETWORK -> true;
+                case DATETIME -> isDay(own) && isDay(parent);
                 default -> false;
               };
-      throw isComparable
-          ? SqlError.unsupported(
-              "a foreign key from " + own + " to " + parent, "give both columns one type")
-          : SqlState.DATATYPE_MISMATCH.error(
-              "foreign key constraint \"%s\" cannot be implemented: its columns have the types %s and %s",
-              Names.of(key), own, parent);
+      if (!isComparable) {
+        throw SqlState.DATATYPE_MISMATCH.error(
+            "foreign key constraint \"%s\" cannot be implemented: its columns have the types %s and %s",
+            Names.of(key), own, parent);
+      }
+      if (own.name().equals("timestamptz") || parent.name().equals("timestamptz")) {
+        // Whether two values are equal would depend on each session's time zone.
+        throw SqlError.unsupported(
+            "a foreign key from " + own + " to " + parent, "give both columns one type");
+      }
     }
+  }
+
+  private static boolean isDay(Type<?> type) {
+    return !type.name().equals("time") && !type.name().equals("timetz");
   }
 
   void expiry(Statement.Expiry statement) {

@@ -56,6 +56,10 @@ record Dependencies(BoundCatalog catalog) {
       case Part.Column(_, int place) -> {
         ColumnDefinition column = table.columnAt(place);
         found.add(new Part.Default(number, place));
+        List<String> guards = Guards.reading(table, column);
+        table.columns().stream()
+            .filter(one -> guards.contains(one.name()))
+            .forEach(one -> found.add(new Part.Column(number, one.place())));
         SequenceEdits.ownedBy(stored(), List.of(column)).forEach(one -> found.add(whole(one)));
         table.indexes().stream()
             .filter(index -> index.places().contains(place))
@@ -78,7 +82,7 @@ record Dependencies(BoundCatalog catalog) {
     return found;
   }
 
-  private static boolean reads(ConstraintDefinition constraint, ColumnDefinition column) {
+  static boolean reads(ConstraintDefinition constraint, ColumnDefinition column) {
     return switch (constraint) {
       case Unique key -> key.places().contains(column.place());
       case ForeignKey key -> key.places().contains(column.place());
@@ -200,7 +204,7 @@ record Dependencies(BoundCatalog catalog) {
     TableDefinition table = table(part);
     String name = table.columnAt(part.place()).name();
     var found = new ArrayList<Part>();
-    for (ColumnDefinition other : table.columns()) {
+    for (ColumnDefinition other : table.visibleColumns()) {
       if (other.filling() instanceof Filling.Generated(String sql)
           && StoredTexts.reads(sql, name)) {
         found.add(new Part.Column(table.number(), other.place()));

@@ -1,6 +1,7 @@
 package meridian.sql.engine.define;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,9 @@ final class Draft {
 
   /// The tables whose rows must be copied, each with the values of its [RowWork.Copy].
   final Map<Long, Map<Integer, Scalar>> copies = new TreeMap<>();
+
+  /// How the columns with new types or values can get them without a copy.
+  final Map<Part.Column, ColumnWork> columnWork = new LinkedHashMap<>();
 
   /// Whether the statement changes only how expressions are written, and not what they mean.
   boolean onlyRenames;

@@ -13,6 +13,7 @@ import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
 import meridian.sql.catalog.IndexExpressions.Term;
 import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.ColumnTypes;
 import meridian.sql.engine.schema.Names;
@@ -69,6 +70,8 @@ record Indexes(Draft draft) {
                 entry.name().schema(),
                 statement.name().orElseGet(() -> defaultName(entry.name(), statement)));
     if (!draft.naming().isFree(name, statement.ifNotExists())) {
+      // The statement promises a usable index.
+      var _ = new Reindex(draft).finish(draft.names().relation(name).orElseThrow());
       return;
     }
     boolean isPlain =
@@ -185,6 +188,7 @@ record Indexes(Draft draft) {
   /// Whether an index finds all rows that have given values in some columns.
   static boolean startsWith(IndexDefinition index, List<Integer> places) {
     return index.isFilled()
+        && !SchemaChangeGuards.isGuard(index.name())
         && index.computed().isEmpty()
         && Collections.indexOfSubList(index.places(), places) == 0;
   }

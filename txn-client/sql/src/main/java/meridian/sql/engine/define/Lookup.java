@@ -120,8 +120,8 @@ record Lookup(Draft draft) {
   }
 
   private void requireQualifier(List<String> name) {
-    if (name.size() == 2) {
-      requireSchema(name.getFirst());
+    if (draft.names().local(name).size() == 2) {
+      requireSchema(name.get(name.size() - 2));
     }
   }
 

@@ -27,10 +27,8 @@ record Naming(Draft draft) {
   private static final Pattern RESERVED = Pattern.compile(".*(#\\d+|\\$query)|implied#.*");
 
   /// Returns the full name of a new object.
-  QualifiedName created(List<String> name) {
-    if (name.size() > 2) {
-      throw SqlError.unsupported("the database in " + String.join(".", name), "leave it out");
-    }
+  QualifiedName created(List<String> written) {
+    List<String> name = draft.names().local(written);
     String schema =
         name.size() == 2
             ? name.getFirst()

@@ -1,311 +1,137 @@
 package meridian.sql.engine.define;
 
-import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import meridian.client.MeridianException;
-import meridian.model.Key;
-import meridian.model.Value;
+import meridian.client.UnknownOutcomeException;
 import meridian.sql.catalog.Catalog;
-import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.IndexDefinition;
-import meridian.sql.catalog.SchemaChangeGuards;
-import meridian.sql.catalog.SchemaChangeRequirement;
-import meridian.sql.catalog.SchemaChangeStage;
-import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.Definer;
-import meridian.sql.engine.catalog.Batches;
-import meridian.sql.engine.eval.Memory;
-import meridian.sql.engine.table.Backfill;
-import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.syntax.Statement;
 
-/// Adds constraints and indexes to a large table in many transactions, while others write to it.
+/// Changes a large table in many transactions, while others write to it.
 ///
-/// For each [SchemaChangeRequirement] it stores a guard, which all later writers obey, and then
-/// checks or indexes the stored rows. A last transaction replaces the guards with what was asked
-/// for. If the change fails, its guards are removed. If the client dies, they stay, and repeating
-/// the statement resumes the change.
+/// For each [Requirement] it stores a guard, which all later writers obey, and then establishes the
+/// requirement for the stored rows. A last transaction replaces the guards with what was asked for.
+/// If the change fails, its guards are removed. If the client dies, they stay, and repeating the
+/// statement resumes the change.
 final class OnlineChange {
-  /// The rows in one transaction. A table with no more than these is changed at once.
-  static final int STEP_ROWS = 5_000;
-
-  private static final long STEP_BYTES = 2 << 20;
-
-  /// What a step does with its rows.
-  private interface PageWork extends BiConsumer<Backfill, List<StoredRow>> {}
-
-  private final Statement statement;
   private final Definer definer;
+  private final Function<Definer.Step, SchemaChange> statement;
 
   /// The guards and unfilled indexes to remove if the change fails.
   private final Set<String> temporary = new TreeSet<>();
 
   private final Set<String> proven = new TreeSet<>();
 
-  /// It shrinks after a conflict, so that the work gets past rows that change often.
-  private int stepRows = STEP_ROWS;
+  /// The identities of the requirements that have had a guard.
+  private final Set<String> guarded = new TreeSet<>();
+
+  /// What the last attempt of a transaction has added. It is this change's only if that commits.
+  private Optional<String> added = Optional.empty();
 
   /// Whether the last commit that was attempted completes the change.
   private boolean isCompleting;
 
-  OnlineChange(Statement statement, Definer definer) {
-    this.statement = statement;
+  /// @param statement gives the effect of the statement on a step's catalog
+  OnlineChange(Definer definer, Function<Definer.Step, SchemaChange> statement) {
     this.definer = definer;
-  }
-
-  /// Whether all the work of a change can be done in steps, and some of it needs them.
-  static boolean suits(SchemaChange change, Definer.Step step) {
-    List<OptionalLong> tables =
-        change.work().stream()
-            .map(
-                work ->
-                    switch (work) {
-                      case RowWork.Build(long table, _) -> OptionalLong.of(table);
-                      case RowWork.CheckRows(long table) -> OptionalLong.of(table);
-                      case RowWork.CheckParents(long table, _) -> OptionalLong.of(table);
-                      default -> OptionalLong.empty();
-                    })
-            .distinct()
-            .toList();
-    return tables.stream().allMatch(OptionalLong::isPresent)
-        && tables.stream()
-            .anyMatch(table -> SchemaRunner.exceeds(step, table.getAsLong(), STEP_ROWS))
-        && change.after().all(TableDefinition.class).stream()
-            .allMatch(
-                table ->
-                    step.catalog()
-                        .stored()
-                        .table(table.number())
-                        .filter(old -> !isBeyondStages(old, table))
-                        .isPresent())
-        && !(stage(step, change, Set.of()) instanceof SchemaChangeStage.Indivisible);
-  }
-
-  /// The stages would not check a new column, or a constraint that replaces another of its name.
-  private static boolean isBeyondStages(TableDefinition old, TableDefinition table) {
-    return old.placesUsed() != table.placesUsed()
-        || table.constraints().stream()
-            .anyMatch(
-                one ->
-                    old.constraint(one.name())
-                        .filter(was -> !withoutIndex(was).equals(withoutIndex(one)))
-                        .isPresent());
-  }
-
-  private static ConstraintDefinition withoutIndex(ConstraintDefinition constraint) {
-    return constraint instanceof ConstraintDefinition.ForeignKey key
-        ? key.linking(Indexes.NONE, key.parent(), key.key())
-        : constraint;
-  }
-
-  private static SchemaChangeStage stage(
-      Definer.Step step, SchemaChange change, Set<String> proven) {
-    Catalog stored = step.catalog().stored();
-    Catalog wanted =
-        change
-            .after()
-            .mapTables(
-                table ->
-                    table.mapIndexes(
-                        index ->
-                            stored
-                                    .table(table.number())
-                                    .filter(old -> old.index(index.number()).isEmpty())
-                                    .isPresent()
-                                ? index.unfilled()
-                                : index));
-    return SchemaChangeStage.next(stored, wanted, proven, step.zone().getId());
+    this.statement = statement;
   }
 
   void run() {
-    try {
-      while (!finishes(definer.step(this::advance))) {
-        isCompleting = false;
-      }
-    } catch (SqlError | MeridianException failed) {
-      undo(failed);
-      throw failed;
-    }
+    undoingOnFailure(
+        () -> {
+          while (definer.step(this::advance) instanceof Stage.Prove stage) {
+            temporary.add(stage.guard());
+            guarded.add(stage.table() + stage.requirement().identity());
+            // If its guard has been dropped, the next stage finds out why.
+            if (new Proofs(definer, stage.catalog().table(stage.table()).orElseThrow())
+                .prove(stage.requirement(), stage.guard())) {
+              proven.add(stage.guard());
+            }
+          }
+        });
   }
 
-  /// Stores the catalog of the next stage.
-  private SchemaChangeStage advance(Definer.Step step) {
-    SchemaChangeStage stage = stage(step, SchemaRunner.change(statement, step), proven);
-    isCompleting = stage instanceof SchemaChangeStage.Complete;
-    Catalog next =
-        switch (stage) {
-          case SchemaChangeStage.Prove prove -> {
-            temporary.add(prove.guard());
-            yield prove.catalog();
-          }
-          case SchemaChangeStage.Build build -> {
-            temporary.add(build.index().name());
-            yield build.catalog();
-          }
-          case SchemaChangeStage.Complete complete -> complete.catalog();
-          case SchemaChangeStage.Indivisible() -> throw interference();
-        };
-    if (!next.equals(step.catalog().stored())) {
-      step.define(next);
+  private Stage advance(Definer.Step step) {
+    added = Optional.empty();
+    isCompleting = false;
+    Catalog stored = step.catalog().stored();
+    SchemaChange change = statement.apply(step);
+    Stage stage =
+        Stage.next(stored, change.inPlace().orElseThrow(OnlineChange::interference), proven);
+    switch (stage) {
+      case Stage.Prove prove when prove.isNew() -> {
+        if (guarded.contains(prove.table() + prove.requirement().identity())) {
+          throw interference();
+        }
+        added = Optional.of(prove.guard());
+        step.define(stored.nextVersion(prove.catalog()));
+      }
+      case Stage.Prove _ -> {}
+      case Stage.Complete(Catalog complete) -> {
+        // Another session can have made a guard obsolete, for example by converting its column.
+        var _ = new RowWorker(step).apply(change.completedAs(withoutTemporary(complete)));
+        isCompleting = true;
+      }
     }
     return stage;
   }
 
-  /// Does the work of a stage, and returns whether that was the last.
-  private boolean finishes(SchemaChangeStage stage) {
-    if (stage
-        instanceof
-        SchemaChangeStage.Prove(
-            Catalog catalog,
-            SchemaChangeRequirement requirement,
-            String guard,
-            _)) {
-      prove(catalog.table(requirement.table()).orElseThrow(), requirement, guard);
-      proven.add(guard);
-      return false;
-    }
-    if (stage instanceof SchemaChangeStage.Build(_, long table, IndexDefinition index)) {
-      fill(table, index);
-      isCompleting = true;
-      redefine(
-          stored -> {
-            TableDefinition now = stored.table(table).orElseThrow(OnlineChange::interference);
-            IndexDefinition built =
-                now.index(index.number()).orElseThrow(OnlineChange::interference);
-            return stored.with(now.replacing(built, built.filled()));
-          });
-    }
-    return true;
+  /// Creates an index under its own name, so that it can be finished or dropped by that name.
+  void createIndex() {
+    undoingOnFailure(
+        () -> {
+          Optional<Part.Index> index = definer.step(this::addUnfilled);
+          added.ifPresent(temporary::add);
+          index.ifPresent(this::fill);
+        });
   }
 
-  private void prove(TableDefinition table, SchemaChangeRequirement requirement, String guard) {
-    switch (requirement) {
-      case SchemaChangeRequirement.Entries _ ->
-          fill(table.number(), table.indexNamed(guard).orElseThrow());
-      case SchemaChangeRequirement.Parents _ ->
-          eachPage(
-              table.number(),
-              guard,
-              Optional.empty(),
-              (rows, page) ->
-                  rows.checkForeignKey(
-                      (ConstraintDefinition.ForeignKey) table.constraint(guard).orElseThrow(),
-                      page));
-      case SchemaChangeRequirement.Condition condition ->
-          eachPage(
-              table.number(),
-              guard,
-              Optional.empty(),
-              (rows, page) -> check(rows, page, condition));
-      case SchemaChangeRequirement.Converted _ -> throw interference();
-    }
-  }
-
-  /// Names what was asked for, in place of its guard.
-  private static void check(
-      Backfill rows, List<StoredRow> page, SchemaChangeRequirement.Condition condition) {
-    try {
-      page.forEach(rows::check);
-    } catch (SqlError failed) {
-      SqlState state =
-          condition.state().equals(SqlState.NOT_NULL_VIOLATION.code())
-              ? SqlState.NOT_NULL_VIOLATION
-              : SqlState.CHECK_VIOLATION;
-      throw failed.state().equals(SqlState.CHECK_VIOLATION.code())
-          ? state.error("%s is violated by some row", condition.subject())
-          : failed;
-    }
-  }
-
-  private void fill(long table, IndexDefinition index) {
-    eachPage(
-        table,
-        index.name(),
-        Optional.of(SqlKeyLayout.fillPosition(table, index.number())),
-        (rows, page) -> rows.enter(page, index.number()));
-  }
-
-  /// Goes through a table's rows for as long as it has a guard.
-  ///
-  /// @param note where each step records its position, from which a later run resumes
-  private void eachPage(long table, String guard, Optional<Key> note, PageWork work) {
-    Optional<Key> from =
-        Optional.of(
-            definer.step(
-                step -> note.flatMap(key -> position(step, table, key)).orElse(Key.EMPTY)));
-    while (from.isPresent()) {
-      Key start = from.get();
-      var attempts = new int[1];
-      from =
-          definer.step(
-              step -> {
-                stepRows =
-                    attempts[0]++ > 0
-                        ? Math.max(1, stepRows / 4)
-                        : Math.min(STEP_ROWS, 2 * stepRows);
-                TableDefinition definition =
-                    step.catalog()
-                        .stored()
-                        .table(table)
-                        .filter(one -> one.unfinished().contains(guard))
-                        .orElseThrow(OnlineChange::interference);
-                Optional<Key> next =
-                    step(new Backfill(step.catalog().table(table), step), start, work);
-                note.ifPresent(key -> record(step, definition, key, next));
-                return next;
-              });
-    }
-  }
-
-  /// Does the work of one transaction, and returns where the next begins unless no rows are left.
-  private Optional<Key> step(Backfill rows, Key start, PageWork work) {
-    Key from = start;
-    long bytes = 0;
-    for (int count = 0; count < stepRows && bytes < STEP_BYTES; ) {
-      List<StoredRow> page = rows.page(from, Math.min(Batches.SIZE, stepRows - count));
-      if (page.isEmpty()) {
-        return Optional.empty();
+  private Optional<Part.Index> addUnfilled(Definer.Step step) {
+    added = Optional.empty();
+    SchemaChange change = statement.apply(step);
+    for (RowWork work : change.work()) {
+      if (work instanceof RowWork.Build(long number, int built)) {
+        TableDefinition table = change.after().table(number).orElseThrow();
+        IndexDefinition index = table.index(built).orElseThrow();
+        added = Optional.of(index.name());
+        step.define(
+            step.catalog()
+                .stored()
+                .nextVersion(change.after().with(table.replacing(index, index.unfilled()))));
+        return Optional.of(new Part.Index(number, built));
       }
-      work.accept(rows, page);
-      count += page.size();
-      bytes += page.stream().mapToLong(row -> Memory.sizeOf(row.values())).sum();
-      from = rows.key(page.getLast()).next();
     }
-    return Optional.of(from);
+    return Optional.empty();
   }
 
-  private static Optional<Key> position(Definer.Step step, long table, Key note) {
-    return step
-        .catalog()
-        .stored()
-        .table(table)
-        .orElseThrow(OnlineChange::interference)
-        .keys()
-        .parts()
-        .stream()
-        .flatMap(part -> step.transaction().get(SqlKeyLayout.in(part, note)).stream())
-        .findFirst()
-        .map(stored -> Key.wrap(stored.unsafeBytes()));
+  /// Completes an index that CREATE INDEX has left unfilled. After a failure it stays unfilled.
+  void finish(Part.Index index) {
+    undoingOnFailure(() -> fill(index));
   }
 
-  /// A position holds a row's key, so it stays in that row's tablespace.
-  private static void record(
-      Definer.Step step, TableDefinition table, Key note, Optional<Key> next) {
-    table.keys().parts().forEach(part -> step.transaction().delete(SqlKeyLayout.in(part, note)));
-    next.ifPresent(
-        key ->
-            step.transaction()
-                .put(
-                    SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(key), note),
-                    Value.wrap(key.unsafeBytes())));
+  private void fill(Part.Index part) {
+    TableDefinition table =
+        definer
+            .step(step -> step.catalog().stored().table(part.owner()))
+            .orElseThrow(OnlineChange::interference);
+    IndexDefinition index = table.index(part.number()).orElseThrow(OnlineChange::interference);
+    if (!new Proofs(definer, table).fill(index, index.name())) {
+      throw interference();
+    }
+    isCompleting = true;
+    definer.redefine(
+        (_, stored) -> {
+          TableDefinition now = stored.table(part.owner()).orElseThrow(OnlineChange::interference);
+          IndexDefinition built = now.index(part.number()).orElseThrow(OnlineChange::interference);
+          return stored.with(now.replacing(built, built.filled()));
+        });
   }
 
   private static SqlError interference() {
@@ -313,19 +139,31 @@ final class OnlineChange {
         "another session has changed the table, or dropped the guard of this change: run the statement again");
   }
 
-  /// Removes the guards, unless the change may have been completed.
+  private void undoingOnFailure(Runnable work) {
+    try {
+      work.run();
+    } catch (UnknownOutcomeException unknown) {
+      if (isCompleting) {
+        throw unknown;
+      }
+      // Only one step's outcome is unknown. The statement as a whole has not taken effect.
+      added.ifPresent(temporary::add);
+      undo(unknown);
+      throw SqlState.SERIALIZATION_FAILURE.error(
+          "the store did not answer during a step: run the statement again");
+    } catch (SqlError | MeridianException failed) {
+      undo(failed);
+      throw failed;
+    }
+  }
+
   private void undo(RuntimeException cause) {
-    if (isCompleting && !(cause instanceof SqlError)) {
+    if (temporary.isEmpty()) {
       return;
     }
     try {
-      redefine(
-          stored ->
-              stored.mapTables(
-                  table ->
-                      SchemaChangeGuards.without(
-                          table,
-                          table.unfinished().stream().filter(temporary::contains).toList())));
+      definer.ignoreCancellation();
+      definer.redefine((_, stored) -> withoutTemporary(stored));
     } catch (SqlError | MeridianException failed) {
       SqlError unfinished =
           SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
@@ -336,16 +174,11 @@ final class OnlineChange {
     }
   }
 
-  private void redefine(UnaryOperator<Catalog> change) {
-    var _ =
-        definer.step(
-            step -> {
-              Catalog stored = step.catalog().stored();
-              Catalog edited = change.apply(stored);
-              if (!edited.equals(stored)) {
-                step.define(stored.nextVersion(edited));
-              }
-              return edited;
-            });
+  /// An index that another session has finished in the meantime stays.
+  private Catalog withoutTemporary(Catalog catalog) {
+    return catalog.mapTables(
+        table ->
+            Guards.without(
+                table, table.unfinished().stream().filter(temporary::contains).toList()));
   }
 }

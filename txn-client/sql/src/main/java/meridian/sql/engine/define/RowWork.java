@@ -1,6 +1,7 @@
 package meridian.sql.engine.define;
 
 import java.util.Map;
+import java.util.OptionalLong;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
 import meridian.sql.engine.schema.StoredQuery;
@@ -9,6 +10,18 @@ import meridian.sql.engine.tree.Scalar;
 /// Something that a schema change must do besides storing its catalog. Tables are given by their
 /// numbers in the new catalog.
 public sealed interface RowWork {
+  /// The table of the old catalog whose rows it validates, indexes or converts.
+  default OptionalLong scanned() {
+    return switch (this) {
+      case Copy copy -> OptionalLong.of(copy.from());
+      case Build build -> OptionalLong.of(build.table());
+      case Finish finish -> OptionalLong.of(finish.table());
+      case CheckRows check -> OptionalLong.of(check.table());
+      case CheckParents check -> OptionalLong.of(check.table());
+      case Fill _, Clear _, Restart _, Continue _, Compile _ -> OptionalLong.empty();
+    };
+  }
+
   /// Copies all rows of a table of the old catalog to its successor, and checks them.
   ///
   /// @param values by place, the columns whose values are computed from the old row. The other
@@ -23,6 +36,9 @@ public sealed interface RowWork {
 
   /// Writes the entries of a new index.
   record Build(long table, int index) implements RowWork {}
+
+  /// Writes the missing entries of an index whose build was interrupted.
+  record Finish(long table, int index) implements RowWork {}
 
   /// Checks all rows against the NOT NULL and CHECK constraints.
   record CheckRows(long table) implements RowWork {}

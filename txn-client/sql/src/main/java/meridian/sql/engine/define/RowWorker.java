@@ -9,20 +9,23 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import meridian.model.Key;
+import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.engine.Definer;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.schema.RowExpression;
 import meridian.sql.engine.schema.TableRules;
 import meridian.sql.engine.table.Backfill;
+import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.TriggerSource;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the catalog of a schema change, and does all its work in the same transaction.
@@ -33,7 +36,7 @@ record RowWorker(Definer.Step step) {
   /// Returns the number of rows that a query has inserted, if the change has one.
   OptionalLong apply(SchemaChange change) {
 
-    SessionCatalog before = SchemaRunner.catalog(step);
+    Schemas before = step.catalog();
     // The new catalog removes the counters of replaced sequences, and the stamps of replaced
     // tables.
     List<RowWork> work = change.work().stream().flatMap(one -> withCounter(one).stream()).toList();
@@ -57,8 +60,9 @@ record RowWorker(Definer.Step step) {
                   copy,
                   before.table(copy.from()).description(),
                   requireNonNull(originals.get(copy.from())));
-          case RowWork.Clear(long table) ->
-              eachPage(table, (rows, page) -> page.forEach(rows::delete));
+          case RowWork.Clear(long table) -> clear(table);
+          case RowWork.Finish(long table, int index) ->
+              eachPage(table, (rows, page) -> rows.enter(page, index));
           case RowWork.Build(long table, int index) ->
               eachPage(table, (rows, page) -> rows.enter(page, index));
           case RowWork.CheckRows(long table) ->
@@ -67,20 +71,23 @@ record RowWorker(Definer.Step step) {
               eachPage(table, (rows, page) -> rows.checkForeignKey(key, page));
           case RowWork.Restart(var sequence, long taken) -> step.restart(sequence, taken);
           case RowWork.Compile(var function) ->
-              StoredObjects.routine(function, SchemaRunner.catalog(step).bound())
-                  .check(step.catalog(), step);
+              StoredObjects.routine(function, SchemaRunner.bound(step)).check(step.catalog(), step);
           case RowWork.Continue _ -> throw new IllegalStateException("not prepared: " + one);
         }
       }
     } catch (SqlError failed) {
-      throw explained(failed, change);
+      throw explained(
+          work.stream().anyMatch(one -> one.scanned().isPresent())
+              ? RowErrors.ofStoredRow(failed, name -> name)
+              : failed,
+          change);
     }
     return filled;
   }
 
   /// Meridian has no constraints that old rows may violate, as PostgreSQL has after NOT VALID or
   /// after a label has been renamed.
-  static SqlError explained(SqlError failed, SchemaChange change) {
+  private static SqlError explained(SqlError failed, SchemaChange change) {
     if (change.command().equals("ALTER TYPE") && failed.state().matches("2[23].*")) {
       return SqlError.unsupported(
           "a label with which stored rows fail (" + failed.getMessage() + ")",
@@ -114,16 +121,22 @@ record RowWorker(Definer.Step step) {
 
   private void eachPage(long table, BiConsumer<Backfill, List<StoredRow>> action) {
     Backfill rows = rowsOf(table);
-    eachPage(rows, page -> action.accept(rows, page));
+    rows.forEachPage(Batches.SIZE, page -> action.accept(rows, page));
   }
 
-  private void eachPage(Backfill rows, Consumer<List<StoredRow>> action) {
-    for (List<StoredRow> page = rows.page(Key.EMPTY, Batches.SIZE);
-        !page.isEmpty();
-        page = rows.page(rows.key(page.getLast()).next(), Batches.SIZE)) {
-      step.checkCanceled();
-      action.accept(page);
+  private void clear(long number) {
+    Catalog catalog = step.catalog().stored();
+    String table = catalog.table(number).orElseThrow().name();
+    // Without such triggers, TRUNCATE does no more than the DELETE that its user may run.
+    if (catalog.all(Definition.Trigger.class).stream()
+        .anyMatch(
+            one ->
+                one.table().equals(table)
+                    && one.isEnabled()
+                    && one.source().events().contains(TriggerSource.Event.DELETE))) {
+      step.transaction().delete(SqlKeyLayout.truncationGuard(catalog.database()));
     }
+    eachPage(number, (rows, page) -> page.forEach(rows::delete));
   }
 
   private void copy(RowWork.Copy copy, TableDescription old, Backfill original) {
@@ -141,8 +154,9 @@ record RowWorker(Definer.Step step) {
                 })
             .toList();
     Backfill target = rowsOf(copy.table());
-    eachPage(
-        original, page -> target.insert(page.stream().map(row -> converted(row, values)).toList()));
+    original.forEachPage(
+        Batches.SIZE,
+        page -> target.insert(page.stream().map(row -> converted(row, values)).toList()));
   }
 
   private @Nullable Object[] converted(StoredRow row, List<RowExpression> values) {
@@ -154,7 +168,7 @@ record RowWorker(Definer.Step step) {
   }
 
   private long fill(RowWork.Fill fill) {
-    var scope = SchemaRunner.catalog(step).bound().scope(fill.query().relations());
+    var scope = SchemaRunner.bound(step).scope(fill.query().relations());
     Batches rows =
         PreparedQuery.of(fill.query().sql(), List.of(), scope, step)
             .run(List.of(), step, step.memory());

@@ -1,10 +1,12 @@
 package meridian.sql.engine.define;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
 import meridian.sql.engine.types.Context;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SchemaStatement.AddLabel;
 import meridian.sql.syntax.SchemaStatement.AlterSequence;
@@ -38,14 +40,41 @@ import meridian.sql.syntax.Statement;
 /// @param after the edited catalog, which [Catalog#nextVersion(Catalog)] makes storable
 /// @param work in the order in which it must be done
 /// @param isNotValid whether the statement asks that a constraint is not checked on the old rows
+/// @param inPlace present if the change can be made in stages
 public record SchemaChange(
-    String command, Catalog after, List<RowWork> work, List<SqlError> notices, boolean isNotValid) {
-  /// The one fact about stored rows on which a change depends.
+    String command,
+    Catalog after,
+    List<RowWork> work,
+    List<SqlError> notices,
+    boolean isNotValid,
+    Optional<InPlace> inPlace) {
+  /// The facts about stored rows that choose between two ways to the same result.
   public interface Sizes {
     boolean exceeds(TableDefinition table, int rows);
+
+    /// Whether a table is emptied by giving it a new number, under which the store has no keys.
+    default boolean isTooLargeToClear(TableDefinition table) {
+      return exceeds(table, 5_000);
+    }
+
+    /// Whether TRUNCATE may give objects new numbers, which needs the right to change definitions.
+    default boolean mayRenumber() {
+      return true;
+    }
   }
 
-  /// @param statement a [SchemaStatement] or a [Statement.Expiry]
+  /// Returns what remains to be done once stages have prepared the rows for a catalog.
+  SchemaChange completedAs(Catalog complete) {
+    return new SchemaChange(
+        command,
+        complete,
+        work.stream().filter(one -> one.scanned().isEmpty()).toList(),
+        notices,
+        isNotValid,
+        inPlace);
+  }
+
+  /// @param statement a [SchemaStatement], a [Statement.Expiry] or a [Control.Reindex]
   /// @param context gives the settings, and evaluates the default of a new column
   /// @throws SqlError if the statement is not valid for this catalog
   public static SchemaChange of(
@@ -54,6 +83,10 @@ public record SchemaChange(
     if (statement instanceof Statement.Expiry expiry) {
       new Constraints(draft).expiry(expiry);
       return new Completion(draft).change("ALTER TABLE");
+    }
+    if (statement instanceof Control.Reindex reindex) {
+      new Reindex(draft).apply(reindex);
+      return new Completion(draft).change("REINDEX");
     }
     apply((SchemaStatement) statement, draft);
     return new Completion(draft).change(command((SchemaStatement) statement));

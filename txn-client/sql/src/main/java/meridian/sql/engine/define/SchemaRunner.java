@@ -1,82 +1,122 @@
 package meridian.sql.engine.define;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import meridian.model.Key;
+import meridian.client.PermanentException;
+import meridian.model.ErrorReason;
+import meridian.model.Limits;
 import meridian.sql.engine.Definer;
+import meridian.sql.engine.Execution;
 import meridian.sql.engine.StatementResult;
-import meridian.sql.engine.catalog.Batches;
-import meridian.sql.engine.table.Backfill;
-import meridian.sql.engine.table.StoredRow;
+import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.Control;
 import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 
-/// Runs schema changes in a session.
+/// Runs a schema change in a session: in one transaction if its tables are small or a transaction
+/// is open, and otherwise in stages.
 public final class SchemaRunner {
-  private SchemaRunner() {}
+  /// @param rest what remains to be done after the first transaction
+  private record Begun(StatementResult result, Runnable rest) {}
 
-  /// @param statement a [SchemaStatement] or a [Statement.Expiry]
-  public static StatementResult run(Statement statement, Definer definer) {
-    Begun begun = definer.step(step -> begin(statement, step, !definer.isInTransaction()));
-    if (begun.result.isPresent()) {
-      return begun.result.get();
-    }
-    try {
-      new OnlineChange(statement, definer).run();
-    } catch (SqlError failed) {
-      throw RowWorker.explained(failed, begun.change);
-    }
-    return StatementResult.of(begun.change.command());
+  private final Statement statement;
+  private final Definer definer;
+  private int rowsMax;
+  private boolean mayRenumber = true;
+
+  private SchemaRunner(Statement statement, Definer definer) {
+    this.statement = statement;
+    this.definer = definer;
+    this.rowsMax = definer.steps().rows();
   }
 
-  /// @param result empty if nothing has been done, because the change takes several steps
-  private record Begun(SchemaChange change, Optional<StatementResult> result) {}
+  /// @param statement a [SchemaStatement], [Statement.Expiry], [Control.Reindex] or
+  ///   [Control.OnPlacement]
+  public static StatementResult run(Statement statement, Definer definer) {
+    if (statement instanceof Control.OnPlacement placement) {
+      return new PlacementStatements(definer).run(placement);
+    }
+    Begun begun = new SchemaRunner(statement, definer).begin();
+    begun.rest().run();
+    return begun.result();
+  }
 
-  private static Begun begin(Statement statement, Definer.Step step, boolean mayTakeSteps) {
-    SchemaChange change = change(statement, step);
+  static BoundCatalog bound(Execution execution) {
+    return ((SessionCatalog) execution.catalog()).bound();
+  }
+
+  private Begun begin() {
+    try {
+      return definer.step(this::begin);
+    } catch (PermanentException refused) {
+      if (definer.isInTransaction() || !mayRenumber) {
+        throw refused;
+      }
+      if (refused.isTransactionTooLarge()) {
+        if (rowsMax == 0) {
+          throw tooLarge();
+        }
+        rowsMax = 0; // Even few rows can be too many, if they have many indexes and copies.
+      } else if (refused.errorReason() == ErrorReason.PERMISSION_DENIED
+          && statement instanceof SchemaStatement.Truncate) {
+        mayRenumber = false; // A user who may not change definitions can still delete the rows.
+      } else {
+        throw refused;
+      }
+      return begin();
+    }
+  }
+
+  private static SqlError tooLarge() {
+    return SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+        "this statement processes all rows in one transaction, and they exceed its limit of %d keys or 10 MiB: add a nullable column or an empty table, fill it in batches, and add its constraints afterwards",
+        Limits.TXN_KEYS_MAX);
+  }
+
+  private Begun begin(Definer.Step step) {
+    SchemaChange change = change(step);
     change.notices().forEach(notice -> step.notice("NOTICE", notice));
-    if (mayTakeSteps && OnlineChange.suits(change, step)) {
-      return new Begun(change, Optional.empty());
+    StatementResult result = StatementResult.of(change.command());
+    if (!definer.isInTransaction()) {
+      var online = new OnlineChange(definer, this::change);
+      if (change.work().size() == 1
+          && change.work().getFirst() instanceof RowWork.Finish(long table, int index)) {
+        return new Begun(result, () -> online.finish(new Part.Index(table, index)));
+      }
+      if (needsStages(change, step)) {
+        return new Begun(
+            result,
+            statement instanceof SchemaStatement.CreateIndex ? online::createIndex : online::run);
+      }
+      if (rowsMax == 0 && !(statement instanceof SchemaStatement.Truncate)) {
+        throw tooLarge();
+      }
     }
     OptionalLong filled = new RowWorker(step).apply(change);
     // PostgreSQL reports a new table with rows as the query that has filled it.
     boolean isQuery = filled.isPresent() && statement instanceof SchemaStatement.CreateFromQuery;
-    return new Begun(
-        change,
-        Optional.of(
-            isQuery
-                ? StatementResult.of("SELECT", filled.getAsLong())
-                : StatementResult.of(change.command())));
+    return new Begun(isQuery ? StatementResult.of("SELECT", filled.getAsLong()) : result, () -> {});
   }
 
-  static SchemaChange change(Statement statement, Definer.Step step) {
-    return SchemaChange.of(
-        statement,
-        catalog(step).bound(),
-        step,
-        (table, rows) -> exceeds(step, table.number(), rows));
+  /// A table with guards may have shrunk since the statement was interrupted.
+  private boolean needsStages(SchemaChange change, Definer.Step step) {
+    return change.inPlace().isPresent()
+        && change.work().stream()
+            .flatMapToLong(work -> work.scanned().stream())
+            .distinct()
+            .mapToObj(step.catalog().stored()::table)
+            .flatMap(Optional::stream)
+            .anyMatch(
+                table -> Guards.names(table).findAny().isPresent() || sizes(step).isLarge(table));
   }
 
-  static SessionCatalog catalog(Definer.Step step) {
-    return (SessionCatalog) step.catalog();
+  private SchemaChange change(Definer.Step step) {
+    return SchemaChange.of(statement, bound(step), step, sizes(step));
   }
 
-  static boolean exceeds(Definer.Step step, long table, int limit) {
-    if (step.catalog().stored().table(table).isEmpty()) {
-      return false;
-    }
-    var rows = new Backfill(step.catalog().table(table), step);
-    Key from = Key.EMPTY;
-    for (int count = 0; count <= limit; ) {
-      List<StoredRow> page = rows.page(from, Math.min(Batches.SIZE, limit + 1 - count));
-      if (page.isEmpty()) {
-        return false;
-      }
-      count += page.size();
-      from = rows.key(page.getLast()).next();
-    }
-    return true;
+  private TableSizes sizes(Definer.Step step) {
+    return new TableSizes(definer, step, rowsMax, mayRenumber);
   }
 }

@@ -177,6 +177,13 @@ record SequenceEdits(Draft draft) {
     draft.work.add(new RowWork.Restart(sequence, taken.longValue()));
   }
 
+  /// Starts a sequence again. It gets a new number, so that no session uses up values that it has
+  /// reserved.
+  void restart(Sequence old) {
+    long number = draft.sizes.mayRenumber() ? Renumbering.apply(draft, old.number()) : old.number();
+    draft.work.add(new RowWork.Restart(old.identified(number, old.name()), 0));
+  }
+
   void alter(SchemaStatement.AlterSequence statement) {
     draft
         .lookup()
@@ -224,7 +231,11 @@ record SequenceEdits(Draft draft) {
     draft.put(changed);
     options.owner().ifPresent(column -> own(changed, column));
     if (changed.equals(old)) {
-      restart(old, options);
+      if (restarts && options.get(Option.RESTART).isEmpty()) {
+        restart(old);
+      } else {
+        restart(old, options);
+      }
       return;
     }
     // A session that knows the old definition would make other values of the same counter.

@@ -2,12 +2,14 @@ package meridian.sql.engine.define;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.catalog.View;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.system.SystemCatalog;
 import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.Schemas;
@@ -27,8 +29,16 @@ public final class SessionCatalog implements Schemas {
 
   /// @param searchPath the schemas in which to look for an unqualified name; they need not exist
   public static SessionCatalog of(Catalog stored, List<String> searchPath) {
+    return of(stored, searchPath, _ -> false);
+  }
+
+  /// @param isOwnDatabase tests whether a name may qualify a schema
+  public static SessionCatalog of(
+      Catalog stored, List<String> searchPath, Predicate<String> isOwnDatabase) {
     return new SessionCatalog(
-        new BoundCatalog(new Upgrade(stored).catalog(), searchPath, new StoredObjects()));
+        new BoundCatalog(
+            new Names(new Upgrade(stored).catalog(), searchPath, isOwnDatabase),
+            new StoredObjects()));
   }
 
   public BoundCatalog bound() {
@@ -47,17 +57,17 @@ public final class SessionCatalog implements Schemas {
 
   @Override
   public Optional<Type<?>> type(List<String> name) {
-    return visible.type(name);
+    return visible.type(bound.names().local(name));
   }
 
   @Override
   public Optional<Table> table(List<String> name) {
-    return visible.table(name);
+    return visible.table(bound.names().local(name));
   }
 
   @Override
   public Optional<View> view(List<String> name) {
-    return visible.view(name);
+    return visible.view(bound.names().local(name));
   }
 
   @Override
@@ -72,7 +82,7 @@ public final class SessionCatalog implements Schemas {
 
   @Override
   public List<Overload> functions(List<String> name) {
-    return visible.functions(name);
+    return visible.functions(bound.names().local(name));
   }
 
   @Override

@@ -24,9 +24,6 @@ import meridian.sql.syntax.TableElement;
 
 /// Creates, fills and empties tables and materialized views.
 record Tables(Draft draft) {
-  /// A larger table is emptied by giving it a new number, under which the store has no keys.
-  private static final int DELETED_ROWS_MAX = 5_000;
-
   void create(SchemaStatement.CreateTable statement) {
     QualifiedName name = draft.naming().created(statement.name());
     if (statement.ifNotExists() && !draft.naming().isFree(name, true)) {
@@ -193,7 +190,7 @@ record Tables(Draft draft) {
       TableDefinition table = draft.table(number);
       if (statement.restartsIdentity()) {
         SequenceEdits.ownedBy(draft.stored(), table.columns())
-            .forEach(sequence -> draft.work.add(new RowWork.Restart(sequence, 0)));
+            .forEach(new SequenceEdits(draft)::restart);
       }
       var _ = clear(table);
     }
@@ -201,7 +198,7 @@ record Tables(Draft draft) {
 
   /// Empties a table, and returns the number that it then has.
   private long clear(TableDefinition table) {
-    if (draft.sizes.exceeds(table, DELETED_ROWS_MAX)) {
+    if (draft.sizes.isTooLargeToClear(table)) {
       return Renumbering.apply(draft, table.number());
     }
     draft.work.add(new RowWork.Clear(table.number()));

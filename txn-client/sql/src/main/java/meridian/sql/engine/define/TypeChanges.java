@@ -5,6 +5,7 @@ import static meridian.sql.engine.types.TextType.TEXT;
 import static meridian.sql.engine.types.TextType.VARCHAR;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -17,21 +18,32 @@ import meridian.sql.catalog.ExpiryPolicy;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.bind.Binder;
+import meridian.sql.engine.functions.Body;
+import meridian.sql.engine.functions.Forms;
+import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.schema.Normalizer;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.schema.TableRules;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.Category;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.IntegerType;
+import meridian.sql.engine.types.ObjectNameType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.TableAction;
+import meridian.sql.syntax.Token;
 
 /// Changes the type of a column.
 record TypeChanges(Draft draft) {
+  private static final Map<String, String> DEFAULT_FORMATS =
+      Map.of("datestyle", "ISO, MDY", "intervalstyle", "postgres", "bytea_output", "hex");
+
   /// Whether equal values of two different types have the same bytes.
   static boolean areStoredAlike(Type<?> one, Type<?> other) {
     return (one instanceof IntegerType && other instanceof IntegerType)
@@ -40,6 +52,11 @@ record TypeChanges(Draft draft) {
 
   void apply(TableDefinition table, ColumnDefinition column, TableAction.SetType change) {
 
+    if (draft.columnWork.containsKey(new Part.Column(table.number(), column.place()))
+        || draft.copies.getOrDefault(table.number(), Map.of()).containsKey(column.place())) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cannot alter type of column \"%s\" twice", column.name());
+    }
     // As in PostgreSQL, the conversion reads the row as it was before the statement.
     TableDescription old =
         draft.before.description(draft.before.stored().table(table.number()).orElseThrow());
@@ -68,7 +85,8 @@ record TypeChanges(Draft draft) {
       new SequenceEdits(draft)
           .retype((Definition.Sequence) draft.stored().get(identity.sequence()), to.type());
     }
-    draft.put(table.with(typed));
+    // What an unfinished change has established for the old values says nothing about the new ones.
+    draft.edit(table.number(), now -> Guards.without(now, Guards.reading(now, column)).with(typed));
     var _ =
         TableRules.initial(
             draft.catalog(),
@@ -80,16 +98,93 @@ record TypeChanges(Draft draft) {
         .isPresent()) {
       Constraints.requireInstants(typed);
     }
-    boolean keepsResults =
-        from.type().equals(to.type())
-            || (areStoredAlike(from.type(), to.type())
-                && !(from.type() instanceof IntegerType && isRead(table, column)));
-    if (!keepsResults
-        || !source.equals(old.reference(old.position(column.place())))
-        || !(ColumnTypeChange.of(column.type(), typed.type())
-            instanceof ColumnTypeChange.Widening)) {
+    var part = new Part.Column(table.number(), column.place());
+    Optional<ColumnWork.Keep> keep =
+        source.equals(old.reference(old.position(column.place())))
+            ? keeping(column, from, typed, to)
+            : Optional.empty();
+    if (keep.isPresent()) {
+      draft.columnWork.put(part, keep.get());
+    } else if (column.filling() instanceof Filling.Nothing
+        || column.filling() instanceof Filling.Default) {
+      conversion(old, change.using().orElse(Token.quoted(column.name())), value, to)
+          .ifPresent(work -> draft.columnWork.put(part, work));
+    }
+    if (keep.filter(
+            work -> work.fits().isEmpty() && !(work.changesResults() && isRead(table, column)))
+        .isEmpty()) {
       draft.copy(table.number()).put(column.place(), value);
     }
+  }
+
+  /// Returns how a column keeps its bytes under a new type, if it can.
+  private static Optional<ColumnWork.Keep> keeping(
+      ColumnDefinition column, Field from, ColumnDefinition typed, Field to) {
+    Type<?> old = from.type().equals(to.type()) ? to.type() : from.type().base();
+    boolean isWider = old instanceof IntegerType && to.type().equals(NUMERIC);
+    if (!old.equals(to.type()) && !areStoredAlike(old, to.type()) && !isWider) {
+      return Optional.empty();
+    }
+    boolean changesResults = old instanceof IntegerType && !old.equals(to.type());
+    return switch (ColumnTypeChange.of(column.type(), typed.type())) {
+      case ColumnTypeChange.Widening _ ->
+          Optional.of(new ColumnWork.Keep(to, Optional.empty(), changesResults));
+      case ColumnTypeChange.Narrowing narrowing ->
+          Optional.of(new ColumnWork.Keep(to, Optional.of(narrowing.condition()), changesResults));
+      case ColumnTypeChange.Rewrite _ -> Optional.empty();
+    };
+  }
+
+  /// Returns a conversion, if every session that writes a row gets the same result from it.
+  private Optional<ColumnWork> conversion(
+      TableDescription old, String sql, Scalar value, Field to) {
+    boolean dependsOnSession =
+        value.contains(part -> part instanceof Scalar.Call call && !isImmutable(call));
+    if (dependsOnSession
+        && (value.contains(
+                part ->
+                    part instanceof Scalar.Call call
+                        && !isImmutable(call)
+                        && !dependsOnlyOnFormats(call))
+            || !DEFAULT_FORMATS.entrySet().stream()
+                .allMatch(
+                    one ->
+                        draft
+                            .context
+                            .setting(one.getKey())
+                            .map(one.getValue()::equals)
+                            .orElse(true)))) {
+      return Optional.empty();
+    }
+    try {
+      String stored =
+          new Normalizer(draft.before, draft.context)
+              .expression(sql, List.of(TableRules.row(old)), Optional.of(to))
+              .stored();
+      return Optional.of(
+          new ColumnWork.Convert(stored, dependsOnSession ? draft.context.zone().getId() : ""));
+    } catch (SqlError cannotBeStored) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isImmutable(Scalar.Call call) {
+    return call.function().volatility() == Overload.Volatility.IMMUTABLE || call.is(Forms.CHECK);
+  }
+
+  /// Whether a call depends on the time zone and the formats of values, but not on the clock or
+  /// rows.
+  private static boolean dependsOnlyOnFormats(Scalar.Call call) {
+    Overload function = call.function();
+    List<Type<?>> types = Relation.concat(function.parameters(), List.of(function.result()));
+    return function.volatility() == Overload.Volatility.STABLE
+        && !(function.body() instanceof Body.UserDefined)
+        && !FunctionTable.isOfSystem(function)
+        && types.stream().noneMatch(ObjectNameType.class::isInstance)
+        && (function.kind() != Overload.Kind.FUNCTION
+            || (types.size() > 1
+                && !function.name().equals("age")
+                && types.stream().anyMatch(type -> type.category() == Category.DATETIME)));
   }
 
   private static boolean isRead(TableDefinition table, ColumnDefinition column) {

@@ -44,13 +44,17 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   /// @param stored definitions whose texts have the form of [StoredSql]. Any others are refused.
   public BoundCatalog(Catalog stored, List<String> searchPath, Provider provider) {
-    this.names = new Names(stored, searchPath);
+    this(new Names(stored, searchPath), provider);
+  }
+
+  public BoundCatalog(Names names, Provider provider) {
+    this.names = names;
     this.provider = provider;
   }
 
   /// Returns the same kind of catalog for other definitions.
   public BoundCatalog with(Catalog other) {
-    return new BoundCatalog(other, names.searchPath(), provider);
+    return new BoundCatalog(names.with(other), provider);
   }
 
   public Catalog stored() {
@@ -245,7 +249,7 @@ public final class BoundCatalog implements meridian.sql.engine.catalog.Catalog {
 
   /// Finds a sequence by a name that is given as a text.
   Definition.Sequence sequence(String text) {
-    List<String> name = Identifiers.parts(text, Profile.EXACT);
+    List<String> name = names.local(Identifiers.parts(text, Profile.EXACT));
     if (name.size() == 2 && !hasSchema(name.getFirst())) {
       throw SqlState.INVALID_SCHEMA_NAME.error("schema \"%s\" does not exist", name.getFirst());
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.ConstraintDefinition;
@@ -19,7 +20,7 @@ import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.QualifiedName;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
-import meridian.sql.syntax.SqlError;
+import meridian.sql.engine.types.SqlState;
 
 /// Finds stored definitions by the names in a statement, with PostgreSQL's namespaces. Letter case
 /// matters.
@@ -32,6 +33,7 @@ public final class Names {
 
   private final Catalog stored;
   private final List<String> searchPath;
+  private final Predicate<String> isOwnDatabase;
   private final Set<String> schemas = new HashSet<>(Set.of(QualifiedName.DEFAULT_SCHEMA));
   private final Map<QualifiedName, Entry> relations = new HashMap<>();
   private final Map<QualifiedName, Definition> types = new HashMap<>();
@@ -39,10 +41,20 @@ public final class Names {
 
   /// @param searchPath the schemas in which to look for an unqualified name; they need not exist
   public Names(Catalog stored, List<String> searchPath) {
+    this(stored, searchPath, _ -> false);
+  }
+
+  /// @param isOwnDatabase tests whether a name may qualify a schema
+  public Names(Catalog stored, List<String> searchPath, Predicate<String> isOwnDatabase) {
+    this.isOwnDatabase = isOwnDatabase;
     this.stored = stored;
     this.searchPath = List.copyOf(searchPath);
     stored.all(Definition.Schema.class).forEach(schema -> schemas.add(schema.name()));
     stored.definitions().values().forEach(this::add);
+  }
+
+  Names with(Catalog other) {
+    return new Names(other, searchPath, isOwnDatabase);
   }
 
   private void add(Definition definition) {
@@ -159,10 +171,21 @@ public final class Names {
     return List.copyOf(byTypes.values());
   }
 
-  private Stream<QualifiedName> candidates(List<String> name) {
-    if (name.size() > 2) {
-      throw SqlError.unsupported("the database in " + String.join(".", name), "leave it out");
+  /// Returns a name without its database, which must be the session's.
+  public List<String> local(List<String> name) {
+    if (name.size() > 3) {
+      throw SqlState.SYNTAX_ERROR.error(
+          "improper qualified name (too many dotted names): %s", String.join(".", name));
     }
+    if (name.size() == 3 && !isOwnDatabase.test(name.getFirst())) {
+      throw SqlState.FEATURE_NOT_SUPPORTED.error(
+          "cross-database references are not implemented: %s", String.join(".", name));
+    }
+    return name.size() == 3 ? name.subList(1, 3) : name;
+  }
+
+  private Stream<QualifiedName> candidates(List<String> written) {
+    List<String> name = local(written);
     return (name.size() == 2 ? Stream.of(name.getFirst()) : searchPath.stream())
         .map(schema -> new QualifiedName(schema, name.getLast()));
   }

@@ -3,6 +3,7 @@ package meridian.sql.engine.schema;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import meridian.sql.catalog.StoredSql;
 import meridian.sql.syntax.Identifiers;
@@ -67,10 +68,18 @@ public final class StoredTexts {
     if (!StoredSql.isCurrent(stored)) {
       return stored.replace(Token.quoted(from), Token.quoted(to));
     }
+    return mapColumns(stored, name -> Token.quoted(name.equals(from) ? to : name));
+  }
+
+  /// Replaces each column in an expression of a table by the SQL that a function gives for its
+  /// name.
+  public static String mapColumns(String stored, UnaryOperator<String> sqlOfName) {
+    if (!StoredSql.isCurrent(stored)) {
+      return stored;
+    }
     var text = new TokenText(stored);
     columns(stored, text)
-        .filter(index -> text.get(index).value().equals(from))
-        .forEach(index -> text.replace(index, index, Token.quoted(to)));
+        .forEach(index -> text.replace(index, index, sqlOfName.apply(text.get(index).value())));
     return text.toString();
   }
 

@@ -2,10 +2,12 @@ package meridian.sql.engine.schema;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
 
+import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.ColumnDefinition.Filling;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.Definition;
@@ -108,25 +110,31 @@ public final class TableRules {
   public static Optional<Scalar> initial(
       BoundCatalog catalog, TableDescription table, TableDescription.Column column) {
     Optional<Field> target = Optional.of(column.field());
-    return switch (column.stored().filling()) {
-      case Filling.Default(String sql) -> Optional.of(bind(catalog, table, sql, target));
-      case Filling.Generated(String sql) -> Optional.of(bind(catalog, table, sql, target));
-      case Filling.Identity(long sequence, _) ->
-          Optional.of(
-              catalog.storedBinder().assigned(SequenceFunctions.next(sequence), column.field()));
-      case Filling.Nothing() when column.field().type() instanceof DomainType -> {
+    if (column.stored().filling() instanceof Filling.Identity(long sequence, _)) {
+      return Optional.of(
+          catalog.storedBinder().assigned(SequenceFunctions.next(sequence), column.field()));
+    }
+    // The comment of a hidden column is the time zone of its conversion.
+    String zone =
+        SchemaChangeGuards.isGuard(column.stored().name()) ? column.stored().comment() : "";
+    return initialText(catalog, column.stored())
+        .map(sql -> bind(catalog, table, sql, target))
+        .map(value -> zone.isEmpty() ? value : ZonedContext.pinned(value, table, ZoneId.of(zone)));
+  }
+
+  /// Returns the stored text of that value, unless the column is an identity.
+  public static Optional<String> initialText(BoundCatalog catalog, ColumnDefinition column) {
+    return switch (column.filling()) {
+      case Filling.Default(String sql) -> Optional.of(sql);
+      case Filling.Generated(String sql) -> Optional.of(sql);
+      case Filling.Nothing() when catalog.field(column).type() instanceof DomainType -> {
         var domain =
-            (Definition.Domain)
-                catalog.userType(column.stored().declared().userType().orElseThrow());
+            (Definition.Domain) catalog.userType(column.declared().userType().orElseThrow());
         // Even NULL has to pass the domain's constraints.
         yield Optional.of(
-            bind(
-                catalog,
-                table,
-                domain.initial().map(IndexExpressions.Term::sql).orElse(StoredSql.MARK + "NULL"),
-                target));
+            domain.initial().map(IndexExpressions.Term::sql).orElse(StoredSql.MARK + "NULL"));
       }
-      case Filling.Nothing() -> Optional.empty();
+      case Filling.Nothing _, Filling.Identity _ -> Optional.empty();
     };
   }
 

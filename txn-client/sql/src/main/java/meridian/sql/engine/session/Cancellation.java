@@ -65,6 +65,14 @@ final class Cancellation {
     }
   }
 
+  /// Lets a statement that has been canceled go on, so that it can undo its earlier steps.
+  synchronized void resume() {
+    cause = null;
+    stopTimer();
+    forbidInterrupts();
+    restartTimeout();
+  }
+
   /// Runs a part of the running statement, or else a whole one.
   <T> T during(Duration limit, Supplier<T> work) {
     boolean isWhole = begin(limit);

@@ -1,7 +1,6 @@
 package meridian.sql.engine.session;
 
-import java.util.List;
-import java.util.function.Function;
+import java.util.Set;
 import meridian.client.Database;
 import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
@@ -21,23 +20,16 @@ import org.jspecify.annotations.Nullable;
 final class Catalogs {
   private record Bound(Catalog stored, String searchPath, Schemas schemas) {}
 
+  private final Environment environment;
   private final Database kv;
   private final DatabaseId database;
-  private final Function<String, List<String>> schemasOfPath;
-  private final Runnable onRecovery;
   private @Nullable Catalog confirmed;
   private @Nullable Bound bound;
 
-  /// @param onRecovery runs when the store turns out to have lost recent commits
-  Catalogs(
-      Database kv,
-      DatabaseId database,
-      Function<String, List<String>> schemasOfPath,
-      Runnable onRecovery) {
-    this.kv = kv;
-    this.database = database;
-    this.schemasOfPath = schemasOfPath;
-    this.onRecovery = onRecovery;
+  Catalogs(Environment environment) {
+    this.environment = environment;
+    this.kv = environment.kv;
+    this.database = environment.options.database();
   }
 
   /// Returns the latest catalog that is known to have been committed.
@@ -71,8 +63,9 @@ final class Catalogs {
       throw SqlState.INVALID_CATALOG_NAME.error(
           "the database has been dropped: connect to another");
     }
+    environment.checkName(tx);
     if (catalog.isOfOtherEpoch(cached())) {
-      onRecovery.run();
+      environment.sequences.discardAll(); // The store has lost recent commits.
     }
     return catalog;
   }
@@ -84,12 +77,25 @@ final class Catalogs {
     }
   }
 
+  /// Forgets the records of drops whose keys have been deleted, which does not change the version.
+  void forget(Set<Long> swept) {
+    if (!swept.isEmpty()) {
+      confirmed = confirmed().without(swept).withFormer(confirmed().former());
+    }
+  }
+
   /// Returns the same instance for as long as the catalog and the path stay the same.
   @SuppressWarnings("ReferenceEquality") // Two uncommitted catalogs can have one version.
   Schemas schemas(Catalog stored, String searchPath) {
     if (bound == null || bound.stored() != stored || !bound.searchPath().equals(searchPath)) {
       bound =
-          new Bound(stored, searchPath, SessionCatalog.of(stored, schemasOfPath.apply(searchPath)));
+          new Bound(
+              stored,
+              searchPath,
+              SessionCatalog.of(
+                  stored,
+                  environment.schemasOf(searchPath),
+                  environment.options.databaseName()::equals));
     }
     return bound.schemas();
   }

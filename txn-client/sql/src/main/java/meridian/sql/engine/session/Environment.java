@@ -31,6 +31,7 @@ import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.Listener;
 import meridian.sql.coordination.SharedSequences;
 import meridian.sql.engine.Steps;
+import meridian.sql.engine.define.DroppedDataSweeper;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.SqlError;
@@ -82,7 +83,7 @@ final class Environment {
     this.listener = new Listener(kv, options.database());
     this.statistics = new Statistics(connection);
     this.sequences = SharedSequences.of(connection);
-    this.catalogs = new Catalogs(kv, options.database(), this::schemasOf, sequences::discardAll);
+    this.catalogs = new Catalogs(this);
   }
 
   List<String> schemasOf(String searchPath) {
@@ -283,6 +284,9 @@ final class Environment {
     catalogs.confirm(transaction.catalog);
     if (transaction.hasDefined) {
       GrantTransfers.tryToFinish(kv, options.database());
+      catalogs.forget(
+          new DroppedDataSweeper(kv, steps, transaction.catalog)
+              .sweep(dropped -> transaction.drops.contains(dropped.number())));
     }
   }
 }

@@ -160,6 +160,9 @@ final class Running extends Planning implements Definer.Step {
     state.catalog = FormatGate.store(environment.kv, transaction(), before, changed);
     GrantTransfers.record(transaction(), before, changed);
     state.hasDefined = true;
+    changed.all(Definition.Dropped.class).stream()
+        .filter(one -> !one.equals(before.definitions().get(one.number())))
+        .forEach(one -> state.drops.add(one.number()));
     storage.forgetStamps();
     // After a rollback, another sequence can get the same number, and so the same counter.
     changed.all(Definition.Sequence.class).stream()

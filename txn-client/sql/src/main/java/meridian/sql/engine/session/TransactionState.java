@@ -2,9 +2,11 @@ package meridian.sql.engine.session;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import meridian.client.Transaction;
 import meridian.model.Value;
@@ -22,6 +24,9 @@ final class TransactionState {
   Catalog catalog;
 
   boolean hasDefined;
+
+  /// The numbers of the records that its schema changes have made for the keys to delete.
+  final Set<Long> drops = new HashSet<>();
 
   /// Present in a [LockFreeAttempt], which draws from idle sequences within the transaction.
   Optional<IdleSequenceDraws> idleDraws = Optional.empty();

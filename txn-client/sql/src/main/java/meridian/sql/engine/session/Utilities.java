@@ -12,7 +12,6 @@ import meridian.client.MeridianException;
 import meridian.model.ErrorReason;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.TableDefinition;
-import meridian.sql.engine.Definer;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.define.SchemaRunner;
@@ -31,21 +30,18 @@ final class Utilities {
   private Utilities() {}
 
   /// Runs the parts of such a statement, without row locks and with all reads validated.
-  interface Host extends Definer {
+  interface Host {
     Environment environment();
+
+    /// Whether all parts belong to a transaction that is already open.
+    boolean isInTransaction();
 
     Portal portal();
 
     <T> T run(Function<Running, T> work);
 
-    @Override
     default Database database() {
       return environment().kv;
-    }
-
-    @Override
-    default <T> T step(Function<Step, T> work) {
-      return run(running -> running.step(work));
     }
 
     default void refuseInTransaction(String command) {
@@ -79,7 +75,7 @@ final class Utilities {
     Environment environment = host.environment();
     return switch (statement) {
       case SchemaStatement _, Statement.Expiry _, Control.OnPlacement _, Control.Reindex _ ->
-          SchemaRunner.run(statement, host);
+          SchemaRunner.run(statement, new Definitions(environment, host));
       case Control.SetConstraints modes -> {
         host.warnOutsideTransaction("SET CONSTRAINTS");
         yield host.run(running -> setConstraints(modes, running));

@@ -2,6 +2,7 @@ package meridian.sql.engine.table;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import meridian.model.Key;
 import meridian.sql.catalog.ConstraintDefinition;
 import org.jspecify.annotations.Nullable;
@@ -22,13 +23,23 @@ public final class Backfill {
     this.reader = new TableReader(table, storage, true);
   }
 
-  /// Returns up to `limit` rows in the order of their keys, or none after the last one.
+  /// Returns up to `limit` rows, part by part in the order of their keys, or none after the last
+  /// one.
   ///
   /// @param from the least key to read, such as the successor of a [#key]; empty for the first row
   public List<StoredRow> page(Key from, int limit) {
     List<StoredRow> rows = reader.openAt(from).next(limit, table.format::decode);
     storage.countScanned(rows.size());
     return rows;
+  }
+
+  public void forEachPage(int limit, Consumer<List<StoredRow>> action) {
+    for (List<StoredRow> page = page(Key.EMPTY, limit);
+        !page.isEmpty();
+        page = page(key(page.getLast()).next(), limit)) {
+      context.checkCanceled();
+      action.accept(page);
+    }
   }
 
   public Key key(StoredRow row) {
@@ -42,9 +53,9 @@ public final class Backfill {
         .forEach(index -> writer().fill(index, rows));
   }
 
-  /// Replaces a row, computes its generated columns and checks it.
-  public void rewrite(StoredRow row, @Nullable Object[] values) {
-    writer().update(row, writer().complete(values));
+  /// Writes rows again, with their generated columns computed.
+  public void regenerate(List<StoredRow> rows) {
+    rows.forEach(row -> writer().update(row, writer().complete(row.values())));
   }
 
   /// Adds rows, as when a table is copied. It computes their generated columns and checks them,

@@ -32,8 +32,20 @@ final class KeySearch {
                     .thenComparingInt(
                         index -> index.isUnique() ? -index.columns().size() : Integer.MIN_VALUE))
             .orElseThrow();
-    this.path = table.path(best);
-    this.order = leading(best).stream().map(positions::indexOf).toList();
+    // No plan knows the index on the hidden column of an unfinished schema change.
+    Optional<StoredIndex> hidden =
+        leading(best).size() == positions.size()
+            ? Optional.empty()
+            : table.secondary.stream()
+                .filter(
+                    index -> index.definition().isFilled() && index.positions().equals(positions))
+                .findFirst();
+    this.path =
+        hidden
+            .map(index -> new KeyValueTable.Path(index, fields, false))
+            .orElseGet(() -> table.path(best));
+    this.order =
+        (hidden.isPresent() ? positions : leading(best)).stream().map(positions::indexOf).toList();
   }
 
   private List<Integer> leading(Table.Index index) {

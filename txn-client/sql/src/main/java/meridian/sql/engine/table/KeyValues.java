@@ -15,7 +15,7 @@ import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// Converts values between the columns of a foreign key, whose types may differ.
-final class KeyValues {
+public final class KeyValues {
   private KeyValues() {}
 
   /// Returns the equal key in other columns, if their types have one.
@@ -41,7 +41,8 @@ final class KeyValues {
   }
 
   /// Converts a value as an assignment to a column does.
-  static @Nullable Object assigned(@Nullable Object value, Field from, Field to, Context context) {
+  public static @Nullable Object assigned(
+      @Nullable Object value, Field from, Field to, Context context) {
     Type<Object> target = to.type().base().erased();
     int modifier =
         to.type() instanceof DomainType<?> domain ? domain.baseModifier() : to.modifier();

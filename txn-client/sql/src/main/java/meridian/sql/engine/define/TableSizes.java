@@ -1,0 +1,61 @@
+package meridian.sql.engine.define;
+
+import java.util.List;
+import meridian.client.ReadOptions;
+import meridian.client.ReadTransaction;
+import meridian.model.KeyRange;
+import meridian.model.Limits;
+import meridian.sql.catalog.TableDefinition;
+import meridian.sql.engine.Definer;
+import meridian.sql.engine.Steps;
+import meridian.txn.Entry;
+
+/// Finds out how large tables are, by reading their first rows.
+///
+/// @param rowsMax the most rows that one transaction should process
+record TableSizes(Definer definer, Definer.Step step, int rowsMax, boolean mayRenumber)
+    implements SchemaChange.Sizes {
+  /// An open transaction deletes the keys of this many steps, so that TRUNCATE needs no more rights
+  /// than DELETE: it would learn of a missing right only at its commit.
+  private static final int CLEARED_STEPS = 10;
+
+  boolean isLarge(TableDefinition table) {
+    return exceeds(table, rowsMax);
+  }
+
+  @Override
+  public boolean isTooLargeToClear(TableDefinition table) {
+    int keysPerRow = table.indexNumbers().size() * (1 + table.keys().mirrors().size());
+    return mayRenumber
+        && exceeds(
+            table,
+            definer.isInTransaction()
+                ? (int) Math.min(Limits.TXN_KEYS_MAX, (long) CLEARED_STEPS * rowsMax / keysPerRow)
+                : rowsMax);
+  }
+
+  /// The answer only chooses between two correct ways. So it is read outside the step if possible,
+  /// whose commit would otherwise conflict with every writer of a busy table.
+  @Override
+  public boolean exceeds(TableDefinition table, int rows) {
+    return definer.isInTransaction()
+        ? exceeds(step.transaction(), table, rows)
+        : definer.database().<Boolean>reading(ReadOptions.SESSION, tx -> exceeds(tx, table, rows));
+  }
+
+  private static boolean exceeds(ReadTransaction tx, TableDefinition table, int limit) {
+    long rows = 0;
+    long bytes = 0;
+    for (KeyRange part : table.keys().rows()) {
+      for (List<Entry> page :
+          tx.scan(part).limit((int) Math.min(Integer.MAX_VALUE, limit + 1L - rows)).pages()) {
+        rows += page.size();
+        bytes += page.stream().mapToLong(row -> row.value().size()).sum();
+        if (rows > limit || bytes > Steps.BYTES) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+}
