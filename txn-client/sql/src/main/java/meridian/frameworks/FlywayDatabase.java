@@ -1,9 +1,7 @@
 package meridian.frameworks;
 
 import java.sql.SQLException;
-import java.util.List;
-import meridian.sql.SqlSession;
-import meridian.sql.h2.Engine;
+import org.flywaydb.core.api.FlywayException;
 import org.flywaydb.core.api.configuration.Configuration;
 import org.flywaydb.core.internal.database.base.Connection;
 import org.flywaydb.core.internal.database.base.Database;
@@ -81,85 +79,100 @@ final class FlywayDatabase extends Database<FlywayDatabase.Session> {
     }
 
     @Override
-    protected String getCurrentSchemaNameOrSearchPath() {
-      return Engine.SCHEMA;
+    protected String getCurrentSchemaNameOrSearchPath() throws SQLException {
+      return jdbcTemplate.queryForString("SHOW search_path");
+    }
+
+    @Override
+    protected Schema doGetCurrentSchema() throws SQLException {
+      return getSchema(jdbcTemplate.queryForString("SELECT coalesce(current_schema(), 'public')"));
+    }
+
+    /// Puts the schema before those of the original search path.
+    @Override
+    public void changeCurrentSchemaTo(Schema schema) {
+      try {
+        doChangeCurrentSchemaOrSearchPathTo(
+            schema
+                + (originalSchemaNameOrSearchPath.isBlank() ? "" : ", ")
+                + originalSchemaNameOrSearchPath);
+      } catch (SQLException failed) {
+        throw new FlywayException("cannot change to the schema " + schema, failed);
+      }
+    }
+
+    @Override
+    protected void doChangeCurrentSchemaOrSearchPathTo(String path) throws SQLException {
+      jdbcTemplate.queryForString("SELECT set_config('search_path', ?, false)", path);
     }
 
     @Override
     public Schema getSchema(String name) {
-      return new OnlySchema(jdbcTemplate, database, name);
+      return new OneSchema(jdbcTemplate, database, name);
     }
   }
 
-  private static final class OnlySchema extends Schema<FlywayDatabase, OneTable> {
-    OnlySchema(JdbcTemplate jdbc, FlywayDatabase database, String name) {
+  private static final class OneSchema extends Schema<FlywayDatabase, OneTable> {
+    OneSchema(JdbcTemplate jdbc, FlywayDatabase database, String name) {
       super(jdbc, database, name);
     }
 
     @Override
-    protected boolean doExists() {
-      return name.equals(Engine.SCHEMA);
+    protected boolean doExists() throws SQLException {
+      return jdbcTemplate.queryForBoolean(
+          "SELECT EXISTS (SELECT FROM pg_namespace WHERE nspname = ?)", name);
     }
 
     @Override
     protected boolean doEmpty() throws SQLException {
-      return tables("%").isEmpty() && sequences().isEmpty();
+      return jdbcTemplate.queryForBoolean(
+          "SELECT NOT EXISTS (SELECT FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace"
+              + " WHERE nspname = ?)",
+          name);
     }
 
     @Override
     protected void doCreate() throws SQLException {
-      throw new SQLException("Meridian has only the schema " + Engine.SCHEMA, "0A000");
+      jdbcTemplate.execute("CREATE SCHEMA IF NOT EXISTS " + this);
     }
 
     @Override
     protected void doDrop() throws SQLException {
-      doClean();
+      jdbcTemplate.execute("DROP SCHEMA " + this + " CASCADE");
     }
 
     @Override
     protected void doClean() throws SQLException {
-      for (String view : tables("VIEW")) {
-        jdbcTemplate.execute("DROP VIEW IF EXISTS " + database.quote(view) + " CASCADE");
-      }
-      for (OneTable table : doAllTables()) {
-        table.drop();
-      }
-      for (String sequence : sequences()) {
-        jdbcTemplate.execute("DROP SEQUENCE " + database.quote(sequence));
-      }
+      doDrop();
+      doCreate();
     }
 
     @Override
     protected OneTable[] doAllTables() throws SQLException {
-      return tables("BASE TABLE").stream().map(this::getTable).toArray(OneTable[]::new);
+      return jdbcTemplate
+          .queryForStringList("SELECT tablename FROM pg_tables WHERE schemaname = ?", name)
+          .stream()
+          .map(this::getTable)
+          .toArray(OneTable[]::new);
     }
 
     @Override
     public OneTable getTable(String table) {
       return new OneTable(jdbcTemplate, database, this, table);
     }
-
-    private List<String> tables(String type) throws SQLException {
-      return jdbcTemplate.queryForStringList(
-          "SELECT table_name FROM information_schema.tables WHERE table_schema = ? AND table_type LIKE ?",
-          name,
-          type);
-    }
-
-    private List<String> sequences() throws SQLException {
-      return jdbcTemplate.queryForStringList(
-          "SELECT sequence_name FROM information_schema.sequences WHERE sequence_schema = ?", name);
-    }
   }
 
-  private static final class OneTable extends Table<FlywayDatabase, OnlySchema> {
-    OneTable(JdbcTemplate jdbc, FlywayDatabase database, OnlySchema schema, String name) {
+  private static final class OneTable extends Table<FlywayDatabase, OneSchema> {
+    OneTable(JdbcTemplate jdbc, FlywayDatabase database, OneSchema schema, String name) {
       super(jdbc, database, schema, name);
     }
 
     @Override
     protected boolean doExists() throws SQLException {
-      return exists(null, schema, name);
+      return jdbcTemplate.queryForBoolean(
+          "SELECT EXISTS (SELECT FROM pg_tables WHERE schemaname = ? AND tablename = ?)",
+          schema.getName(),
+          name);
     }
 
     /// Reads the whole table, since row locks alone would not cover a new row. The commit validates
@@ -167,7 +180,7 @@ final class FlywayDatabase extends Database<FlywayDatabase.Session> {
     /// locks.
     @Override
     protected void doLock() throws SQLException {
-      var store = jdbcTemplate.getConnection().unwrap(SqlSession.class).database();
+      var store = jdbcTemplate.getConnection().unwrap(meridian.client.Database.class);
       boolean isFederation = store.stateless().organization() != 0;
       jdbcTemplate.execute("SELECT * FROM " + this + (isFederation ? "" : " FOR UPDATE"));
     }

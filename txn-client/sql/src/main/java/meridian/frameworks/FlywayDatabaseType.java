@@ -7,7 +7,6 @@ import org.flywaydb.core.api.ResourceProvider;
 import org.flywaydb.core.api.configuration.Configuration;
 import org.flywaydb.core.internal.database.base.BaseDatabaseType;
 import org.flywaydb.core.internal.database.base.Database;
-import org.flywaydb.core.internal.database.h2.H2Parser;
 import org.flywaydb.core.internal.jdbc.JdbcConnectionFactory;
 import org.flywaydb.core.internal.jdbc.StatementInterceptor;
 import org.flywaydb.core.internal.parser.Parser;
@@ -54,6 +53,6 @@ public final class FlywayDatabaseType extends BaseDatabaseType {
   @Override
   public Parser createParser(
       Configuration configuration, ResourceProvider resources, ParsingContext context) {
-    return new H2Parser(configuration, context);
+    return new FlywayParser(configuration, context);
   }
 }

@@ -59,7 +59,7 @@ public final class HibernateConflicts implements ServiceContributor {
         TransactionCoordinatorOwner owner, Options options) {
       boolean isMeridian =
           owner.getJdbcSessionOwner() instanceof SharedSessionContractImplementor session
-              && session.getJdbcServices().getDialect() instanceof HibernateBaseDialect;
+              && session.getJdbcServices().getDialect() instanceof HibernateDialect;
       return super.buildTransactionCoordinator(isMeridian ? translating(owner) : owner, options);
     }
   }

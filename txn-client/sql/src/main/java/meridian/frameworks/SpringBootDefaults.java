@@ -11,7 +11,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 
 /// Supplies Spring Boot with the driver class for a Meridian URL. Boot has a fixed list of URL
-/// prefixes, and would fall back to the H2 driver, which it finds on the class path.
+/// prefixes, and would otherwise fail, or fall back to an embedded database on the class path.
 ///
 /// Unlike `EnvironmentPostProcessor`, this interface has the same name in Boot 3 and 4.
 public final class SpringBootDefaults

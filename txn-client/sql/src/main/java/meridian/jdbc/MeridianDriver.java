@@ -8,16 +8,20 @@ import java.sql.DriverManager;
 import java.sql.DriverPropertyInfo;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Map;
 import java.util.Properties;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.client.Address;
 import meridian.client.Database;
+import meridian.client.Login;
 import meridian.client.MeridianException;
-import meridian.sql.SqlErrorTranslator;
-import meridian.sql.SqlSession;
+import meridian.client.ReadOptions;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
+import meridian.sql.engine.session.StoreErrors;
+import meridian.tls.TlsFiles;
 import org.jspecify.annotations.Nullable;
 
 /// The JDBC driver for Meridian. The URL lists the coordinators, nearest first:
@@ -28,8 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class MeridianDriver implements Driver {
   private static final String PREFIX = "jdbc:meridian:";
   private static final Pattern LOGIN = Pattern.compile("(?<=^jdbc:meridian://)[^?]*@");
-
   private static final Pattern PATH = Pattern.compile("(?<!/)/([^/?@]*+)(?=\\?|$)");
+
+  /// The value of `current_user` if the driver has not been told a user.
+  private static final String ANONYMOUS = "meridian";
 
   /// The suffix of the URL that the metadata reports. jOOQ picks its dialect by such a substring of
   /// that URL, and has no other hook.
@@ -51,14 +57,26 @@ public final class MeridianDriver implements Driver {
 
   /// Opens a connection to one SQL database; see [Databases#open].
   public static Connection connect(Database database, DatabaseId id) throws SQLException {
-    return open(database, id, PREFIX, () -> {});
+    String name = id.isDefault() ? "" : nameOf(database, id);
+    return new ConnectionHandler(
+            EmbeddedConnection.open(database, name, ANONYMOUS, () -> {}), PREFIX)
+        .proxy;
   }
 
-  private static Connection open(Database database, DatabaseId id, String url, Runnable whenClosed)
-      throws SQLException {
-    var session = new SqlSession(database, id);
-    session.reportCatalogTo(new RowExpiry(database));
-    return new ConnectionHandler(session, url, whenClosed).proxy();
+  private static String nameOf(Database database, DatabaseId id) throws SQLException {
+    try {
+      return database
+          .<Map<String, DatabaseId>>reading(ReadOptions.STRICT, Databases::all)
+          .entrySet()
+          .stream()
+          .filter(entry -> entry.getValue().equals(id))
+          .map(Map.Entry::getKey)
+          .findFirst()
+          .orElseThrow(
+              () -> new SQLException("the database has been dropped: connect to another", "3D000"));
+    } catch (MeridianException failed) {
+      throw Errors.of(StoreErrors.translated(failed));
+    }
   }
 
   @Override
@@ -84,16 +102,17 @@ public final class MeridianDriver implements Driver {
     if (info != null && shown.equals(plain)) {
       address = withLogin(address, info);
     }
+    String user = user(address);
     SharedDatabase.Lease lease = SharedDatabase.lease(address);
+    var connection = EmbeddedConnection.open(lease.database(), name, user, lease::close);
+    return new ConnectionHandler(connection, shown).proxy;
+  }
+
+  private static String user(String address) throws SQLException {
     try {
-      Database store = lease.database();
-      return open(store, Databases.open(store, name), shown, lease::close);
-    } catch (MeridianException unreachable) {
-      lease.close();
-      throw SqlErrorTranslator.translated(unreachable);
-    } catch (SQLException | RuntimeException e) {
-      lease.close();
-      throw e;
+      return Address.parse(address, TlsFiles.NONE).login().map(Login::user).orElse(ANONYMOUS);
+    } catch (MeridianException | IllegalArgumentException malformed) {
+      throw Errors.of(StoreErrors.notConnected(malformed));
     }
   }
 
@@ -125,7 +144,7 @@ public final class MeridianDriver implements Driver {
     return JdbcMetadata.version(1);
   }
 
-  /// Returns `false`: the SQL engine, H2, does not implement the whole SQL standard.
+  /// Returns `false`: the SQL engine does not implement the whole SQL standard.
   @Override
   public boolean jdbcCompliant() {
     return false;

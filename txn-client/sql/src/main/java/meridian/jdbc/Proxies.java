@@ -5,60 +5,54 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.SQLException;
-import java.util.List;
-import org.h2.message.DbException;
+import java.sql.Wrapper;
 import org.jspecify.annotations.Nullable;
 
-/// Helpers for dynamic proxies that implement some methods of a JDBC interface and delegate the
-/// rest.
+/// Helpers for dynamic proxies that implement some methods of an interface and delegate the rest.
 final class Proxies {
   private static final Object[] NO_ARGUMENTS = {};
 
-  /// Implements the methods other than `equals`, `hashCode` and those of [java.sql.Wrapper].
+  /// Implements the methods other than `equals` and `hashCode`.
   interface Handler {
-    @Nullable Object invoke(Object self, Method method, Object[] given) throws SQLException;
-
-    default Object wrapped(Object self, Object type) {
-      return self;
-    }
+    @Nullable Object invoke(Method method, Object[] given) throws SQLException;
   }
 
   private Proxies() {}
 
-  /// Creates a proxy that converts unchecked exceptions to SQLException, which JDBC callers expect.
   @SuppressWarnings("ReferenceEquality") // calling `equals` on a proxy would recurse
   static <T> T of(Class<T> type, Handler handler) {
-    ClassLoader loader = Proxies.class.getClassLoader();
-    InvocationHandler checked =
+    InvocationHandler calls =
         (self, method, arguments) -> {
-          try {
-            Object[] given = arguments == null ? NO_ARGUMENTS : arguments;
-            return switch (method.getName()) {
-              case "equals" -> self == given[0];
-              case "hashCode" -> System.identityHashCode(self);
-              case "isWrapperFor" ->
-                  ((Class<?>) given[0]).isInstance(handler.wrapped(self, given[0]));
-              case "unwrap" -> {
-                Object wrapped = handler.wrapped(self, given[0]);
-                if (!((Class<?>) given[0]).isInstance(wrapped)) {
-                  throw new SQLException("not a wrapper for " + given[0], "HY000");
-                }
-                yield wrapped;
-              }
-              default -> handler.invoke(self, method, given);
-            };
-          } catch (RuntimeException failed) {
-            if (!List.of(method.getExceptionTypes()).contains(SQLException.class)) {
-              throw failed;
-            }
-            throw DbException.toSQLException(failed);
+          Object[] given = arguments == null ? NO_ARGUMENTS : arguments;
+          if (method.getDeclaringClass() == Wrapper.class
+              && ((Class<?>) given[0]).isInstance(self)) {
+            return method.getName().equals("unwrap") ? self : true;
           }
+          return switch (method.getName()) {
+            case "equals" -> self == given[0];
+            case "hashCode" -> System.identityHashCode(self);
+            default -> handler.invoke(method, given);
+          };
         };
-    return type.cast(Proxy.newProxyInstance(loader, new Class<?>[] {type}, checked));
+    return type.cast(
+        Proxy.newProxyInstance(Proxies.class.getClassLoader(), new Class<?>[] {type}, calls));
+  }
+
+  /// Returns a proxy for the application, whose errors have JDBC's classes.
+  static <T extends Wrapper> T outer(Class<T> type, Handler handler) {
+    return of(
+        type,
+        (method, given) -> {
+          try {
+            return handler.invoke(method, given);
+          } catch (SQLException error) {
+            throw Errors.classified(error);
+          }
+        });
   }
 
   /// Delegates a call to another object.
-  static @Nullable Object delegate(Method method, Object to, Object[] arguments)
+  static @Nullable Object delegate(Method method, Object to, @Nullable Object[] arguments)
       throws SQLException {
     try {
       return method.invoke(to, arguments);

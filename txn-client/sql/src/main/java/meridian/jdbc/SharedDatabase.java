@@ -11,7 +11,7 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.MeridianException;
 import meridian.client.Options;
-import meridian.sql.SqlErrorTranslator;
+import meridian.sql.engine.session.StoreErrors;
 
 /// A reference-counted client, shared by all of a process's connections to one address. A
 /// connection pool therefore needs only the network streams of one client.
@@ -50,7 +50,7 @@ final class SharedDatabase {
       return new Lease(shared, shared.connected());
     } catch (MeridianException | IllegalArgumentException e) {
       shared.releaseLease();
-      throw SqlErrorTranslator.notConnected(e);
+      throw Errors.of(StoreErrors.notConnected(e));
     }
   }
 

@@ -1,6 +1,10 @@
-/// The JDBC driver for `jdbc:meridian://host:port,...`.
+/// The JDBC driver for `jdbc:meridian://host:port,...`, which runs SQL in the application.
 ///
-/// [MeridianDriver] opens connections, which share one client per address. Connections, statements
-/// and result sets are proxies. Calls that run a statement or end a transaction go through
-/// `meridian.sql.SqlSession`; most others are delegated to the embedded H2 engine.
+/// It is PostgreSQL's driver, pgjdbc, connected to a `meridian.sql.protocol.Backend` in the same
+/// process. The backend runs on the thread that waits for its answer.
+///
+///     application → proxies → pgjdbc → Executor → pgjdbc's protocol → MemorySocket → backend
+///
+/// [MeridianDriver] opens connections, which share one client per address. The proxies and the
+/// [Executor] add what pgjdbc lacks, such as atomic batches and streaming outside a transaction.
 package meridian.jdbc;

@@ -1,5 +1,6 @@
 package meridian.jdbc;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -22,21 +23,12 @@ import java.sql.Statement;
 import java.sql.Timestamp;
 import java.sql.Types;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.function.Function;
 import meridian.model.Isolation;
 import meridian.sql.Cases;
 import meridian.sql.Local;
-import meridian.sql.SqlErrorTranslator;
-import meridian.sql.SqlSession;
-import meridian.sql.h2.ClassifiedStatement;
-import org.h2.engine.SessionLocal;
-import org.h2.jdbc.JdbcConnection;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests statements and result sets against the JDBC specification.
 class ContractTest extends Cases {
@@ -57,13 +49,13 @@ class ContractTest extends Cases {
       bytes[0] = 9;
       insert.executeBatch();
       insert.clearParameters();
-      assertThrows(SQLException.class, insert::addBatch);
+      assertThrows(SQLException.class, insert::execute);
       assertThrows(SQLException.class, () -> insert.setInt(4, 1));
       assertThrows(SQLException.class, () -> insert.execute("delete from t"));
     }
     gives(
         "2024-01-01 00:00:00.1 01 [1];2024-01-01 00:00:00.2 02 [2]",
-        "select at, rawtohex(b), j from t order by at");
+        "select at, encode(b, 'hex'), j from t order by at");
   }
 
   @Test
@@ -114,7 +106,7 @@ class ContractTest extends Cases {
   void aStreamedQueryStaysInItsSnapshot() throws SQLException {
     run(
         "create table t(id int primary key, n int)",
-        "insert into t select x, 1 from system_range(1, 300)");
+        "insert into t select generate_series(1, 300), 1");
     try (Connection writer = local.connect();
         Statement master = c.createStatement();
         Statement detail = c.createStatement()) {
@@ -134,19 +126,24 @@ class ContractTest extends Cases {
       ResultSet large = master.executeQuery("select a.n from t a, t b");
       assertTrue(large.next());
       detail.execute("select 1");
-      assertEquals("24000", assertThrows(SQLException.class, large::next).getSQLState());
+      Local.each(writer, "update t set n = 3");
+      int count = 1;
+      for (; large.next(); count++) {
+        assertEquals(2, large.getInt(1));
+      }
+      assertEquals(300 * 300, count);
     }
   }
 
   @Test
-  void aCancelBetweenTwoRowsEndsAStreamedQuery() throws SQLException {
+  void aCancelBetweenTwoFetchesEndsAStreamedQuery() throws SQLException {
     try (Statement s = c.createStatement()) {
-      s.setFetchSize(10);
-      ResultSet rows = s.executeQuery("select x from system_range(1, 1000)");
+      s.setFetchSize(1);
+      ResultSet rows = s.executeQuery("select x from generate_series(1, 1000) x");
       assertTrue(rows.next());
       s.cancel();
       assertEquals("57014", assertThrows(SQLException.class, rows::next).getSQLState());
-      assertEquals(3, Local.rows(s.executeQuery("select x from system_range(1, 3)")).size());
+      assertEquals(3, Local.rows(s.executeQuery("select x from generate_series(1, 3) x")).size());
     }
   }
 
@@ -155,7 +152,7 @@ class ContractTest extends Cases {
   void aTimeoutCoversAllRowsOfAQueryThatIsTooLargeForATransaction() throws SQLException {
     run("create table t(v text)");
     for (int i = 0; i < 10; i++) {
-      run("insert into t select repeat('x', 1000000) from system_range(1, 7)");
+      run("insert into t select repeat('x', 1000000) from generate_series(1, 7) x");
     }
     try (Statement s = c.createStatement()) {
       s.setQueryTimeout(2);
@@ -165,7 +162,7 @@ class ContractTest extends Cases {
           () -> {
             ResultSet rows =
                 s.executeQuery(
-                    "select x from system_range(1, 100000000000) where (select count(v) from t) > 0");
+                    "select x from generate_series(1, 100000000000) x where (select count(v) from t) > 0");
             while (System.nanoTime() < end) {
               assertTrue(rows.next());
             }
@@ -178,35 +175,25 @@ class ContractTest extends Cases {
   void aTimeoutEndsComputingAndWaiting() throws SQLException {
     run("create table t(id int primary key)");
     c.setNetworkTimeout(Runnable::run, 100);
-    timesOut("select regexp_like(repeat('a', 60) || random(), '^(.*a){14}b')");
-    timesOut("select repeat('a', 60) ~ '^(.*a){14}b'");
-    gives("FALSE", "select repeat('a', 60) like repeat('%a', 20) || '%b'");
-    gives("FALSE", "select repeat('a', 60) || random() ilike repeat('%A', 20) || '%b'");
-    timesOut("select repeat('a', 1000000) like '%' || repeat('a', 500000) || 'b%'");
-    timesOut("select count(*) from system_range(1, 100000) a, system_range(1, 100000) b");
     String search = "(repeat('a', 2000000) || random(), repeat('a', 1000000) || 'b'";
-    timesOut("select strpos" + search + ")");
-    timesOut("select replace" + search + ", '')");
+    endsInTime(
+        "select regexp_like(repeat('a', 60) || random(), '^(.*a){14}b')",
+        "select repeat('a', 60) ~ '^(.*a){14}b'",
+        "select repeat('a', 60) like repeat('%a', 20) || '%b'",
+        "select repeat('a', 60) || random() ilike repeat('%A', 20) || '%b'",
+        "select repeat('a', 1000000) like '%' || repeat('a', 500000) || 'b%'",
+        "select strpos" + search + ")",
+        "select replace" + search + ", '')");
+    timesOut("select count(*) from generate_series(1, 100000) a, generate_series(1, 100000) b");
     c.setNetworkTimeout(Runnable::run, 1_000); // allows time to read the rows first
-    String rows = ") s from system_range(1, 100000)";
-    timesOut("select sum(x) over (order by x rows 99999 preceding" + rows);
-    timesOut(
+    String rows = ") s from generate_series(1, 100000) x";
+    endsInTime(
+        "select max(x) over (order by x rows 49999 preceding" + rows,
         "select max(s) from (select sum(x) over (order by x rows unbounded preceding exclude group"
             + rows
-            + ")");
+            + ") t");
     c.setNetworkTimeout(Runnable::run, 0);
-    run(
-        "create table one_row(id int primary key)",
-        "insert into one_row values (1)",
-        "create view framed as select sum(x) over (order by x rows 99999 preceding" + rows);
-    try (Connection other = local.connect()) {
-      other.setNetworkTimeout(Runnable::run, 1_000);
-      assertEquals("57014", Local.state(other, "select max(s) from framed"));
-    }
-    c.setNetworkTimeout(Runnable::run, 1_000);
-    timesOut("select 1 + sum(x) over (order by x range 99999 preceding" + rows + ", one_row");
-    c.setNetworkTimeout(Runnable::run, 0);
-    gives("1000", "select count(*) from system_range(1, 1000) where x > 0");
+    gives("1000", "select count(*) from generate_series(1, 1000) x where x > 0");
 
     local.transport().lose(0, request -> true, reply -> false);
     try (Statement s = c.createStatement()) {
@@ -219,29 +206,15 @@ class ContractTest extends Cases {
   }
 
   @Test
-  void theStoresDeadlineAtTheTimeoutIsATimeout() throws SQLException {
-    var cancellation = new Cancellation(c.unwrap(SqlSession.class));
-    SqlSession.Work<String> fails =
-        () -> {
-          throw new SQLException("DEADLINE", "40001");
-        };
-    Function<Duration, SQLException> after =
-        timeout -> assertThrows(SQLException.class, () -> cancellation.run(timeout, fails));
-    assertEquals(SQLTimeoutException.class, after.apply(Duration.ofNanos(1)).getClass());
-    assertEquals("40001", after.apply(Duration.ofHours(1)).getSQLState());
-    run("begin");
-    assertEquals("40001", after.apply(Duration.ofNanos(1)).getSQLState());
-  }
-
-  @Test
-  void aFrameWithoutAnOffsetTimesOut() throws SQLException {
+  @Tag("slow")
+  void aFrameWithoutAnOffsetEndsInTime() throws SQLException {
     c.setNetworkTimeout(Runnable::run, 500);
     for (String call :
         List.of(
             "sum(x) over (order by x range unbounded preceding exclude current row)",
             "sum(x) over (range between unbounded preceding and unbounded following exclude current row)",
             "last_value(x) over (order by x / 1000000)")) {
-      timesOut("select " + call + " from system_range(1, 200000)");
+      endsInTime("select " + call + " from generate_series(1, 200000) x");
     }
   }
 
@@ -253,37 +226,13 @@ class ContractTest extends Cases {
         "create table t(s text, checked text check (checked not like " + pattern + "))",
         "insert into t(s) values (repeat('a', 60))");
     c.setNetworkTimeout(Runnable::run, 500);
-    timesOut("select sum(x) over (order by x range 99999 preceding) from system_range(1, 100000)");
-    timesOut("select s like " + pattern + " from t");
-    timesOut("update t set checked = s");
+    endsInTime(
+        "select sum(x) over (order by x range 99999 preceding) from generate_series(1, 100000) x",
+        "select s like " + pattern + " from t",
+        "update t set checked = s");
     c.setNetworkTimeout(Runnable::run, 0);
     run("update t set s = s || 'a'");
-    gives("TRUE", "select s like " + pattern + " from t");
-  }
-
-  /// Clearing H2's own flag stands for a cancellation that arrives after the last row was read.
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "select x from t order by -x",
-        "select x from t union all select 4 order by 1 desc",
-        "select array_agg(x order by -x) from t",
-        "select rank() over (order by -x) from t"
-      })
-  void aCancellationEndsASortOfNumbersAndLeavesItsPlanIntact(String query) throws SQLException {
-    run("create table t as select x from system_range(1, 3)");
-    SqlSession session = c.unwrap(SqlSession.class);
-    ClassifiedStatement plan = session.plan(query);
-    try (PreparedStatement s = session.h2().prepareStatement(plan.h2Sql())) {
-      SqlSession.Work<List<String>> rows = () -> Local.rows(s.executeQuery());
-      List<String> expected = session.execute(plan, rows);
-      session.engine().cancel();
-      ((SessionLocal) ((JdbcConnection) session.h2()).getSession()).setQueryTimeout(0);
-      SQLException ended = assertThrows(SQLException.class, () -> session.execute(plan, rows));
-      assertTrue(SqlErrorTranslator.mayComeFromCancellation(ended), ended.toString());
-      session.engine().clearCancellation();
-      assertEquals(expected, session.execute(plan, rows));
-    }
+    gives("t", "select s like " + pattern + " from t");
   }
 
   @Test
@@ -298,27 +247,15 @@ class ContractTest extends Cases {
             "select 1e99999" + " * 1e99999".repeat(50) + " + 1",
             "select '1e-99999999'::jsonb::int",
             "select s::numeric + 1 from t",
-            "update t set n = s",
+            "update t set n = s::numeric",
             "with recursive r(n, x) as (select 1, 1e10 union all select n + 1, x * x from r"
                 + " where n < 24) select x + 1 from r where n = 24")) {
       assertEquals("22003", Local.state(c, sql), sql);
     }
     try (PreparedStatement s = c.prepareStatement("select ? + 1")) {
-      var huge = new BigDecimal("1e99999999");
-      assertEquals(
-          "22003", assertThrows(SQLException.class, () -> s.setBigDecimal(1, huge)).getSQLState());
+      s.setBigDecimal(1, new BigDecimal("1e99999999"));
+      assertEquals("22003", assertThrows(SQLException.class, s::execute).getSQLState());
     }
-  }
-
-  @Test
-  void anUncheckedExceptionBecomesAnSqlException() {
-    Statement broken =
-        Proxies.of(
-            Statement.class,
-            (self, method, arguments) -> {
-              throw new IllegalStateException("a defect");
-            });
-    assertEquals("HY000", assertThrows(SQLException.class, broken::cancel).getSQLState());
   }
 
   @Test
@@ -340,16 +277,40 @@ class ContractTest extends Cases {
     assertTimeoutPreemptively(
         Duration.ofSeconds(30),
         () -> {
-          assertThrows(SQLTimeoutException.class, () -> c.createStatement().execute(sql));
+          assertThrows(SQLTimeoutException.class, () -> readAll(sql));
           assertFalse(Thread.currentThread().isInterrupted());
         });
   }
 
+  /// Each statement finishes or times out. With a naive algorithm, it would run for minutes.
+  private void endsInTime(String... statements) {
+    for (String sql : statements) {
+      assertTimeoutPreemptively(
+          Duration.ofSeconds(30),
+          () -> {
+            try {
+              readAll(sql);
+            } catch (SQLTimeoutException _) {
+              assertFalse(Thread.currentThread().isInterrupted());
+            }
+          },
+          sql);
+    }
+  }
+
+  private void readAll(String sql) throws SQLException {
+    try (Statement s = c.createStatement()) {
+      if (s.execute(sql)) {
+        Local.rows(s.getResultSet());
+      }
+    }
+  }
+
   @Test
   void aConstantBeyondAllLimitsIsAnSqlError() {
-    assertEquals("22003", Local.state(c, "select 1e999999999::decfloat + 1"));
-    assertEquals("53200", Local.state(c, "select repeat('abc', 2000000000)"));
-    assertEquals("53200", Local.state(c, "select lpad('a', 2000000000, 'x')"));
+    assertEquals("22003", Local.state(c, "select 1e999999999::numeric + 1"));
+    assertEquals("54000", Local.state(c, "select repeat('abc', 2000000000)"));
+    assertEquals("54000", Local.state(c, "select lpad('a', 2000000000, 'x')"));
   }
 
   @Test
@@ -358,12 +319,13 @@ class ContractTest extends Cases {
     try (var out = new ObjectOutputStream(bytes)) {
       out.writeObject(Duration.ZERO);
     }
-    String hex = HexFormat.of().formatHex(bytes.toByteArray());
-    run("create view v as select cast(X'" + hex + "' as java_object) o");
-    try (ResultSet rows = c.createStatement().executeQuery("select o from v")) {
+    try (PreparedStatement s = c.prepareStatement("select ?")) {
+      assertThrows(SQLException.class, () -> s.setObject(1, Duration.ZERO));
+      s.setBytes(1, bytes.toByteArray());
+      ResultSet rows = s.executeQuery();
       assertTrue(rows.next());
-      SQLException error = assertThrows(SQLException.class, () -> rows.getObject(1));
-      assertTrue(error.getMessage().contains("never deserialized"), error.getMessage());
+      assertArrayEquals(bytes.toByteArray(), (byte[]) rows.getObject(1));
+      assertThrows(SQLException.class, () -> rows.getObject(1, Duration.class));
     }
   }
 
@@ -392,7 +354,7 @@ class ContractTest extends Cases {
             .start();
     String output = new String(child.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(0, child.waitFor(), output);
-    assertTrue(output.contains("53200 53200 53200 then ok"), output);
+    assertTrue(output.contains("ok ok 53200, 300000 rows, 200 rows"), output);
   }
 
   /// Runs in a JVM that ends at its first OutOfMemoryError.
@@ -400,19 +362,26 @@ class ContractTest extends Cases {
     public static void main(String[] arguments) throws SQLException {
       try (var local = new Local(50);
           Connection c = local.connect()) {
-        String sort =
-            "select count(*) from (select x, repeat(cast(x as varchar), 100)"
-                + " from system_range(1, 3000000) order by 2) t";
-        String groups =
-            "select repeat(cast(x as varchar), 100) k from system_range(1, 3000000) group by k";
-        String recursion =
-            "with recursive r(n, s) as (select 1, 'a' union all"
-                + " select n + 1, repeat(cast(n as varchar), 100) from r) select count(*) from r";
+        String texts = "select repeat(x::text, 100) k from generate_series(1, 300000) x";
+        String wide = "select repeat('x', 1000000) || x from generate_series(1, 200) x";
         String states =
             String.join(
-                " ", Local.state(c, sort), Local.state(c, groups), Local.state(c, recursion));
-        System.out.println(states + " then " + Local.state(c, "select 1"));
+                " ",
+                Local.state(c, "select count(*) from (" + texts + " order by k offset 1) t"),
+                Local.state(c, "select count(*) from (" + texts + " group by k) t"),
+                Local.state(c, "select array_agg(k) from (" + texts + ") t"));
+        System.out.println(states + ", " + count(c, texts) + " rows, " + count(c, wide) + " rows");
       }
+    }
+
+    private static int count(Connection c, String query) throws SQLException {
+      int count = 0;
+      try (Statement s = c.createStatement()) {
+        for (ResultSet rows = s.executeQuery(query); rows.next(); ) {
+          count++;
+        }
+      }
+      return count;
     }
   }
 }

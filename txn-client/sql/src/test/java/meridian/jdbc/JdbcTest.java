@@ -24,6 +24,7 @@ import java.sql.Statement;
 import java.sql.Types;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -59,7 +60,7 @@ class JdbcTest {
   @Test
   void preparesRunsInBatchesAndTellsTheKeysItMade() throws SQLException {
     try (PreparedStatement insert =
-        c.prepareStatement("insert into city(name) values (?)", Statement.RETURN_GENERATED_KEYS)) {
+        c.prepareStatement("insert into city(name) values (?)", new String[] {"id"})) {
       insert.setString(1, "a");
       assertEquals(1, insert.executeUpdate());
       ResultSet keys = insert.getGeneratedKeys();
@@ -90,7 +91,7 @@ class JdbcTest {
   /// A stream can be read once, and a batch may run twice.
   @Test
   void writesWhatStreamsHoldInBatches() throws SQLException {
-    Local.each(c, "create table file(name text primary key, data varbinary, note text)");
+    Local.each(c, "create table file(name text primary key, data bytea, note text)");
     try (PreparedStatement insert = c.prepareStatement("insert into file values (?, ?, ?)")) {
       for (String name : List.of("a", "b")) {
         insert.setString(1, name);
@@ -105,10 +106,9 @@ class JdbcTest {
     }
     assertEquals(
         "a 010203 of a;b 010203 of b;c 05 of b",
-        Local.rows(c, "select name, rawtohex(data), note from file order by name"));
+        Local.rows(c, "select name, encode(data, 'hex'), note from file order by name"));
   }
 
-  /// H2 would accept the changed row without storing it.
   @Test
   void refusesToChangeRowsOfAResult() throws SQLException {
     int forward = ResultSet.TYPE_FORWARD_ONLY;
@@ -121,6 +121,20 @@ class JdbcTest {
     c.createStatement(forward, ResultSet.CONCUR_READ_ONLY).close();
     c.prepareStatement("select 1", Statement.RETURN_GENERATED_KEYS).close();
     assertFalse(c.getMetaData().supportsResultSetConcurrency(forward, ResultSet.CONCUR_UPDATABLE));
+  }
+
+  @Test
+  void aPropertyOfPgjdbcHasNoEffect() throws SQLException {
+    var properties = new Properties();
+    properties.setProperty("socketFactory", "no.such.Factory");
+    properties.setProperty("currentSchema", "other");
+    try (Connection plain = DriverManager.getConnection(url, properties)) {
+      assertEquals(
+          "postgres public", Local.rows(plain, "select current_database(), current_schema"));
+    }
+    var unknown =
+        assertThrows(SQLException.class, () -> DriverManager.getConnection(url + "/none"));
+    assertEquals("3D000", unknown.getSQLState());
   }
 
   @Test
@@ -166,7 +180,7 @@ class JdbcTest {
     assertEquals(url + "#dialect:pgsql:", meta.getURL());
     DriverManager.getConnection(meta.getURL()).close();
     var names = new ArrayList<String>();
-    for (ResultSet t = meta.getTables(null, null, "%", new String[] {"BASE TABLE"}); t.next(); ) {
+    for (ResultSet t = meta.getTables(null, null, "%", new String[] {"TABLE"}); t.next(); ) {
       names.add(t.getString("TABLE_NAME"));
     }
     assertEquals(List.of("city", "street"), names);
@@ -195,7 +209,7 @@ class JdbcTest {
 
   @Test
   void aStatementCanBeCancelled() throws Exception {
-    Local.each(c, "insert into city(id) select x from system_range(100, 600)");
+    Local.each(c, "insert into city(id) select generate_series(100, 600)");
     try (Statement slow = c.createStatement();
         var threads = Executors.newSingleThreadExecutor()) {
       var begun = new CountDownLatch(1);

@@ -71,11 +71,17 @@ public final class PreparedQuery {
       Variables variables,
       Catalog catalog,
       Context context) {
-    return guarded(
-        () ->
-            new PreparedQuery(
-                new Binder(catalog, context, parameterTypes, variables).command(statement),
-                context));
+    var binder = new Binder(catalog, context, parameterTypes, variables);
+    try {
+      return guarded(() -> new PreparedQuery(binder.command(statement), context));
+    } catch (SqlError invalid) {
+      List<Type<?>> completed =
+          binder
+              .completedParameterTypes()
+              .filter(types -> context.assumesText() && !types.equals(parameterTypes))
+              .orElseThrow(() -> invalid);
+      return of(statement, completed, variables, catalog, context);
+    }
   }
 
   /// Prepares COPY FROM, which [#load] runs.

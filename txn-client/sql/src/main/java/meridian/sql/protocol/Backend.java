@@ -15,6 +15,7 @@ import meridian.sql.engine.session.Quota;
 import meridian.sql.engine.session.Session;
 import meridian.sql.engine.session.StatementMemory;
 import meridian.sql.engine.session.StoreErrors;
+import meridian.sql.expiry.RowExpiry;
 import meridian.sql.protocol.FrontendMessage.Target;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 public final class Backend implements AutoCloseable {
   /// @param key the process ID in the upper half, and the secret of cancel requests in the lower
   /// @param defaults values of settings that the startup parameters can override
-  /// @param holdsPortals whether a named portal that is bound outside a transaction block stays
-  ///   open until the client closes it, so that a driver can stream in autocommit mode
+  /// @param holdsPortals whether a named portal outlives its transaction, and is suspended early if
+  ///   its rows are large, so that a driver can stream any result within bounded memory
   public record Options(
       long key,
       InstantSource clock,
@@ -71,6 +72,7 @@ public final class Backend implements AutoCloseable {
   private final Conversation client;
   private final Session session;
   private final ExtendedQuery extended;
+  private final RowExpiry expiry;
   private Map<String, String> reported = Map.of();
   private Optional<SqlError> lastError = Optional.empty();
   private @Nullable Task task;
@@ -98,6 +100,7 @@ public final class Backend implements AutoCloseable {
                 this::notice));
     this.client = new Conversation(session, channel, options.observer());
     this.extended = new ExtendedQuery(client, session, options.holdsPortals());
+    this.expiry = new RowExpiry(connection);
   }
 
   /// Opens a session, and sends the messages that follow a login.
@@ -111,6 +114,7 @@ public final class Backend implements AutoCloseable {
         new Backend(connection, user, parameters.getOrDefault("database", user), options, channel);
     try {
       backend.session.configure(options.defaults(), parameters);
+      var _ = backend.session.context(); // Loads the definitions, with any expiry policies.
       backend.client.send(new BackendMessage.AuthenticationOk());
       backend.client.send(new BackendMessage.KeyData(options.key()));
       backend.ready();
@@ -310,6 +314,7 @@ public final class Backend implements AutoCloseable {
       reported = settings;
     }
     sendNews();
+    expiry.accept(session.knownCatalog());
     client.observer.ready(session);
     client.send(new BackendMessage.Ready(session.status()));
     client.channel.flush();

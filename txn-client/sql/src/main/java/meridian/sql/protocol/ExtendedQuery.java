@@ -40,8 +40,7 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
           bind.values().size(), bind.statement(), count);
     }
     var arguments = new BoundArguments(bind.values(), bind.formats(), client.encoding());
-    boolean isHeld =
-        holdsPortals && !bind.portal().isEmpty() && session.status() == Session.Status.IDLE;
+    boolean isHeld = holdsPortals && !bind.portal().isEmpty();
     var _ =
         session.bind(
             bind.portal(), new Portal.Binding(statement, arguments, bind.resultFormats()), isHeld);
@@ -100,11 +99,13 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
     if (describes) {
       client.describe(portal.result().fields(), portal.binding().formats());
     }
-    return new ResultSender(
-        client,
-        portal,
-        execute.rowsMax() > 0 ? execute.rowsMax() : Long.MAX_VALUE,
-        portal::discardRows);
+    var sender =
+        new ResultSender(
+            client,
+            portal,
+            execute.rowsMax() > 0 ? execute.rowsMax() : Long.MAX_VALUE,
+            portal::discardRows);
+    return holdsPortals && !execute.portal().isEmpty() ? sender.suspendingEarly() : sender;
   }
 
   Task close(FrontendMessage.Close close) {

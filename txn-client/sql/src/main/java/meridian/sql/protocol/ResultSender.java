@@ -32,6 +32,8 @@ final class ResultSender implements Task {
 
   private static final int BATCH_BYTES = 1 << 20;
 
+  private static final int SUSPENDED_BYTES = 8 << 20;
+
   private final Conversation client;
   private final Portal portal;
   private final long rowsMax;
@@ -39,6 +41,7 @@ final class ResultSender implements Task {
   private Iterator<@Nullable Object[]> batch = Collections.emptyIterator();
   private long count;
   private long bytes;
+  private long bytesMax = Long.MAX_VALUE;
 
   /// @param rowsMax after how many rows the portal is suspended; COPY ignores it
   ResultSender(Conversation client, Portal portal, long rowsMax, Runnable beforeCompletion) {
@@ -48,6 +51,12 @@ final class ResultSender implements Task {
     this.beforeCompletion = beforeCompletion;
     portal.copyIn().ifPresent(this::requestData);
     portal.copyOut().ifPresent(this::announceData);
+  }
+
+  /// Suspends the portal before its limit of rows, once they take much of the client's memory.
+  ResultSender suspendingEarly() {
+    bytesMax = portal.copyOut().isPresent() ? Long.MAX_VALUE : SUSPENDED_BYTES;
+    return this;
   }
 
   @Override
@@ -98,7 +107,7 @@ final class ResultSender implements Task {
     Context context = client.session.context();
     ClientEncoding encoding = client.encoding();
     for (long end = bytes + STEP_BYTES; bytes < end; count++) {
-      if (count == rowsMax) {
+      if (count == rowsMax || (bytes >= bytesMax && !batch.hasNext())) {
         client.observer.count(count);
         client.send(Signal.PORTAL_SUSPENDED);
         return Progress.DONE;

@@ -122,6 +122,12 @@ public final class Binder {
         });
   }
 
+  /// If a statement has failed only because some parameters have no type, returns types that
+  /// complete them.
+  public Optional<List<Type<?>>> completedParameterTypes() {
+    return parameters.completed();
+  }
+
   /// Binds COPY FROM.
   public BoundCommand copy(From.Table table, List<Expr.Name> columns) {
     return finish(ChangeBinder.copy(this, table, columns));

@@ -1,11 +1,13 @@
 package meridian.sql.engine.bind;
 
 import static meridian.sql.engine.types.PseudoType.UNKNOWN;
+import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import meridian.sql.engine.tree.Scalar.Parameter;
@@ -19,6 +21,8 @@ final class Parameters {
 
   /// The references that were bound while their type was open, and have not been converted since.
   private final Set<Parameter> untyped = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  private boolean isIncomplete;
 
   Parameters(List<Type<?>> declared) {
     this.types = new ArrayList<>(declared);
@@ -46,6 +50,13 @@ final class Parameters {
     return new Parameter(reference.number(), type);
   }
 
+  /// If [#types] has failed, returns the inferred types, with `text` for the others.
+  Optional<List<Type<?>>> completed() {
+    return Optional.of(
+            types.stream().<Type<?>>map(type -> type.equals(UNKNOWN) ? TEXT : type).toList())
+        .filter(_ -> isIncomplete);
+  }
+
   /// Returns all types, once the statement is bound.
   List<Type<?>> types() {
     OptionalInt partial =
@@ -54,6 +65,7 @@ final class Parameters {
             .filter(n -> !types.get(n - 1).equals(UNKNOWN))
             .min();
     if (partial.isPresent() || types.contains(UNKNOWN)) {
+      isIncomplete = true;
       throw (partial.isPresent() ? SqlState.AMBIGUOUS_PARAMETER : SqlState.INDETERMINATE_DATATYPE)
           .error(
               "could not determine data type of parameter $%d",

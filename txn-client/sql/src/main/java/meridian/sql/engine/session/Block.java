@@ -217,6 +217,12 @@ final class Block {
     return state.catalog.version() != known.version();
   }
 
+  /// Like [#refreshCatalog], but always within the transaction.
+  void readCatalog() {
+    atStore();
+    var _ = refreshCatalog();
+  }
+
   /// @param undoOthers what else ROLLBACK TO does
   void setSavepoint(String name, Runnable undoOthers) {
     OpenTransaction tx = atStore();

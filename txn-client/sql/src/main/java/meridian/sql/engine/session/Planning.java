@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.client.ReadOptions;
 import meridian.model.Limits;
+import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
@@ -93,7 +95,10 @@ class Planning implements StorageContext, SessionFacts {
 
   @Override
   public String database() {
-    return environment.options.databaseName();
+    String name = environment.options.databaseName();
+    return name.isEmpty()
+        ? environment.kv.<String>reading(ReadOptions.SESSION, Databases::nameOfDefault)
+        : name;
   }
 
   @Override
@@ -115,6 +120,11 @@ class Planning implements StorageContext, SessionFacts {
   @Override
   public SystemObjects objects() {
     return catalog().objects();
+  }
+
+  @Override
+  public boolean assumesText() {
+    return environment.settings.assumesText;
   }
 
   @Override

@@ -130,6 +130,12 @@ public final class Session implements AutoCloseable {
     environment.clientTimeout = timeout;
   }
 
+  /// Takes a parameter for a text if its type cannot be inferred, as in `$1 IS NULL`. That suits a
+  /// client that sends its strings without a type.
+  public void assumeText() {
+    environment.settings.assumesText = true;
+  }
+
   /// Runs one statement that has no parameters.
   public Portal execute(String sql) {
     return execute(prepare(single(sql), List.of(), false), List.of());
@@ -343,6 +349,15 @@ public final class Session implements AutoCloseable {
   /// Returns the latest committed definitions that the session has loaded.
   public Catalog knownCatalog() {
     return environment.catalogs.cached();
+  }
+
+  /// Returns all current definitions. An open transaction reads them, so its commit validates them.
+  public Catalog catalog() {
+    return guarded(
+        () -> {
+          transactions.block().ifPresentOrElse(Block::readCatalog, environment.catalogs::refresh);
+          return transactions.planning().state.catalog;
+        });
   }
 
   public Status status() {

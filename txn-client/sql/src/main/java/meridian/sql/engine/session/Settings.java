@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The values of a session's run-time parameters. A rollback undoes their changes.
 final class Settings {
+  /// See [Session#assumeText]. No statement changes it.
+  boolean assumesText;
+
   private static final int CUSTOM_NAMES_MAX = 250;
   private static final int CHARS_MAX = 64 << 10;
   private static final Pattern CUSTOM = Pattern.compile("(?U)(?!meridian\\.)[\\w$]+\\.[\\w$.]+");

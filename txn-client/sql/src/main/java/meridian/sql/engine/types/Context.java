@@ -27,6 +27,11 @@ public interface Context {
   /// Returns the value of a run-time parameter, given its name in lower case.
   Optional<String> setting(String name);
 
+  /// Whether a parameter is a text if its type cannot be inferred. PostgreSQL reports an error.
+  default boolean assumesText() {
+    return false;
+  }
+
   /// Throws if the statement has been canceled. Every long loop calls it now and then.
   void checkCanceled();
 }

@@ -1,17 +1,19 @@
-package meridian.jdbc;
+package meridian.sql.expiry;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 import meridian.client.Database;
 import meridian.client.MeridianException;
-import meridian.sql.SqlErrorTranslator;
-import meridian.sql.SqlSession;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
+import meridian.sql.engine.session.Quota;
+import meridian.sql.engine.session.Session;
+import meridian.sql.engine.session.StatementMemory;
+import meridian.sql.engine.session.StoreErrors;
+import meridian.sql.syntax.SqlError;
 
 /// Polls all tables that have an expiry policy, until its thread is interrupted or its database is
 /// dropped.
@@ -38,8 +40,8 @@ final class ExpiryWorker implements Runnable {
       while (true) {
         try {
           poll();
-        } catch (SQLException | RuntimeException failed) {
-          if (failed instanceof SQLException sql && "3D000".equals(sql.getSQLState())) {
+        } catch (RuntimeException failed) {
+          if (failed instanceof SqlError error && error.state().equals("3D000")) {
             return;
           }
           Thread.sleep(report("all tables", failed));
@@ -50,20 +52,19 @@ final class ExpiryWorker implements Runnable {
     }
   }
 
-  private void poll() throws SQLException, InterruptedException {
+  private void poll() throws InterruptedException {
     var tables = new HashMap<ExpiryPolicy, ExpiredRowDeleter>();
-    var session = new SqlSession(database, id);
-    try (Connection connection = new ConnectionHandler(session, "row expiry", () -> {}).proxy()) {
+    try (Session session = newSession(database, id)) {
       while (true) {
         List<ExpiryPolicy> policies = ExpiryPolicy.all(session.catalog());
         tables.keySet().retainAll(policies);
         boolean hasBacklog = false;
         for (ExpiryPolicy policy : policies) {
           ExpiredRowDeleter rows =
-              tables.computeIfAbsent(policy, any -> new ExpiredRowDeleter(connection, policy));
+              tables.computeIfAbsent(policy, _ -> new ExpiredRowDeleter(database, session, policy));
           try {
             hasBacklog |= rows.deleteBatch();
-          } catch (SQLException | MeridianException failed) {
+          } catch (SqlError | MeridianException failed) {
             rows.pause(report("table " + policy.table().name(), failed));
           }
         }
@@ -72,16 +73,30 @@ final class ExpiryWorker implements Runnable {
     }
   }
 
+  static Session newSession(Database database, DatabaseId id) {
+    return new Session(
+        database,
+        new Session.Options(
+            id,
+            "",
+            "row expiry",
+            0,
+            InstantSource.system(),
+            StatementMemory.standard(),
+            Quota.UNLIMITED,
+            _ -> {}));
+  }
+
   /// Logs a failure, and returns how long to wait.
   private Duration report(String subject, Exception failure) {
     Exception error =
-        failure instanceof MeridianException store ? SqlErrorTranslator.translated(store) : failure;
-    String state = error instanceof SQLException sql ? String.valueOf(sql.getSQLState()) : "";
+        failure instanceof MeridianException store ? StoreErrors.translated(store) : failure;
+    String state = error instanceof SqlError sql ? sql.state() : "";
     boolean isTransient = state.matches("(08|40|57).*") || Thread.currentThread().isInterrupted();
     boolean isExpected = isTransient || state.equals("42501");
     log.accept(
         isExpected ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
-        "row expiry failed for " + subject + ": " + error);
+        "row expiry failed for " + subject + ": " + error.getMessage());
     return isTransient ? POLL_INTERVAL : FAILURE_PAUSE;
   }
 }

@@ -1,4 +1,4 @@
-package meridian.jdbc;
+package meridian.sql.expiry;
 
 import java.util.function.Consumer;
 import meridian.client.Database;
@@ -6,7 +6,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
 
-/// Internal: starts a database's [ExpiryWorker] once a connection finds an expiry policy, so that
+/// Starts a database's [ExpiryWorker] once a connection finds an expiry policy, so that
 /// applications without one get no thread and send no requests. The worker outlives that
 /// connection, since a gateway's connections may be short.
 public final class RowExpiry implements Consumer<Catalog> {
@@ -16,7 +16,7 @@ public final class RowExpiry implements Consumer<Catalog> {
   private final Database database;
   private Catalog checked = Catalog.EMPTY;
 
-  RowExpiry(Database database) {
+  public RowExpiry(Database database) {
     this.database = database;
   }
 
@@ -28,9 +28,11 @@ public final class RowExpiry implements Consumer<Catalog> {
     new ExpiryWorker(database, id, (level, message) -> warnings.accept(message)).run();
   }
 
+  /// Takes the definitions that a session knows. It is cheap while they stay the same.
   @Override
+  @SuppressWarnings("ReferenceEquality")
   public void accept(Catalog known) {
-    if (!known.equals(checked) && !ExpiryPolicy.all(known).isEmpty()) {
+    if (known != checked && !ExpiryPolicy.all(known).isEmpty()) {
       database.startOnce(
           NAME + " " + known.database().number(),
           () ->

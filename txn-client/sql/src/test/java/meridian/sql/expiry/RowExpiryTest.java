@@ -1,16 +1,12 @@
-package meridian.jdbc;
+package meridian.sql.expiry;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.time.OffsetDateTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +14,13 @@ import meridian.client.Database;
 import meridian.client.Meridian;
 import meridian.client.fake.FakeServer;
 import meridian.client.fake.FakeStore;
-import meridian.sql.Local;
-import meridian.sql.SqlSession;
+import meridian.jdbc.MeridianDriver;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.ExpiryPolicy;
-import meridian.sql.h2.snapshot.SqlDumpWriter;
+import meridian.sql.engine.dump.Dump;
+import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Session;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,17 +28,16 @@ import org.junit.jupiter.api.Timeout;
 
 /// Tests row expiry (rule X11), which must not delete a renewed row or leave indexes inconsistent.
 class RowExpiryTest {
-  private static final OffsetDateTime LATER = OffsetDateTime.parse("1971-01-01T00:00Z");
+  private static final Instant LATER = Instant.parse("1971-01-01T00:00:00Z");
 
   private final FakeServer server = new FakeServer(new FakeStore(100), "oregon", 0);
   private final Database database = Meridian.connect("127.0.0.1:" + server.port());
 
-  /// A connection that starts no background thread.
-  private Connection sql;
+  /// A session that starts no background thread.
+  private final Session sql = ExpiryWorker.newSession(database, DatabaseId.DEFAULT);
 
   @BeforeEach
-  void createTable() throws SQLException {
-    sql = new ConnectionHandler(new SqlSession(database), "test", () -> {}).proxy();
+  void createTable() {
     run(
         "create table visit(id int primary key, until timestamptz, other timestamptz)",
         "create index on visit(until)",
@@ -50,7 +47,7 @@ class RowExpiryTest {
   }
 
   @AfterEach
-  void close() throws SQLException {
+  void close() {
     sql.close();
     database.close();
     server.close();
@@ -72,7 +69,7 @@ class RowExpiryTest {
 
   @Test
   @Timeout(60)
-  void aDedicatedWorkerDeletesRowsAndReportsFailures() throws SQLException {
+  void aDedicatedWorkerDeletesRowsAndReportsFailures() {
     run("create table page(id int references visit)", "insert into page values (1)");
     List<String> warnings = new ArrayList<>();
     RowExpiry.run(
@@ -88,7 +85,7 @@ class RowExpiryTest {
   }
 
   @Test
-  void aRenewedRowStays() throws SQLException {
+  void aRenewedRowStays() {
     ExpiredRowDeleter rows = expiredRows();
     var found = rows.find(LATER);
     run("update visit set until = '2999-01-01' where id = 1");
@@ -97,7 +94,7 @@ class RowExpiryTest {
   }
 
   @Test
-  void aDroppedPolicyDeletesNothing() throws SQLException {
+  void aDroppedPolicyDeletesNothing() {
     ExpiredRowDeleter rows = expiredRows();
     run("alter table visit drop expiry policy");
     assertFalse(rows.deleteBatch());
@@ -105,68 +102,75 @@ class RowExpiryTest {
   }
 
   @Test
-  void aReferencedRowHoldsUpNoOther() throws SQLException {
+  void aReferencedRowHoldsUpNoOther() {
     run("create table page(id int references visit)", "insert into page values (1)");
     ExpiredRowDeleter rows = expiredRows();
     assertTrue(rows.deleteBatch());
-    assertEquals("23503", assertThrows(SQLException.class, rows::deleteBatch).getSQLState());
+    assertEquals("23503", assertThrows(SqlError.class, rows::deleteBatch).state());
     assertEquals(List.of(1, 3, 4), ids("visit"));
     assertFalse(expiredRows().deleteBatch(), "the first worker holds the lock");
   }
 
   @Test
-  void thePolicyFollowsSchemaChanges() throws SQLException {
+  void thePolicyFollowsSchemaChanges() {
     run(
         "alter table visit rename column until to \"the end\"",
         "alter table visit rename to stay",
         "alter table stay drop column other",
-        "alter table stay drop primary key");
+        "alter table stay drop constraint visit_pkey");
     assertTrue(expiredRows().deleteBatch());
     assertEquals(List.of(3, 4), ids("stay"));
   }
 
   @Test
-  void thePolicySurvivesADump() throws SQLException {
-    var dump = new StringWriter();
-    sql.unwrap(SqlSession.class)
-        .upkeep()
-        .withSnapshot(
-            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(dump)).all());
+  void thePolicySurvivesADump() {
+    String dump = Dump.text(database, DatabaseId.DEFAULT);
     run("drop table visit");
-    run(dump.toString().strip().split(";\n", -1));
+    run(dump.strip().split(";\n", -1));
     assertTrue(expiredRows().deleteBatch());
     assertEquals(List.of(3, 4), ids("visit"));
   }
 
   @Test
   void unsuitableColumnsAreRefused() {
-    Map.of("id", "42804", "other", "55000", "until", "42710", "missing", "42S22")
+    Map.of("id", "42804", "other", "55000", "until", "42710", "missing", "42703")
         .forEach(
             (column, state) ->
                 assertEquals(
                     state,
                     assertThrows(
-                            SQLException.class,
+                            SqlError.class,
                             () -> run("alter table visit set expiry (" + column + ")"))
-                        .getSQLState()));
+                        .state()));
   }
 
-  private ExpiredRowDeleter expiredRows() throws SQLException {
-    return new ExpiredRowDeleter(
-        sql, ExpiryPolicy.all(sql.unwrap(SqlSession.class).catalog()).getFirst());
+  @Test
+  void aTableInAnotherSchemaWithACompositeKeyExpires() {
+    run(
+        "drop table visit",
+        "create schema web",
+        "create table web.visit(id int, day date, until timestamptz, primary key (day, id))",
+        "create index on web.visit(until)",
+        "insert into web.visit values (1, '2020-01-01', '1960-01-01'), (2, '2020-01-01', null)",
+        "alter table web.visit set expiry (until)");
+    assertTrue(expiredRows().deleteBatch());
+    assertEquals(List.of(2), ids("web.visit"));
   }
 
-  private void run(String... statements) throws SQLException {
-    Local.each(sql, statements);
+  private ExpiredRowDeleter expiredRows() {
+    return new ExpiredRowDeleter(database, sql, ExpiryPolicy.all(sql.catalog()).getFirst());
   }
 
-  private List<Integer> ids(String table) throws SQLException {
+  private void run(String... statements) {
+    for (String statement : statements) {
+      sql.execute(statement).close();
+    }
+  }
+
+  private List<Integer> ids(String table) {
     List<Integer> ids = new ArrayList<>();
-    try (var query = sql.createStatement();
-        ResultSet rows = query.executeQuery("select id from " + table + " order by id")) {
-      while (rows.next()) {
-        ids.add(rows.getInt(1));
-      }
+    try (Portal query = sql.execute("select id from " + table + " order by id")) {
+      query.result().rows().forEach(row -> ids.add((Integer) row[0]));
     }
     return ids;
   }
