@@ -1,5 +1,7 @@
 package meridian.sql.engine;
 
+import static meridian.sql.engine.types.TextType.TEXT;
+
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -9,6 +11,9 @@ import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Catalog;
 import meridian.sql.engine.change.CommandOperator;
 import meridian.sql.engine.eval.Memory;
+import meridian.sql.engine.exec.Compiler;
+import meridian.sql.engine.exec.RowCounts;
+import meridian.sql.engine.explain.PlanText;
 import meridian.sql.engine.plan.Planner;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
@@ -30,14 +35,19 @@ import org.jspecify.annotations.Nullable;
 /// A query or a change that has been parsed, bound, planned and compiled. It is immutable, and can
 /// run any number of times, on any thread. Its own errors are [SqlError]s.
 public final class PreparedQuery {
+  private static final List<Field> PLAN_FIELDS = List.of(new Field("QUERY PLAN", TEXT));
+
   private final Command plan;
+  private final Optional<Statement.Explain> explain;
   private final List<Type<?>> parameterTypes;
   private final Dependencies dependencies;
   private final boolean readsCatalog;
   private final boolean isOneRequest;
   private final CommandOperator operator;
 
-  private PreparedQuery(Binder.BoundCommand bound, Context context) {
+  private PreparedQuery(
+      Binder.BoundCommand bound, Optional<Statement.Explain> explain, Context context) {
+    this.explain = explain;
     this.parameterTypes = bound.parameterTypes();
     this.dependencies = new Dependencies(bound.command());
     this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
@@ -51,7 +61,7 @@ public final class PreparedQuery {
             && scans.size() <= 1
             && scans.stream()
                 .allMatch(scan -> scan.access().index().equals(scan.table().indexes().getFirst()));
-    this.operator = new CommandOperator(plan, dependencies.callsVolatileRoutine);
+    this.operator = new CommandOperator(plan, dependencies.callsVolatileRoutine, new Compiler());
   }
 
   /// @param parameterTypes the types that the client declares; `unknown` leaves one open
@@ -71,9 +81,12 @@ public final class PreparedQuery {
       Variables variables,
       Catalog catalog,
       Context context) {
+    Optional<Statement.Explain> explain =
+        statement instanceof Statement.Explain outer ? Optional.of(outer) : Optional.empty();
+    Statement inner = explain.map(Statement.Explain::statement).orElse(statement);
     var binder = new Binder(catalog, context, parameterTypes, variables);
     try {
-      return guarded(() -> new PreparedQuery(binder.command(statement), context));
+      return guarded(() -> new PreparedQuery(binder.command(inner), explain, context));
     } catch (SqlError invalid) {
       List<Type<?>> completed =
           binder
@@ -89,7 +102,8 @@ public final class PreparedQuery {
   /// @param columns empty for all that are not generated
   public static PreparedQuery copy(
       From.Table table, List<Expr.Name> columns, Catalog catalog, Context context) {
-    return new PreparedQuery(new Binder(catalog, context, List.of()).copy(table, columns), context);
+    return new PreparedQuery(
+        new Binder(catalog, context, List.of()).copy(table, columns), Optional.empty(), context);
   }
 
   /// Returns the columns of its result, which a change has only with RETURNING.
@@ -99,6 +113,9 @@ public final class PreparedQuery {
 
   /// Like [#fields], but empty if it returns no rows at all.
   public Optional<List<Field>> result() {
+    if (explain.isPresent()) {
+      return Optional.of(PLAN_FIELDS);
+    }
     return switch (plan.main()) {
       case Command.Query query -> Optional.of(query.fields());
       case Command.Write write -> write.change().returning().map(Change.Returning::fields);
@@ -116,12 +133,21 @@ public final class PreparedQuery {
 
   /// Whether it changes rows itself, rather than through a function.
   public boolean changesRows() {
-    return !plan.allChanges().isEmpty();
+    return runs() && !plan.allChanges().isEmpty();
+  }
+
+  /// Whether its plan has no effects, even if EXPLAIN does not run it.
+  public boolean isPlainQuery() {
+    return !dependencies.hasEffects;
   }
 
   /// Whether it may change or lock anything.
   public boolean hasEffects() {
-    return dependencies.hasEffects;
+    return runs() && dependencies.hasEffects;
+  }
+
+  private boolean runs() {
+    return explain.map(Statement.Explain::analyzes).orElse(true);
   }
 
   /// Whether one request probably reads all that it needs.
@@ -165,12 +191,32 @@ public final class PreparedQuery {
     if (context instanceof StorageContext stored) {
       useDefinitions(stored);
     }
+    if (explain.isPresent()) {
+      return guarded(() -> explained(explain.get(), parameters, context, memory));
+    }
     CommandOperator.Output output = guarded(() -> operator.run(parameters, input, context, memory));
     return new StatementResult(
         plan.main() instanceof Command.Write write ? write.change().command() : "SELECT",
         result(),
         max -> guarded(() -> output.rows().next(max)),
         output.count());
+  }
+
+  private StatementResult explained(
+      Statement.Explain how, List<@Nullable Object> parameters, Context context, Memory memory) {
+    Optional<RowCounts> counts = how.analyzes() ? Optional.of(new RowCounts()) : Optional.empty();
+    counts.ifPresent(
+        all ->
+            new CommandOperator(plan, dependencies.callsVolatileRoutine, new Compiler(all))
+                .run(parameters, _ -> List.of(), context, memory)
+                .rows()
+                .forEach(_ -> {}));
+    List<String> lines = PlanText.of(plan, how.options().contains("costs"), counts, context);
+    return new StatementResult(
+        "EXPLAIN",
+        result(),
+        Batches.of(lines.stream().<@Nullable Object[]>map(line -> new Object[] {line}).iterator()),
+        0);
   }
 
   /// Depending on the thread, the stack can end before the binder's limit of depth is reached.

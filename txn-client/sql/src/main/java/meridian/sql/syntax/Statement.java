@@ -2,6 +2,7 @@ package meridian.sql.syntax;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// A statement as written.
 public sealed interface Statement
@@ -15,8 +16,18 @@ public sealed interface Statement
   /// A query.
   record Read(Query query) implements Statement {}
 
-  /// EXPLAIN, with its keywords in H2's syntax.
-  record Explain(String keywords, Statement statement) implements Statement {}
+  /// EXPLAIN of a query or a change.
+  ///
+  /// @param options the names of those that are on, in lower case
+  record Explain(Set<String> options, Statement statement) implements Statement {
+    public boolean analyzes() {
+      return options.contains("analyze");
+    }
+
+    public String keywords() {
+      return analyzes() ? "EXPLAIN ANALYZE" : "EXPLAIN";
+    }
+  }
 
   /// INSERT, UPDATE, DELETE or MERGE.
   record Change(

@@ -153,9 +153,13 @@ public final class StatementParser {
   }
 
   private Statement statement() {
-    String explain = in.takeAny("EXPLAIN ANALYZE", "EXPLAIN PLAN FOR", "EXPLAIN PLAN", "EXPLAIN");
-    if (!explain.isEmpty()) {
-      return new Statement.Explain(explain, data());
+    if (in.take("EXPLAIN")) {
+      Set<String> options = ExplainOptions.read(in);
+      if (in.peek().isAny(Token.words("EXECUTE CREATE DECLARE REFRESH"))) {
+        throw SqlError.unsupported("EXPLAIN " + in.peek().key(), "explain its query")
+            .at(in.offset());
+      }
+      return new Statement.Explain(options, data());
     }
     if (in.peek(1).isAny(Set.of("UNNEST", "TABLE")) && in.take("CALL")) {
       return new Statement.Read(QueryParser.allOf(queries.table()));

@@ -101,6 +101,11 @@ public final class Client implements AutoCloseable {
     return String.join(";", outcome.rows());
   }
 
+  /// What the last statement has read.
+  public Cost cost() {
+    return cost;
+  }
+
   /// Returns the SQLSTATE with which a statement fails, or "ok".
   public String state(String sql) {
     Outcome outcome = outcome(sql);

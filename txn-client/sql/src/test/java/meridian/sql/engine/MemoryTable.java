@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
@@ -59,13 +60,13 @@ final class MemoryTable implements Table {
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context) {
     reads++;
     Comparator<Object[]> order = (_, _) -> 0;
-    for (int column : index.columns()) {
+    for (int column : Relation.concat(index.columns(), indexes.getFirst().columns())) {
       order = order.thenComparing(row -> row[column], Comparator.nullsFirst(type(column)));
     }
     List<Object[]> sorted = rows.stream().sorted(isReversed ? order.reversed() : order).toList();
     return Batches.of(
-        ranges.stream()
-            .flatMap(range -> sorted.stream().filter(row -> contains(index, range, row)))
+        sorted.stream()
+            .filter(row -> ranges.stream().anyMatch(range -> contains(index, range, row)))
             .toList()
             .stream()
             .map(
@@ -89,8 +90,8 @@ final class MemoryTable implements Table {
   }
 
   private boolean passes(Object[] row, int column, Object value, int sign, boolean orEqual) {
-    if (row[column] == null) {
-      return false;
+    if (row[column] == null || value == null) {
+      return row[column] == null ? value == null && sign == 0 : sign > 0;
     }
     int order = Integer.signum(type(column).compare(row[column], value));
     return order == sign || (order == 0 && orEqual);

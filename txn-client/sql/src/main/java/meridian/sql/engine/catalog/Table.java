@@ -2,10 +2,12 @@ package meridian.sql.engine.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.RecordType;
 import meridian.sql.engine.types.Type;
+import org.jspecify.annotations.Nullable;
 
 /// A table, or another source of rows that a plan can scan.
 public interface Table {
@@ -22,10 +24,15 @@ public interface Table {
   /// An estimate, which only influences plans.
   double rowCount();
 
+  /// Returns what a sample has shown of a column's values.
+  default Optional<Distribution> distribution(int column) {
+    return Optional.empty();
+  }
+
   /// Returns the rows in some ranges of an index, with only the given columns.
   ///
-  /// All ranges are fetched together, so their number does not add round trips. They are disjoint,
-  /// and in the order of the result.
+  /// All ranges are fetched together, so their number does not add round trips. They may overlap,
+  /// and each row is returned once, in the order of the index.
   ///
   /// @param context supplies the transaction, since a plan can run in any
   Batches read(
@@ -54,11 +61,26 @@ public interface Table {
   }
 
   /// The rows whose first key columns equal `prefix`, and whose next one is within the bounds. A
-  /// value has the type of its column, but need not obey its modifier. A bound excludes NULL.
-  record Range(List<Object> prefix, Optional<Bound> low, Optional<Bound> high) {
+  /// value has the type of its column, but need not obey its modifier. A bound excludes NULL, and a
+  /// NULL in the prefix finds it.
+  record Range(List<? extends @Nullable Object> prefix, Optional<Bound> low, Optional<Bound> high) {
     public static final Range ALL = new Range(List.of(), Optional.empty(), Optional.empty());
   }
 
   /// An end of a range.
-  record Bound(Object value, boolean isInclusive) {}
+  record Bound(@Nullable Object value, boolean isInclusive) {
+    /// The lower bound that excludes only NULL.
+    public static final Bound ABOVE_NULL = new Bound(null, false);
+  }
+
+  /// Estimates shares of a table's rows by the value of one column.
+  interface Distribution {
+    /// The number of different values.
+    double distinct();
+
+    double shareOf(@Nullable Object value);
+
+    /// It is empty if the sample does not tell.
+    OptionalDouble shareBetween(Optional<Object> low, Optional<Object> high);
+  }
 }

@@ -22,7 +22,7 @@ public final class CommandOperator {
   /// The rows of a run, and how many rows its main change has changed.
   public record Output(Batches rows, long count) {}
 
-  private final Compiler compiler = new Compiler();
+  private final Compiler compiler;
   private final Optional<Operator> query;
   private final Optional<ChangeOperator> main;
   private final OptionalInt inputSlot;
@@ -31,7 +31,8 @@ public final class CommandOperator {
   private final SequencedMap<Integer, ChangeOperator> named = new LinkedHashMap<>();
 
   /// @param callsRoutines whether it calls a volatile function of the user
-  public CommandOperator(Command command, boolean callsRoutines) {
+  public CommandOperator(Command command, boolean callsRoutines, Compiler compiler) {
+    this.compiler = compiler;
     command
         .changes()
         .forEach(

@@ -1,5 +1,6 @@
 package meridian.sql.engine.change;
 
+import java.util.List;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.Change;
@@ -26,16 +27,18 @@ final class KeyedWrite {
           positions.contains(ChangeableTable.VERSION)
               && table.equals(target)
               && isWholeKey(access, target)
-              && conditions <= access.prefix().size();
+              && conditions <= access.index().columns().size();
       default -> false;
     };
   }
 
   private static boolean isWholeKey(Access access, Table table) {
     Table.Index primary = table.indexes().getFirst();
+    List<Access.Key> prefix = access.searches().getFirst().prefix();
     return primary.isUnique()
         && access.index().equals(primary)
-        && access.prefix().size() == primary.columns().size()
-        && access.prefix().stream().noneMatch(Access.Key::isList);
+        && access.searches().size() == 1
+        && prefix.size() == primary.columns().size()
+        && prefix.stream().allMatch(key -> key.kind() == Access.Key.Kind.EQUAL);
   }
 }

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.CallSite;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Compiles expressions over the rows of one operator's input.
 public final class ScalarCompiler {
-  /// From this length on, a constant list after IN becomes a hash table.
+  /// From this length on, a list after IN becomes a hash table.
   private static final int HASHED_LIST_MIN = 8;
 
   /// Compiles the subqueries in expressions, which takes an executor.
@@ -77,7 +78,10 @@ public final class ScalarCompiler {
       case Scalar.Coalesce coalesce -> coalesce(compile(coalesce.operands()));
       case Scalar.Let let -> let(let);
       case Scalar.EachElement each -> eachElement(each);
-      case AnyElement any -> isHashable(any) ? hashedList(any) : anyElement(any);
+      case AnyElement any ->
+          isHashable(any)
+              ? hashedList(any)
+              : anyElement(any, compile(any.operand()), compile(any.array()));
       case Scalar.Subquery subquery -> subqueries.compile(subquery, input);
     };
   }
@@ -252,9 +256,7 @@ public final class ScalarCompiler {
             : null;
   }
 
-  private Evaluator anyElement(AnyElement any) {
-    Evaluator operand = compile(any.operand());
-    Evaluator array = compile(any.array());
+  private Evaluator anyElement(AnyElement any, Evaluator operand, Evaluator array) {
     int first = slots.reserve(2);
     Evaluator test = body(any.body(), first);
     boolean isAll = any.isAll();
@@ -276,29 +278,59 @@ public final class ScalarCompiler {
     };
   }
 
-  private static boolean isHashable(AnyElement any) {
-    return !any.isAll()
-        && any.array() instanceof Constant(_, _, ArrayValue list)
-        && list.size() >= HASHED_LIST_MIN
-        && any.body() instanceof Scalar.Call test
-        && Equalities.isOfOneType(test);
+  /// Whether an array probably stays the same for many rows, and its test is an equality.
+  private boolean isHashable(AnyElement any) {
+    boolean isFixed =
+        switch (any.array()) {
+          case Constant _, Scalar.Parameter _ -> true;
+          case Column column -> !positions.containsKey(column.id());
+          default -> false;
+        };
+    return isFixed && !any.isAll() && Equalities.keys(any.body()).isPresent();
   }
 
+  /// The elements of an array.
+  private record Hashed(ArrayValue list, Set<RowKey> keys, boolean hasNull) {}
+
+  @SuppressWarnings("ReferenceEquality")
   private Evaluator hashedList(AnyElement any) {
     Evaluator operand = compile(any.operand());
-    List<Type<Object>> type = RowKey.typesOf(List.of(any.operand()));
-    var keys = new HashSet<RowKey>();
-    for (Object element :
-        ((ArrayValue) requireNonNull(((Constant) any.array()).value())).elements()) {
-      keys.add(new RowKey(type, new @Nullable Object[] {element}));
-    }
-    Boolean ifAbsent = keys.stream().anyMatch(RowKey::hasNull) ? null : false;
+    Evaluator array = compile(any.array());
+    int first = slots.reserve(3);
+    List<Scalar> sides = Equalities.keys(any.body()).orElseThrow();
+    boolean isOperandFirst =
+        sides
+            .getFirst()
+            .contains(part -> part instanceof Scalar.Local(int index, _, _) && index == 0);
+    Evaluator probe = body(isOperandFirst ? sides.getFirst() : sides.getLast(), first);
+    Evaluator element = body(isOperandFirst ? sides.getLast() : sides.getFirst(), first);
+    Evaluator linear = anyElement(any, slot(first), array);
+    List<Type<Object>> type = RowKey.typesOf(sides.subList(0, 1));
     return (row, frame) -> {
       Object value = operand.evaluate(row, frame);
+      frame.slots()[first] = value;
+      if (!(array.evaluate(row, frame) instanceof ArrayValue list)
+          || list.size() < HASHED_LIST_MIN) {
+        return linear.evaluate(row, frame);
+      }
+      if (!(frame.slots()[first + 2] instanceof Hashed known && known.list() == list)) {
+        var keys = new HashSet<RowKey>();
+        for (Object one : list.elements()) {
+          frame.slots()[first + 1] = one;
+          keys.add(new RowKey(type, new @Nullable Object[] {element.evaluate(row, frame)}));
+        }
+        frame.slots()[first + 2] = new Hashed(list, keys, keys.stream().anyMatch(RowKey::hasNull));
+      }
+      var hashed = (Hashed) requireNonNull(frame.slots()[first + 2]);
       if (value == null) {
         return null;
       }
-      return keys.contains(new RowKey(type, new Object[] {value})) ? Boolean.TRUE : ifAbsent;
+      if (hashed
+          .keys()
+          .contains(new RowKey(type, new @Nullable Object[] {probe.evaluate(row, frame)}))) {
+        return true;
+      }
+      return hashed.hasNull() ? null : false;
     };
   }
 }

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.ScalarCompiler;
@@ -22,7 +24,28 @@ public final class Compiler {
   final Slots slots = new Slots();
   private final Map<NamedQuery, Operator> shared = new HashMap<>();
 
+  private final Optional<RowCounts> counts;
+
+  public Compiler() {
+    this.counts = Optional.empty();
+  }
+
+  /// Creates a compiler whose operators count their rows, and so serve only one run.
+  public Compiler(RowCounts counts) {
+    this.counts = Optional.of(counts);
+  }
+
   public Operator compile(Relation relation) {
+    Operator operator = operator(relation);
+    return counts.isEmpty() ? operator : counts.get().counting(relation, operator);
+  }
+
+  /// Counts a run of an operator that has not come from [#compile].
+  Batches counted(Relation relation, Batches run) {
+    return counts.isEmpty() ? run : counts.get().counted(relation, run);
+  }
+
+  private Operator operator(Relation relation) {
     return switch (relation) {
       case Relation.Scan scan -> new ScanOperator(this, scan);
       case Relation.Values values -> Streaming.values(this, values);
@@ -37,6 +60,9 @@ public final class Compiler {
       case Relation.Aggregate aggregate -> new AggregateOperator(this, aggregate);
       case Relation.Window window -> new WindowOperator(this, window);
       case Relation.Sort sort -> new SortOperator(this, sort);
+      case Relation.IncrementalSort sort -> new IncrementalSortOperator(this, sort);
+      case Relation.Batch(var input, var arrays) ->
+          Streaming.withArrays(compile(input), over(input).compile(valuesOf(arrays)));
       case Relation.Limit limit -> new LimitOperator(this, limit);
       case Relation.Distinct distinct -> SetOperators.distinct(this, distinct);
       case Relation.Match match -> SetOperators.match(this, match);

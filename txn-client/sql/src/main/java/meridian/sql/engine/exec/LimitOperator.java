@@ -45,8 +45,8 @@ final class LimitOperator implements Operator {
       return _ -> List.of();
     }
     Batches rows =
-        input instanceof SortOperator sort && ties.isEmpty() && skipped + wanted > 0
-            ? sort.first(skipped + wanted, frame)
+        ties.isEmpty() && skipped + wanted > 0
+            ? input.first(skipped + wanted, frame)
             : input.open(frame);
     for (long left = skipped, read = 1; left > 0 && read > 0; left -= read) {
       read = rows.next((int) Math.min(left, Batches.SIZE)).size();

@@ -7,4 +7,9 @@ import meridian.sql.engine.eval.Frame;
 /// the frame.
 public interface Operator {
   Batches open(Frame frame);
+
+  /// Like [#open], for a caller that will read no more than `count` rows.
+  default Batches first(long count, Frame frame) {
+    return open(frame);
+  }
 }

@@ -25,10 +25,13 @@ final class RightSide {
   /// its position there.
   private record Buckets(RowIndex byKey, RowBuffer all) {}
 
+  private final Compiler compiler;
+  private final Relation right;
   private final Operator rows;
   private final Keys leftKeys;
   private final Keys rightKeys;
   private final boolean isLookup;
+  private final boolean isLoop;
   private final boolean isFull;
   private final Correlation correlation;
   private final Reuse<Buckets> reuse;
@@ -40,10 +43,16 @@ final class RightSide {
             ? keyed
             : new JoinMethod.Hash(List.of(), List.of(), false);
     BitSet outer = join.right().outerColumns();
-    this.rows = compiler.compile(join.right());
+    this.compiler = compiler;
+    this.right = join.right();
+    this.rows =
+        hash.isLookup()
+            ? new ScanOperator(compiler, (Relation.Scan) right)
+            : compiler.compile(right);
     this.leftKeys = Keys.of(compiler.over(join.left()), hash.leftKeys());
     this.rightKeys = Keys.of(compiler.over(join.right()), hash.rightKeys());
     this.isLookup = hash.isLookup();
+    this.isLoop = join.method() instanceof JoinMethod.Loop;
     this.isFull = join.kind() == Relation.Join.Kind.FULL;
     this.correlation = Correlation.of(compiler, join.left().columns(), outer);
     BitSet own = Scalars.ids(join.right().columns());
@@ -87,14 +96,18 @@ final class RightSide {
         correlation.pass(row, frame);
         ranges.addAll(scan.ranges(frame));
       }
-      buckets = build(scan.read(ranges, frame), frame.account(account));
+      buckets =
+          build(
+              batch.isEmpty() ? _ -> List.of() : compiler.counted(right, scan.read(ranges, frame)),
+              frame.account(account));
       return batch;
     }
 
     Iterator<@Nullable Object[]> candidates(@Nullable Object[] left) {
       if (!isLookup && !correlation.isEmpty()) {
         correlation.pass(left, frame);
-        buckets = build(rows.open(frame), frame.account(account));
+        // A hash table is kept while the left rows are of one batch.
+        buckets = isLoop ? build(rows.open(frame), frame.account(account)) : null;
       }
       RowIndex byKey = buckets().byKey();
       return byKey.isEmpty() ? Collections.emptyIterator() : byKey.get(leftKeys.of(left, frame));

@@ -31,7 +31,8 @@ final class SortOperator implements Operator {
   }
 
   /// Returns at least the first `count` rows, and holds only about twice as many.
-  Batches first(long count, Frame frame) {
+  @Override
+  public Batches first(long count, Frame frame) {
     return Streaming.lazily(
         () -> Streaming.map(Streaming.of(sorted(count, frame), frame), this::rowOf));
   }

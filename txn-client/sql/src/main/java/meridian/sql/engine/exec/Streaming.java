@@ -16,6 +16,7 @@ import meridian.sql.engine.eval.Frame;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.ScalarCompiler;
 import meridian.sql.engine.tree.Relation;
+import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,21 @@ final class Streaming {
 
   static Operator project(Operator input, Evaluator[] values) {
     return frame -> map(input.open(frame), row -> Evaluator.all(values, row, frame));
+  }
+
+  /// Appends to each row the values of some expressions for all rows of its batch.
+  static Operator withArrays(Operator input, Evaluator[] values) {
+    return frame -> {
+      Batches rows = input.open(frame);
+      return max -> {
+        List<@Nullable Object[]> batch = rows.next(max);
+        @Nullable Object[] arrays = new Object[values.length];
+        Arrays.setAll(
+            arrays,
+            i -> ArrayValue.of(batch.stream().map(row -> values[i].evaluate(row, frame)).toList()));
+        return batch.stream().map(row -> concat(row, arrays)).toList();
+      };
+    };
   }
 
   static Operator append(List<Operator> inputs) {

@@ -16,12 +16,17 @@ record FirstRows(double wanted) {
   /// The guess for a LIMIT that is not a constant.
   private static final double UNKNOWN_COUNT = 100;
 
-  /// Returns a plan for the input of a limit, unless computing and sorting all rows is cheaper.
-  static Optional<Relation> plan(Relation.Limit limit) {
+  /// Plans a limit and its input.
+  static Relation plan(Relation.Limit limit) {
     if (limit.count() instanceof Scalar.Constant count && count.value() == null) {
-      return Optional.empty();
+      return limit.mapInputs(Pushdown::alone);
     }
-    return new FirstRows(count(limit.count()) + count(limit.offset())).sorted(limit.input());
+    double wanted = count(limit.count()) + count(limit.offset());
+    return limit.mapInputs(
+        input ->
+            new FirstRows(wanted)
+                .sorted(input)
+                .orElseGet(() -> Ordering.first(Pushdown.alone(input), wanted)));
   }
 
   private static double count(Scalar value) {
@@ -35,7 +40,14 @@ record FirstRows(double wanted) {
   private Optional<Relation> sorted(Relation relation) {
     return switch (relation) {
       case Relation.Lock lock -> sorted(lock.input()).map(plan -> lock.mapInputs(_ -> plan));
-      case Relation.Sort(var input, var order) -> ordered(input, List.of(), order);
+      case Relation.Sort(var input, var order) ->
+          ordered(input, List.of(), order)
+              .or(
+                  () ->
+                      order.size() == 1
+                          ? Optional.empty()
+                          : ordered(input, List.of(), order.subList(0, 1))
+                              .map(plan -> new Relation.IncrementalSort(plan, order, 1)));
       default -> Optional.empty();
     };
   }
@@ -61,10 +73,10 @@ record FirstRows(double wanted) {
   private Optional<Relation> joined(
       Relation relation, List<Scalar> conditions, List<Relation.Order> order) {
     if (!(relation instanceof Relation.Join join)) {
-      return Ordering.byIndex(Pushdown.plan(relation, conditions), order);
+      return byIndex(Pushdown.plan(relation, conditions), order);
     }
     if (join.kind() == Relation.Join.Kind.INNER) {
-      return Joins.drivenBy(join, conditions, input -> Ordering.byIndex(input, order), wanted);
+      return Joins.drivenBy(join, conditions, input -> byIndex(input, order), wanted);
     }
     BitSet right = Scalars.ids(join.right().columns());
     return conditions.stream().anyMatch(one -> Scalars.columns(one).intersects(right))
@@ -78,6 +90,13 @@ record FirstRows(double wanted) {
                         join.right(),
                         Scalars.conjuncts(join.condition()),
                         OptionalDouble.of(wanted)));
+  }
+
+  private Optional<Relation> byIndex(Relation table, List<Relation.Order> order) {
+    BitSet own = Scalars.ids(table.columns());
+    return order.stream().allMatch(one -> isSimple(one.key()) && Scalars.isWithin(one.key(), own))
+        ? Ordering.byIndex(table, order, wanted)
+        : Optional.empty();
   }
 
   private static boolean joinsOnlyTables(Relation relation) {

@@ -1,16 +1,19 @@
 package meridian.sql.engine.plan;
 
 import static java.util.Objects.requireNonNull;
-import static meridian.sql.engine.types.TextType.BPCHAR;
+import static meridian.sql.engine.types.BooleanType.BOOL;
 import static meridian.sql.engine.types.Type.NO_MODIFIER;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.sql.engine.catalog.Table;
+import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.Access;
 import meridian.sql.engine.tree.ChangeableTable;
 import meridian.sql.engine.tree.Relation;
@@ -18,59 +21,131 @@ import meridian.sql.engine.tree.Relation.Scan;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
-import meridian.sql.engine.types.IntegerType;
-import meridian.sql.engine.types.RecordType;
-import meridian.sql.engine.types.TextType;
-import meridian.sql.engine.types.Type;
+import meridian.sql.engine.tree.TableDescription.ComputedIndex;
 
-/// Chooses the index and the ranges of a scan.
-final class Indexes {
-  private static final Map<String, String> MIRRORED =
-      Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
-
-  /// A condition that compares a key, such as a column of the table, with a value that is known
-  /// before the scan.
-  private record Restriction(Scalar key, String operator, Scalar value, boolean isList) {}
+/// Chooses the indexes and the ranges of a scan.
+public final class Indexes {
+  /// How many conditions with OR are tried as the source of the ranges.
+  private static final int DISJUNCTIONS_MAX = 4;
 
   private Indexes() {}
 
-  /// Returns the scan that reads the fewest rows, among which are all that pass the conditions.
+  /// Returns the scan that costs least, among whose rows are all that pass the conditions.
   static Scan choose(Scan scan, List<Scalar> conditions) {
-    List<Restriction> restrictions =
-        conditions.stream().flatMap(one -> restrictions(scan, one)).toList();
-    var options = new ArrayList<Access>();
-    for (Table.Index index : scan.table().indexes()) {
-      List<Scalar> keys = index.columns().stream().map(position -> column(scan, position)).toList();
-      options.add(access(index, keys, restrictions));
-    }
-    if (scan.table() instanceof ChangeableTable table) {
-      table
-          .computedIndexes()
-          .forEach(
-              (index, terms) -> {
-                List<Scalar> required =
-                    terms
-                        .predicate()
-                        .map(one -> Scalars.conjuncts(over(scan, one)))
-                        .orElse(List.of());
-                if (conditions.containsAll(required)) {
-                  options.add(
-                      access(
-                          index, Scalar.map(terms.keys(), key -> over(scan, key)), restrictions));
-                }
-              });
-    }
-    return options.stream()
-        .map(access -> with(scan, access))
+    return options(scan, conditions).stream()
         .min(Comparator.comparingDouble(Estimates::cost))
         .orElseThrow();
   }
 
-  /// Returns the scan's column for a position, or else one that equals no other.
+  /// Returns the scans of each usable index.
+  static List<Scan> options(Scan scan, List<Scalar> conditions) {
+    List<Restriction> common = Restriction.of(scan, conditions);
+    List<List<List<Restriction>>> disjunctions =
+        disjunctions(conditions)
+            .map(
+                or ->
+                    or.operands().stream()
+                        .map(
+                            one ->
+                                Relation.concat(
+                                    Restriction.of(scan, Scalars.conjuncts(one)), common))
+                        .toList())
+            .toList();
+    var options = new ArrayList<Scan>();
+    for (Table.Index index :
+        Relation.concat(scan.table().indexes(), List.copyOf(computed(scan).keySet()))) {
+      if (predicate(scan, index).stream().allMatch(one -> Implications.follows(one, conditions))) {
+        List<Scalar> keys = keys(scan, index);
+        Access.Search whole = Restriction.search(keys, common);
+        options.add(with(scan, new Access(index, List.of(whole))));
+        for (List<List<Restriction>> alternatives : disjunctions) {
+          List<Access.Search> searches =
+              alternatives.stream().map(one -> Restriction.search(keys, one)).toList();
+          if (!searches.contains(whole)) {
+            options.add(with(scan, new Access(index, searches)));
+          }
+        }
+      }
+    }
+    return options;
+  }
+
+  /// Reads another index for some alternatives of an OR, if that costs less than the chosen scan.
+  static Optional<Relation> union(Scan chosen, List<Scalar> conditions) {
+    return conditions.stream().anyMatch(Scalars::hasSubquery)
+        ? Optional.empty()
+        : disjunctions(conditions)
+            .flatMap(or -> union(chosen, or, conditions).stream())
+            .filter(union -> Estimates.work(union) < Estimates.cost(chosen))
+            .min(Comparator.comparingDouble(Estimates::work));
+  }
+
+  /// Each branch leaves out the rows of the earlier ones, so that no row has to be remembered.
+  private static Optional<Relation> union(Scan scan, Scalar.Logical or, List<Scalar> conditions) {
+    List<Scalar> others = conditions.stream().filter(one -> !one.equals(or)).toList();
+    var searches = new LinkedHashMap<Table.Index, List<Access.Search>>();
+    var alternatives = new HashMap<Table.Index, List<Scalar>>();
+    for (Scalar one : or.operands()) {
+      List<Scalar> own = Relation.concat(Scalars.conjuncts(one), others);
+      Access access = choose(scan, own).access();
+      if (access.isWhole() && !access.index().isPartial()) {
+        return Optional.empty();
+      }
+      searches.computeIfAbsent(access.index(), _ -> new ArrayList<>()).addAll(access.searches());
+      alternatives.computeIfAbsent(access.index(), _ -> new ArrayList<>()).add(one);
+    }
+    var branches = new ArrayList<Relation>();
+    var rest = new ArrayList<>(others);
+    searches.forEach(
+        (index, ranges) -> {
+          Scalar own = Scalars.or(requireNonNull(alternatives.get(index)));
+          branches.add(
+              Pushdown.filter(
+                  with(scan, new Access(index, ranges)), Relation.concat(List.of(own), rest)));
+          rest.add(Scalars.not(new Scalar.Call(Forms.IS_TRUE, BOOL, own)));
+        });
+    return branches.size() > 1
+        ? Optional.of(new Relation.Append(scan.columns(), branches))
+        : Optional.empty();
+  }
+
+  private static Stream<Scalar.Logical> disjunctions(List<Scalar> conditions) {
+    return conditions.stream()
+        .flatMap(one -> one instanceof Scalar.Logical or ? Stream.of(or) : Stream.empty())
+        .limit(DISJUNCTIONS_MAX);
+  }
+
+  /// Returns the keys of an index, as expressions over a scan's columns.
+  public static List<Scalar> keys(Scan scan, Table.Index index) {
+    ComputedIndex terms = computed(scan).get(index);
+    return terms != null
+        ? Scalar.map(terms.keys(), key -> over(scan, key))
+        : index.columns().stream().map(position -> column(scan, position)).toList();
+  }
+
+  /// Returns the conditions that a row must pass to be in an index.
+  static List<Scalar> predicate(Scan scan, Table.Index index) {
+    return Optional.ofNullable(computed(scan).get(index))
+        .flatMap(ComputedIndex::predicate)
+        .map(condition -> Scalars.conjuncts(over(scan, condition)))
+        .orElse(List.of());
+  }
+
+  private static Map<Table.Index, ComputedIndex> computed(Scan scan) {
+    return scan.table() instanceof ChangeableTable table ? table.computedIndexes() : Map.of();
+  }
+
+  /// Returns the place in the table of the column that a key is, or -1 for another expression.
+  static int position(Scan scan, Scalar key) {
+    int place = key instanceof Column column ? scan.columns().indexOf(column) : -1;
+    return place < 0 ? -1 : scan.positions().get(place);
+  }
+
+  /// Returns the scan's column for a position, or else one that no query has.
   private static Scalar column(Scan scan, int position) {
     int place = scan.positions().indexOf(position);
     return place < 0
-        ? new Column(-1, scan.table().keyType(position), NO_MODIFIER)
+        ? new Column(-1 - position, scan.table().keyType(position), NO_MODIFIER)
         : scan.columns().get(place);
   }
 
@@ -83,85 +158,5 @@ final class Indexes {
 
   static Scan with(Scan scan, Access access) {
     return new Scan(scan.table(), scan.columns(), scan.positions(), access);
-  }
-
-  private static Access access(
-      Table.Index index, List<Scalar> keys, List<Restriction> restrictions) {
-    var prefix = new ArrayList<Access.Key>();
-    for (Scalar key : keys) {
-      List<Restriction> own = restrictions.stream().filter(one -> one.key().equals(key)).toList();
-      Optional<Restriction> equal =
-          own.stream()
-              .filter(one -> one.operator().equals("="))
-              .min(Comparator.comparing(Restriction::isList));
-      if (equal.isEmpty()) {
-        List<Restriction> bounds = key.type().base().hasOrderedKeys() ? own : List.of();
-        return new Access(index, prefix, end(bounds, ">"), end(bounds, "<"), false);
-      }
-      prefix.add(new Access.Key(equal.get().value(), equal.get().isList()));
-    }
-    return new Access(index, prefix, Optional.empty(), Optional.empty(), false);
-  }
-
-  /// Whether the keys of a column are in the order of their values.
-  static boolean isOrdered(Table table, int position) {
-    return table.columns().get(position).type().base().hasOrderedKeys();
-  }
-
-  private static Optional<Access.End> end(List<Restriction> restrictions, String side) {
-    return restrictions.stream()
-        .filter(one -> one.operator().startsWith(side))
-        .findFirst()
-        .map(one -> new Access.End(one.value(), one.operator().endsWith("=")));
-  }
-
-  private static Stream<Restriction> restrictions(Scan scan, Scalar condition) {
-    if (condition instanceof Scalar.AnyElement any
-        && !any.isAll()
-        && any.body() instanceof Scalar.Call test
-        && test.isOperator("=")) {
-      return restriction(
-          scan, any.operand(), "=", any.array(), test.arguments().getLast().type(), true);
-    }
-    if (!(condition instanceof Scalar.Call call) || !MIRRORED.containsKey(call.function().name())) {
-      return Stream.empty();
-    }
-    String operator = call.function().name();
-    Scalar left = call.arguments().getFirst();
-    Scalar right = call.arguments().getLast();
-    return Stream.concat(
-        restriction(scan, left, operator, right, right.type(), false),
-        restriction(scan, right, requireNonNull(MIRRORED.get(operator)), left, left.type(), false));
-  }
-
-  private static Stream<Restriction> restriction(
-      Scan scan, Scalar side, String operator, Scalar value, Type<?> valueType, boolean isList) {
-    Scalar key = Scalars.unlabeled(side);
-    return Scalars.columns(key).intersects(Scalars.ids(scan.columns()))
-            && ordersAlike(key.type().base(), side.type().base())
-            && ordersAlike(key.type().base(), valueType.base())
-            && !Scalars.columns(value).intersects(Scalars.ids(scan.columns()))
-            && !Scalars.isVolatile(value)
-            && !value.contains(
-                part -> part instanceof Scalar.Subquery query && hasSubquery(query.rows()))
-        ? Stream.of(new Restriction(key, operator, value, isList))
-        : Stream.empty();
-  }
-
-  /// A key repeats its expression, so subqueries within subqueries would double at each level.
-  private static boolean hasSubquery(Relation relation) {
-    boolean[] found = {false};
-    relation.forEach(
-        input -> found[0] |= hasSubquery(input), scalar -> found[0] |= Scalars.hasSubquery(scalar));
-    return found[0];
-  }
-
-  private static boolean ordersAlike(Type<?> a, Type<?> b) {
-    return (a.equals(b) && !(a instanceof RecordType))
-        || (a instanceof IntegerType && b instanceof IntegerType)
-        || (a instanceof TextType
-            && b instanceof TextType
-            && !a.equals(BPCHAR)
-            && !b.equals(BPCHAR));
   }
 }

@@ -19,9 +19,6 @@ import meridian.sql.engine.tree.Scalars;
 
 /// Orders inner joins, and chooses the method of each join.
 final class Joins {
-  /// How many rows of a scan cost as much as looking up one key in a batch.
-  private static final double LOOKUP_COST = 4;
-
   /// A condition that equates an expression over the left side with one over the right side.
   record Equality(Scalar condition, Scalar left, Scalar right) {}
 
@@ -31,7 +28,8 @@ final class Joins {
   static Relation order(Join join, List<Scalar> above) {
     Parts parts = parts(join, above);
     return parts.from(
-        cheapest(parts.inputs(), Scalars.ids(join.columns()), Input::rows), OptionalDouble.empty());
+        cheapest(parts.inputs(), Scalars.ids(join.columns()), Input::rows).plan(),
+        OptionalDouble.empty());
   }
 
   /// Starts with an input that `ordered` can give the wanted order, and keeps that order. It is
@@ -48,8 +46,8 @@ final class Joins {
       Optional<Relation> plan = read < all ? ordered.apply(input.plan()) : Optional.empty();
       if (plan.isPresent() && !input.outerColumns().intersects(Scalars.ids(join.columns()))) {
         parts.inputs().remove(input);
-        var first = new Input(plan.get(), input.columns(), input.outerColumns(), read);
-        return Optional.of(parts.from(first, OptionalDouble.of(read)));
+
+        return Optional.of(parts.from(plan.get(), OptionalDouble.of(read)));
       }
     }
     return Optional.empty();
@@ -62,7 +60,7 @@ final class Joins {
     flatten(join, inputs, pending);
     pending.addAll(above);
     Split last = Split.of(pending, Scalars::isVolatile);
-    List<Scalar> conditions = last.failed();
+    List<Scalar> conditions = Implications.withConstants(last.failed());
     BitSet missing = Scalars.ids(join.columns());
     var waiting = new ArrayList<Input>();
     for (Relation input : inputs) {
@@ -70,10 +68,9 @@ final class Joins {
       others.andNot(Scalars.ids(input.columns()));
       Split own = Split.of(conditions, one -> !Scalars.columns(one).intersects(others));
       conditions = own.failed();
-      Relation plan = Pushdown.plan(input, own.passed());
-      waiting.add(
-          new Input(
-              plan, Scalars.ids(input.columns()), input.outerColumns(), Estimates.rows(plan)));
+      List<Scalar> implied =
+          Implications.ofAlternatives(conditions, Scalars.ids(input.columns()), others);
+      waiting.add(Input.of(input, Relation.concat(own.passed(), implied)));
     }
     return new Parts(waiting, conditions, last.passed());
   }
@@ -82,11 +79,11 @@ final class Joins {
   /// @param last those that must follow all joins
   private record Parts(List<Input> inputs, List<Scalar> between, List<Scalar> last) {
     /// Joins the inputs to one that has been taken from them.
-    Relation from(Input first, OptionalDouble firstRows) {
+    Relation from(Relation first, OptionalDouble firstRows) {
       List<Scalar> conditions = between;
       var missing = new BitSet();
       inputs.forEach(input -> missing.or(input.columns()));
-      Relation result = first.plan();
+      Relation result = first;
       while (!inputs.isEmpty()) {
         Relation left = result;
         double rows = Estimates.rows(left);
@@ -97,17 +94,38 @@ final class Joins {
                 missing,
                 input ->
                     Estimates.joined(
-                        rows, input.plan(), applicable(open, missing, input).passed()));
+                        left, rows, input.plan(), applicable(open, missing, input).passed()));
         Split applicable = applicable(conditions, missing, next);
         conditions = applicable.failed();
         missing.andNot(next.columns());
-        result = join(Kind.INNER, left, next.plan(), applicable.passed(), firstRows);
+        result = join(Kind.INNER, left, next, applicable.passed(), firstRows);
       }
       return Pushdown.filter(result, last);
     }
   }
 
-  private record Input(Relation plan, BitSet columns, BitSet outerColumns, double rows) {}
+  /// One side of a join.
+  ///
+  /// @param written its operators before they were planned with their `own` conditions
+  record Input(
+      Relation written,
+      List<Scalar> own,
+      Relation plan,
+      BitSet columns,
+      BitSet outerColumns,
+      double rows) {
+
+    static Input of(Relation written, List<Scalar> own) {
+      Relation plan = Pushdown.plan(written, own);
+      return new Input(
+          written,
+          own,
+          plan,
+          Scalars.ids(written.columns()),
+          written.outerColumns(),
+          Estimates.rows(plan));
+    }
+  }
 
   private static void flatten(Relation relation, List<Relation> inputs, List<Scalar> conditions) {
     if (relation instanceof Join join && join.kind() == Kind.INNER) {
@@ -136,15 +154,16 @@ final class Joins {
     return Split.of(conditions, one -> !Scalars.columns(one).intersects(still));
   }
 
-  /// Joins two plans.
+  /// Joins a further input to a plan.
   ///
   /// @param firstRows present if only about so many left rows will be read, whose order must stay
   static Relation join(
-      Kind kind, Relation left, Relation right, List<Scalar> conditions, OptionalDouble firstRows) {
-    List<Equality> keys = equalities(left, right, conditions);
-    if (keys.isEmpty() || right.outerColumns().intersects(Scalars.ids(left.columns()))) {
+      Kind kind, Relation left, Input input, List<Scalar> conditions, OptionalDouble firstRows) {
+    Relation right = input.plan();
+    if (right.outerColumns().intersects(Scalars.ids(left.columns()))) {
       return new Join(kind, left, right, Scalars.and(conditions));
     }
+    List<Equality> keys = equalities(left, right, conditions);
     List<Scalar> rest =
         conditions.stream()
             .filter(one -> keys.stream().noneMatch(key -> key.condition().equals(one)))
@@ -152,23 +171,12 @@ final class Joins {
     List<Scalar> leftKeys = keys.stream().map(Equality::left).toList();
     List<Scalar> rightKeys = keys.stream().map(Equality::right).toList();
     double leftRows = Math.min(Estimates.rows(left), firstRows.orElse(Double.MAX_VALUE));
-    List<Scalar> own =
-        right instanceof Relation.Filter filter ? Scalars.conjuncts(filter.condition()) : List.of();
-    if (kind != Kind.FULL
-        && (right instanceof Relation.Filter filter ? filter.input() : right)
-            instanceof Relation.Scan scan) {
-      List<Scalar> byKey =
-          keys.stream().map(Equality::condition).filter(one -> !Scalars.hasSubquery(one)).toList();
-      Relation.Scan lookup = Indexes.choose(scan, Relation.concat(byKey, own));
-      if (lookup.outerColumns().intersects(Scalars.ids(left.columns()))
-          && leftRows * (LOOKUP_COST + Estimates.read(lookup)) < Estimates.read(scan)) {
-        return new Join(
-            kind,
-            left,
-            lookup,
-            Scalars.and(Relation.concat(own, rest)),
-            new JoinMethod.Hash(leftKeys, rightKeys, true));
-      }
+    Optional<Relation> lookup =
+        kind == Kind.FULL
+            ? Optional.empty()
+            : new Lookups(kind, left, leftRows, keys, rest).into(input);
+    if (lookup.isPresent() || keys.isEmpty()) {
+      return lookup.orElseGet(() -> new Join(kind, left, right, Scalars.and(conditions)));
     }
     // The hash table holds the right side, which should be the smaller one. In a correlated query
     // it should be the one that stays the same, because the table is then built only once.
@@ -209,7 +217,8 @@ final class Joins {
         .orElse(List.of());
   }
 
-  private static boolean readsOnly(Scalar key, BitSet side, BitSet other) {
+  /// Whether an expression reads some columns of one side, and none of the other.
+  static boolean readsOnly(Scalar key, BitSet side, BitSet other) {
     BitSet columns = Scalars.columns(key);
     return columns.intersects(side) && !columns.intersects(other);
   }

@@ -14,12 +14,18 @@ import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.tree.Scalar.Column;
 import meridian.sql.engine.tree.Scalars;
 import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Type;
 
 /// Plans one query.
 public final class Planner {
+  /// The planner of the running thread, which numbers the columns that a plan adds.
+  private static final ScopedValue<Planner> CURRENT = ScopedValue.newInstance();
+
   private final Context context;
   private final Map<NamedQuery, Integer> uses = new HashMap<>();
   private final Map<NamedQuery, NamedQuery> planned = new HashMap<>();
+
+  private int lastColumn;
 
   private Planner(Context context) {
     this.context = context;
@@ -29,14 +35,18 @@ public final class Planner {
   public static Relation plan(Relation query, Context context) {
     var planner = new Planner(context);
     planner.countUses(query);
-    return planner.whole(query);
+    return ScopedValue.where(CURRENT, planner).call(() -> planner.whole(query));
   }
 
   /// Plans all queries of a statement, which share those in its WITH.
   public static Command plan(Command command, Context context) {
     var planner = new Planner(context);
     command.forEach(planner::countUses);
-    return command.map(planner::whole);
+    return ScopedValue.where(CURRENT, planner).call(() -> command.map(planner::whole));
+  }
+
+  static Column newColumn(Type<?> type) {
+    return new Column(++CURRENT.get().lastColumn, type, Type.NO_MODIFIER);
   }
 
   private Relation whole(Relation query) {
@@ -45,7 +55,14 @@ public final class Planner {
     return exactly(physical(pruned), query.columns());
   }
 
+  /// Also finds the highest number of a column.
   private void countUses(Relation relation) {
+    relation.columns().forEach(this::countUses);
+    if (relation instanceof Relation.Recursion recursion) {
+      countUses(recursion.previous());
+    } else if (relation instanceof Relation.Returned returned) {
+      countUses(returned.change());
+    }
     if (relation instanceof Shared shared && uses.merge(shared.query(), 1, Integer::sum) == 1) {
       countUses(shared.query().rows());
     }
@@ -53,6 +70,9 @@ public final class Planner {
   }
 
   private void countUses(Scalar scalar) {
+    if (scalar instanceof Column column) {
+      lastColumn = Math.max(lastColumn, column.id());
+    }
     if (scalar instanceof Scalar.Subquery subquery) {
       countUses(subquery.rows());
     }
@@ -88,7 +108,8 @@ public final class Planner {
       }
       return new Shared(columns, plan);
     }
-    return relation.map(this::nested, scalar -> Scalars.mapSubqueries(scalar, this::physical));
+    return Batching.of(
+        relation.map(this::nested, scalar -> Scalars.mapSubqueries(scalar, this::physical)));
   }
 
   /// Returns rows that have just these columns, in this order.

@@ -32,8 +32,11 @@ record Pruning(Folder folder) {
       case Relation.Join(var kind, var left, var right, var condition, var method) -> {
         Relation prunedRight = prune(right, below);
         below.or(prunedRight.outerColumns());
-        yield new Relation.Join(kind, prune(left, below), prunedRight, condition, method);
+        yield new Relation.Join(
+            kind, prune(left, below), prunedRight, Implications.factored(condition), method);
       }
+      case Relation.Filter(var input, var condition) ->
+          new Relation.Filter(prune(input, below), Implications.factored(condition));
       case Relation.Append _, Relation.Match _, Relation.Recursion _ ->
           own.mapInputs(
               input ->

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
-import meridian.sql.engine.functions.Forms;
 import meridian.sql.engine.tree.JoinMethod;
 import meridian.sql.engine.tree.Relation;
 import meridian.sql.engine.tree.Relation.Join;
@@ -56,13 +56,7 @@ final class Pushdown {
       case Join join when join.kind() == Kind.INNER -> Joins.order(join, conditions);
       case Join join -> outerJoin(join, conditions);
       case Relation.Sort(var input, var order) -> Ordering.sort(plan(input, conditions), order);
-      case Relation.Limit limit ->
-          filter(
-              FirstRows.plan(limit)
-                  .map(plan -> limit.mapInputs(_ -> plan))
-                  .orElseGet(
-                      () -> Ordering.limit((Relation.Limit) limit.mapInputs(Pushdown::alone))),
-              conditions);
+      case Relation.Limit limit -> filter(FirstRows.plan(limit), conditions);
       case Relation.Project project ->
           through(project, Pruning.valuesOf(project.definitions()), conditions);
       case Relation.Aggregate aggregate
@@ -84,6 +78,10 @@ final class Pushdown {
   /// each run then looks up its outer values.
   private static Relation scan(Relation.Scan scan, List<Scalar> conditions) {
     Relation.Scan chosen = Indexes.choose(scan, conditions);
+    Optional<Relation> union = Indexes.union(chosen, conditions);
+    if (union.isPresent()) {
+      return union.get();
+    }
     BitSet own = Scalars.ids(scan.columns());
     Split fixed = Split.of(conditions, one -> Scalars.isWithin(one, own));
     if (!chosen.outerColumns().isEmpty()
@@ -113,7 +111,7 @@ final class Pushdown {
             new JoinMethod.Hash(probes, keys, false));
   }
 
-  private static Relation alone(Relation relation) {
+  static Relation alone(Relation relation) {
     return plan(relation, List.of());
   }
 
@@ -177,13 +175,13 @@ final class Pushdown {
           Joins.join(
               Kind.FULL,
               alone(join.left()),
-              alone(join.right()),
+              Joins.Input.of(join.right(), List.of()),
               Scalars.conjuncts(join.condition()),
               OptionalDouble.empty()),
           conditions);
     }
     BitSet right = Scalars.ids(join.right().columns());
-    if (conditions.stream().anyMatch(one -> rejectsNull(one, right))) {
+    if (conditions.stream().anyMatch(one -> Implications.rejectsNull(one, right))) {
       return move(new Join(Kind.INNER, join.left(), join.right(), join.condition()), conditions);
     }
     Split ofLeft = Split.of(conditions, one -> !Scalars.columns(one).intersects(right));
@@ -206,27 +204,8 @@ final class Pushdown {
         Split.of(
             conditions,
             one -> !Scalars.columns(one).intersects(ofLeft) && !Scalars.isVolatile(one));
-    return Joins.join(kind, left, plan(right, ofRight.passed()), ofRight.failed(), firstRows);
-  }
-
-  /// Whether a condition cannot be true if all these columns are NULL.
-  private static boolean rejectsNull(Scalar condition, BitSet columns) {
-    return isNullWith(condition, columns)
-        || (condition instanceof Scalar.Call not
-            && not.is(Forms.NOT)
-            && not.arguments().getFirst() instanceof Scalar.Call test
-            && test.is(Forms.IS_NULL)
-            && isNullWith(test.arguments().getFirst(), columns));
-  }
-
-  private static boolean isNullWith(Scalar value, BitSet columns) {
-    return switch (value) {
-      case Column column -> columns.get(column.id());
-      case Scalar.Call call ->
-          call.function().isStrict()
-              && call.arguments().stream().anyMatch(one -> isNullWith(one, columns));
-      default -> false;
-    };
+    return Joins.join(
+        kind, left, Joins.Input.of(right, ofRight.passed()), ofRight.failed(), firstRows);
   }
 
   static Relation filter(Relation input, List<Scalar> conditions) {

@@ -17,6 +17,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Statement;
 import org.jspecify.annotations.Nullable;
 
 /// Executes each kind of [Request].
@@ -69,6 +70,9 @@ final class Commands {
   private StatementResult dispatch(Prepared statement, Arguments parameters, Portal portal) {
     return switch (statement.request) {
       case Request.Empty _ -> StatementResult.of("");
+      case Request.Data(var parsed) when parsed.statement() instanceof Statement.Explain how ->
+          new Explain(environment, transactions, portal)
+              .run(statement, how, () -> run(statement, parameters, portal));
       case Request.Data _ -> run(statement, parameters, portal);
       case Request.Utility(var utility) ->
           Utilities.run(utility, new Steps(transactions, environment, portal));

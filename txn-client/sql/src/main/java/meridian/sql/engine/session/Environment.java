@@ -46,6 +46,7 @@ final class Environment {
   final Settings settings;
   final Cancellation cancellation = new Cancellation();
   final Steps steps = new Steps(this::afterStep, cancellation::check);
+  final RoundTripReport roundTrips = new RoundTripReport();
   final Catalogs catalogs;
   final Statistics statistics;
   final SharedSequences sequences;
@@ -76,7 +77,7 @@ final class Environment {
   Duration clientTimeout = Duration.ZERO;
 
   Environment(Database connection, Session.Options options) {
-    this.kv = connection.withReservedKeys();
+    this.kv = connection.withReservedKeys().counting(roundTrips.counter());
     this.options = options;
     this.settings = new Settings(options.user(), this::requireTablespace);
     this.locks = new AdvisoryLocks(kv);

@@ -8,7 +8,6 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.client.ReadOptions;
-import meridian.model.Limits;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.table.Schemas;
@@ -17,6 +16,7 @@ import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.SystemObjects;
+import meridian.sql.stats.TableStatistics;
 import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
@@ -37,9 +37,8 @@ class Planning implements StorageContext, SessionFacts {
   }
 
   @Override
-  public double rowCount(TableDefinition table) {
-    // A small table may be about to grow, and a scan of it conflicts with every change.
-    return Math.max(Limits.PAGE_ROWS_MAX, environment.statistics.of(table.keys()).rows());
+  public TableStatistics statistics(TableDefinition table) {
+    return environment.statistics.of(table.keys());
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.model.Key;
+import meridian.model.Limits;
 import meridian.model.Value;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
@@ -55,7 +56,7 @@ public final class KeyValueTable implements ChangeableTable {
   private final Map<Index, Path> paths = new LinkedHashMap<>();
   private final List<Index> readable;
   private final List<Long> readableIn;
-  private volatile double rowCount = TableStatistics.UNKNOWN.rows();
+  private volatile TableStatistics statistics = TableStatistics.UNKNOWN;
   private volatile @Nullable RowRules rules;
   private volatile Optional<Computed> computed = Optional.empty();
 
@@ -153,12 +154,26 @@ public final class KeyValueTable implements ChangeableTable {
 
   @Override
   public double rowCount() {
-    return rowCount;
+    // A small table may be about to grow, and a scan of it conflicts with every change.
+    return Math.max(Limits.PAGE_ROWS_MAX, (double) statistics.rows());
   }
 
-  /// Gives later plans the table's present size and its computed indexes.
+  @Override
+  public Optional<Distribution> distribution(int column) {
+    TableStatistics known = statistics;
+    if (known.rows() < Limits.PAGE_ROWS_MAX || column >= columns().size()) {
+      return Optional.empty();
+    }
+    int element =
+        description.columns().get(column).stored().place() + (format.isNumbered() ? 1 : 0);
+    return element < known.columns().size()
+        ? Optional.of(new SampledColumn(columns().get(column), known.column(element)))
+        : Optional.empty();
+  }
+
+  /// Gives later plans the table's present statistics and its computed indexes.
   public void prepareForPlans(StorageContext context) {
-    rowCount = context.rowCount(description.definition());
+    statistics = context.statistics(description.definition());
     if (computed.isEmpty()) {
       var all = new Computed();
       try {

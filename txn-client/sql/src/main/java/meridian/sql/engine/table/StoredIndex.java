@@ -84,7 +84,10 @@ record StoredIndex(IndexDefinition definition, List<Integer> positions, Key pref
     if (common.length > Limits.KEY_BYTES_MAX) {
       return KeyRange.NONE;
     }
-    if (isUnique() && length > 0 && length == fields.size()) {
+    if (isUnique()
+        && length > 0
+        && length == fields.size()
+        && range.prefix().stream().allMatch(Objects::nonNull)) {
       return KeyRange.point(Key.wrap(common));
     }
     KeyRange all = SqlKeyLayout.under(common);
@@ -114,7 +117,10 @@ record StoredIndex(IndexDefinition definition, List<Integer> positions, Key pref
 
   /// The part of a key for the value of a column that is nearest to a searched one.
   private record Element(byte[] bytes, boolean isExact) {
-    static Optional<Element> of(Object value, Field field) {
+    static Optional<Element> of(@Nullable Object value, Field field) {
+      if (value == null) {
+        return Optional.of(new Element(new TupleWriter().nullValue().toBytes(), true));
+      }
       Type<Object> type = field.type().base().erased();
       int modifier =
           field.type() instanceof DomainType<?> domain ? domain.baseModifier() : field.modifier();

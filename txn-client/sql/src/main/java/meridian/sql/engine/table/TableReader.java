@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -16,6 +17,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableKeys;
 import meridian.sql.engine.catalog.Table;
 import meridian.sql.engine.types.Field;
+import org.jspecify.annotations.Nullable;
 
 /// Turns the searches of a table into the ranges of keys that its placement has for them.
 ///
@@ -48,9 +50,14 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
     TableKeys keys = table.description().definition().keys();
     // The table may have moved since the key was chosen.
     Key start = from.isEmpty() || table.homes.isPresent() ? from : keys.primary(from);
+    // The tablespaces are not in the order of their keys.
     List<KeyRange> ranges =
-        keys.rows().stream().map(part -> part.intersect(KeyRange.from(start))).toList();
-
+        new ArrayList<>(keys.rows().stream().dropWhile(part -> !part.contains(start)).toList());
+    if (ranges.isEmpty()) {
+      ranges.addAll(keys.rows());
+    } else {
+      ranges.set(0, new KeyRange(start, ranges.getFirst().end()));
+    }
     return new RowCursor(this, table.rows, new EntryCursor(storage, List.of(ranges), false));
   }
 
@@ -60,18 +67,21 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
     StoredIndex index = path.index();
     List<Field> fields = path.fields();
     if (table.homes.isEmpty() || table.homes.get().isGlobal(index)) {
-      return List.of(ranges.stream().map(range -> nearest(index.keys(range, fields))).toList());
+      return List.of(
+          disjoint(ranges.stream().map(range -> index.keys(range, fields)), isReversed).stream()
+              .map(this::nearest)
+              .toList());
     }
     Homes homes = table.homes.get();
     SortedMap<String, Long> names = homes.placement().homes();
     List<List<KeyRange>> streams = new ArrayList<>();
     for (String home : (isReversed ? names.reversed() : names).keySet()) {
       List<KeyRange> parts =
-          ranges.stream()
-              .flatMap(range -> path.selectsHome() ? within(home, range) : Stream.of(range))
-              .map(range -> homes.part(index, index.keys(range, fields), home))
-              .filter(part -> !part.isEmpty())
-              .toList();
+          disjoint(
+              ranges.stream()
+                  .flatMap(range -> path.selectsHome() ? within(home, range) : Stream.of(range))
+                  .map(range -> homes.part(index, index.keys(range, fields), home)),
+              isReversed);
       if (!parts.isEmpty()) {
         storage.useValuesOf(requireNonNull(names.get(home)));
         streams.add(parts);
@@ -80,13 +90,30 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
     return path.selectsHome() ? List.of(streams.stream().flatMap(List::stream).toList()) : streams;
   }
 
+  /// Merges the ranges that overlap, and sorts them in the direction of the scan.
+  private static List<KeyRange> disjoint(Stream<KeyRange> ranges, boolean isReversed) {
+    var merged = new ArrayList<KeyRange>();
+    for (KeyRange next :
+        ranges
+            .filter(one -> !one.isEmpty())
+            .sorted(Comparator.comparing(KeyRange::start))
+            .toList()) {
+      if (merged.isEmpty() || !merged.getLast().overlaps(next)) {
+        merged.add(next);
+      } else if (!merged.getLast().covers(next)) {
+        merged.add(new KeyRange(merged.removeLast().start(), next.end()));
+      }
+    }
+    return isReversed ? merged.reversed() : merged;
+  }
+
   /// Returns what remains of a range, whose first column names a tablespace, within one of them.
   private static Stream<Table.Range> within(String home, Table.Range range) {
-    List<Object> prefix = range.prefix();
+    List<? extends @Nullable Object> prefix = range.prefix();
     if (prefix.isEmpty()) {
       return Stream.of(Table.Range.ALL);
     }
-    return prefix.getFirst().equals(home)
+    return home.equals(prefix.getFirst())
         ? Stream.of(new Table.Range(prefix.subList(1, prefix.size()), range.low(), range.high()))
         : Stream.empty();
   }

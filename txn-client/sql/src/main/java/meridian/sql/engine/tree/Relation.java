@@ -144,6 +144,23 @@ public sealed interface Relation {
     }
   }
 
+  /// Completes the order of rows that are already sorted by the first `presorted` keys.
+  record IncrementalSort(Relation input, List<Order> order, int presorted) implements Relation {
+    @Override
+    public List<Column> columns() {
+      return input.columns();
+    }
+  }
+
+  /// Adds columns that hold an array: the values of an expression for a whole batch of rows. A plan
+  /// that runs for each row can thus read the keys of all those rows in one round trip.
+  record Batch(Relation input, List<Definition> arrays) implements Relation {
+    @Override
+    public List<Column> columns() {
+      return concat(input.columns(), arrays.stream().map(Definition::column).toList());
+    }
+  }
+
   /// Keeps the first row for each value of the keys, in the input's order.
   record Distinct(Relation input, List<Scalar> keys) implements Relation {
     @Override
@@ -241,6 +258,10 @@ public sealed interface Relation {
               spec.map(scalar),
               functions.stream().map(one -> one.map(scalar)).toList());
       case Sort(var from, var order) -> new Sort(input.apply(from), mapOrder(order, scalar));
+      case IncrementalSort(var from, var order, int presorted) ->
+          new IncrementalSort(input.apply(from), mapOrder(order, scalar), presorted);
+      case Batch(var from, var arrays) ->
+          new Batch(input.apply(from), mapDefinitions(arrays, scalar));
       case Distinct(var from, var keys) ->
           new Distinct(input.apply(from), Scalar.map(keys, scalar));
       case Limit(var from, var offset, var count, var ties) ->
