@@ -118,7 +118,12 @@ public final class SharedSequences {
   public record Taken(long end, LongConsumer returner) {}
 
   public static SharedSequences of(Database connection) {
-    return BY_CONNECTION.computeIfAbsent(connection, any -> new SharedSequences(System::nanoTime));
+    return of(connection, System::nanoTime);
+  }
+
+  /// Like [#of(Database)], with another monotonic clock if this is the connection's first call.
+  public static SharedSequences of(Database connection, LongSupplier nanos) {
+    return BY_CONNECTION.computeIfAbsent(connection, _ -> new SharedSequences(nanos));
   }
 
   /// Takes values if that needs no request.

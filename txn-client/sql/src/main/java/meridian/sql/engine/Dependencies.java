@@ -31,7 +31,11 @@ final class Dependencies {
   boolean readsCatalog;
 
   boolean callsVolatileRoutine;
+
+  /// Whether it may change anything, apart from locking rows.
   boolean hasEffects;
+
+  boolean locksRows;
 
   private final Set<NamedQuery> visited = new HashSet<>();
 
@@ -56,7 +60,7 @@ final class Dependencies {
           readsCatalog = true;
         }
       }
-      case Relation.Lock _ -> hasEffects = true;
+      case Relation.Lock _ -> locksRows = true;
       case Relation.Shared(_, var query) when visited.add(query) -> add(query.rows());
       default -> {}
     }

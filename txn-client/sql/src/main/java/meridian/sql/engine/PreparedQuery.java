@@ -45,6 +45,11 @@ public final class PreparedQuery {
   private final boolean isOneRequest;
   private final CommandOperator operator;
 
+  /// Plans and compiles a statement.
+  public PreparedQuery(Binder.BoundCommand bound, Context context) {
+    this(bound, Optional.empty(), context);
+  }
+
   private PreparedQuery(
       Binder.BoundCommand bound, Optional<Statement.Explain> explain, Context context) {
     this.explain = explain;
@@ -143,7 +148,24 @@ public final class PreparedQuery {
 
   /// Whether it may change or lock anything.
   public boolean hasEffects() {
-    return runs() && dependencies.hasEffects;
+    return runs() && (dependencies.hasEffects || dependencies.locksRows);
+  }
+
+  /// Whether locking rows is its only effect.
+  public boolean onlyLocks() {
+    return dependencies.locksRows && !dependencies.hasEffects;
+  }
+
+  /// Whether it only inserts rows that it computes itself, so that it needs no stored row's lock.
+  public boolean isPlainInsert() {
+    return runs()
+        && !dependencies.callsVolatileRoutine
+        && dependencies.scans.isEmpty()
+        && plan.changes().isEmpty()
+        && plan.main() instanceof Command.Write(var change, _)
+        && change.command().equals("INSERT")
+        && change.conflict().isEmpty()
+        && change.table().description().rules().get().triggers().isEmpty();
   }
 
   private boolean runs() {

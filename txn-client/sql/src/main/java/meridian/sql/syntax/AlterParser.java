@@ -126,10 +126,13 @@ record AlterParser(Tokens in, ElementParser elements, SchemaParser common) {
         yield new TableAction.AlterColumn(in.name(), columnChange());
       }
       case "VALIDATE CONSTRAINT" -> new TableAction.Validate(in.name());
-      case "ENABLE TRIGGER", "DISABLE TRIGGER" ->
-          new TableAction.EnableTrigger(
-              in.takeAny("ALL", "USER").isEmpty() ? Optional.of(in.name()) : Optional.empty(),
-              verb.startsWith("ENABLE"));
+      case "ENABLE TRIGGER", "DISABLE TRIGGER" -> {
+        boolean isAll = in.is("ALL");
+        yield new TableAction.EnableTrigger(
+            in.takeAny("ALL", "USER").isEmpty() ? Optional.of(in.name()) : Optional.empty(),
+            verb.startsWith("ENABLE"),
+            isAll);
+      }
       default -> {
         tuning();
         yield new TableAction.Tune();

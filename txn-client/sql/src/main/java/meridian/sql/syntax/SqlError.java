@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /// An error in a statement. It is unchecked within the front end, and leaves it as the cause of an
@@ -21,6 +22,7 @@ public final class SqlError extends RuntimeException {
 
   private final String state;
   private int offset = -1;
+  private long row;
   private String statement = "";
   private final EnumMap<Part, String> parts = new EnumMap<>(Part.class);
 
@@ -82,6 +84,17 @@ public final class SqlError extends RuntimeException {
   public SqlError at(int position) {
     offset = offset < 0 ? position : offset;
     return this;
+  }
+
+  /// Sets the number, from 1, of the row of its source for which a change has failed. The outermost
+  /// change sets it last.
+  public SqlError inRow(long number) {
+    row = number;
+    return this;
+  }
+
+  public OptionalLong row() {
+    return row == 0 ? OptionalLong.empty() : OptionalLong.of(row);
   }
 
   public SqlError with(Part part, String text) {

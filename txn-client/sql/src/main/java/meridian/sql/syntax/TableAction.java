@@ -23,7 +23,10 @@ public sealed interface TableAction {
   record SetTiming(String name, ConstraintTiming timing) implements TableAction {}
 
   /// ENABLE TRIGGER or DISABLE TRIGGER, of all triggers if it names none.
-  record EnableTrigger(Optional<String> name, boolean isEnabled) implements TableAction {}
+  ///
+  /// @param isAll whether it says ALL, which includes the triggers behind foreign keys
+  record EnableTrigger(Optional<String> name, boolean isEnabled, boolean isAll)
+      implements TableAction {}
 
   /// An action on the table's owner, storage or statistics, which has no effect.
   record Tune() implements TableAction {}

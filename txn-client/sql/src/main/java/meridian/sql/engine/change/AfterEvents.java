@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.sql.catalog.ConstraintDefinition;
 import meridian.sql.catalog.ConstraintDefinition.Action;
@@ -21,7 +22,9 @@ import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.table.StoredRow;
 import meridian.sql.engine.tree.Trigger;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TriggerDepth;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.TriggerSource.Event;
 import org.jspecify.annotations.Nullable;
 
@@ -49,14 +52,20 @@ final class AfterEvents {
   private record Cascade(ForeignKey.Doubt doubt, Action action, Optional<StoredRow> parent)
       implements Item {}
 
+  /// @param row the number of the source's row that has caused it; zero for none
+  private record Queued(Item item, long row) {}
+
   private record Begun(long table, Event event) {}
 
   private final StorageContext context;
-  private final ArrayDeque<Item> queue = new ArrayDeque<>();
+  private final ArrayDeque<Queued> queue = new ArrayDeque<>();
   private final Set<Begun> begun = new HashSet<>();
 
   /// The latest place in the queue of each call of a statement trigger. Only that one fires.
   private final Map<OfStatement, OfStatement> latest = new HashMap<>();
+
+  /// The number of the source's row to which new items belong; zero for none.
+  private long row;
 
   AfterEvents(StorageContext context) {
     this.context = context;
@@ -67,13 +76,25 @@ final class AfterEvents {
     return begun.add(new Begun(table.number(), event));
   }
 
+  /// Does some work for a row of the source, which the errors of the work and its items then name.
+  <T> T forRow(long number, Supplier<T> work) {
+    row = number;
+    try {
+      return work.get();
+    } catch (SqlError failed) {
+      throw failed.inRow(number);
+    } finally {
+      row = 0;
+    }
+  }
+
   void add(Item item) {
-    queue.add(item);
+    queue.addLast(new Queued(item, row));
   }
 
   void addLast(OfStatement call) {
     latest.put(call, call);
-    queue.add(call);
+    add(call);
   }
 
   void addCheck(ForeignKey.Doubt doubt) {
@@ -81,7 +102,7 @@ final class AfterEvents {
     if (deferred.defers(doubt)) {
       deferred.add(doubt);
     } else {
-      queue.add(new Check(doubt, false));
+      add(new Check(doubt, false));
     }
   }
 
@@ -90,19 +111,25 @@ final class AfterEvents {
     Action action = parent.isPresent() ? key.onUpdate() : key.onDelete();
     switch (context.storage().deferred().isSuspended(doubt) ? Action.NO_ACTION : action) {
       case NO_ACTION -> addCheck(doubt);
-      case RESTRICT -> queue.add(new Check(doubt, true));
-      case CASCADE, SET_NULL, SET_DEFAULT -> queue.add(new Cascade(doubt, action, parent));
+      case RESTRICT -> add(new Check(doubt, true));
+      case CASCADE, SET_NULL, SET_DEFAULT -> add(new Cascade(doubt, action, parent));
     }
   }
 
   void fire() {
     while (!queue.isEmpty()) {
-      List<Item> batch =
+      List<Queued> batch =
           Stream.generate(queue::remove).limit(Math.min(queue.size(), Batches.SIZE)).toList();
-      readAhead(batch);
-      for (Item item : batch) {
+      readAhead(batch.stream().map(Queued::item).toList());
+      for (Queued next : batch) {
         context.checkCanceled();
-        fire(item);
+        var _ =
+            forRow(
+                next.row(),
+                () -> {
+                  fire(next.item());
+                  return next;
+                });
       }
     }
   }
@@ -162,6 +189,14 @@ final class AfterEvents {
     if (cascade.action() == Action.SET_DEFAULT) {
       // The default may be the very key that is gone.
       key.check(cascade.doubt(), false, storage, context);
+    } else if (changes.hasBeforeTriggers()
+        && !key.childrenOf(
+                List.of(cascade.doubt().values()), context.storage().forAction(), context)
+            .isEmpty()) {
+      // PostgreSQL would keep these rows without their parent.
+      throw SqlState.TRIGGERED_DATA_CHANGE_VIOLATION.error(
+          "a trigger of %s has kept a row that foreign key %s must change: change or delete the row before its parent",
+          key.child().description().name(), key.name());
     }
   }
 

@@ -94,6 +94,7 @@ final class ChangeOperator {
       context.storage().expectKeyedWrite();
     }
     long count = 0;
+    long number = 0;
     Batches rows = source.open(frame);
     for (var lot = nextLot(rows); !lot.isEmpty(); lot = nextLot(rows)) {
       List<Step> steps =
@@ -106,7 +107,7 @@ final class ChangeOperator {
           expectation());
       for (Step step : steps) {
         context.checkCanceled();
-        Optional<StoredRow> row = apply(step, changes, frame);
+        Optional<StoredRow> row = after.forRow(++number, () -> apply(step, changes, frame));
         count += row.isPresent() ? 1 : 0;
         if (row.isPresent() && returning.isPresent()) {
           int offset = change.returning().orElseThrow().offset();

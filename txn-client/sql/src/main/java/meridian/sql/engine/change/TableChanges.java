@@ -46,6 +46,10 @@ final class TableChanges {
     }
   }
 
+  boolean hasBeforeTriggers() {
+    return triggers.stream().anyMatch(one -> one.isBefore() && one.isForEachRow());
+  }
+
   /// Fires the BEFORE triggers of the statement, unless it has fired them for this table.
   void begin(Event event, List<Integer> assigned) {
     if (after.isFirst(writer.table(), event)) {

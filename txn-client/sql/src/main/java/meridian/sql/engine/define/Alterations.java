@@ -148,7 +148,7 @@ record Alterations(Draft draft) {
         }
         draft.put(table.mapConstraints(one -> one.equals(key) ? key.timed(timing) : one));
       }
-      case EnableTrigger(Optional<String> name, boolean isEnabled) ->
+      case EnableTrigger(Optional<String> name, boolean isEnabled, _) ->
           name.map(one -> List.of(draft.lookup().trigger(table, one)))
               .orElseGet(() -> draft.lookup().triggers(table))
               .forEach(trigger -> draft.put(trigger.with(trigger.table(), isEnabled)));

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import meridian.client.Database;
 import meridian.client.OpenTransaction;
 import meridian.client.ReadOptions;
@@ -28,11 +29,15 @@ import org.jspecify.annotations.Nullable;
 final class Block {
   private static final Duration LIFETIME = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
 
-  private record Savepoint(String name, List<Runnable> undos) {}
+  /// @param undoOthers the one of the undos that the session has supplied
+  private record Savepoint(String name, List<Runnable> undos, Runnable undoOthers) {}
 
   final TransactionState state;
   private final Environment environment;
-  private final Runnable restoreSettings;
+  private final DisabledKeys disabledKeys;
+
+  /// Undoes what the transaction has changed in the session.
+  private Runnable restoreSession;
 
   /// Whether the session's previous transaction has failed to commit.
   private final boolean isRetry;
@@ -54,12 +59,19 @@ final class Block {
 
   boolean hasFailed;
 
-  Block(Environment environment, boolean isRetry) {
+  Block(Environment environment, DisabledKeys disabledKeys, boolean isRetry) {
+    this.disabledKeys = disabledKeys;
     this.environment = environment;
     this.isRetry = isRetry;
     this.state = new TransactionState(environment.statementTime, environment.catalogs.confirmed());
-    this.restoreSettings = environment.savepoint();
+    this.restoreSession = sessionSavepoint();
     environment.settings.beginTransaction();
+    state.deferred.suspendFor(disabledKeys::contains);
+  }
+
+  private Runnable sessionSavepoint() {
+    List<Runnable> undos = List.of(environment.savepoint(), disabledKeys.savepoint());
+    return () -> undos.forEach(Runnable::run);
   }
 
   /// Returns the key-value transaction. It reads a snapshot with every acknowledged commit, unless
@@ -137,8 +149,7 @@ final class Block {
   /// towards its lifetime.
   void restartIfUnused() {
     if (open != null && !hasSharedSnapshot && savepoints.isEmpty() && open.approximateSize() == 0) {
-      open.close();
-      open = null;
+      leaveStore();
     }
   }
 
@@ -226,7 +237,7 @@ final class Block {
   /// @param undoOthers what else ROLLBACK TO does
   void setSavepoint(String name, Runnable undoOthers) {
     OpenTransaction tx = atStore();
-    var undos = new ArrayList<>(List.of(state.savepoint(), environment.savepoint(), undoOthers));
+    var undos = new ArrayList<>(List.of(state.savepoint(), sessionSavepoint(), undoOthers));
     if (!beganReadOnly) {
       Transaction.Mark mark = tx.mark();
       undos.add(() -> tx.undoTo(mark));
@@ -236,7 +247,7 @@ final class Block {
     if (isReadCommitted) {
       undos.add(RowLocks.savepoint(tx));
     }
-    savepoints.add(new Savepoint(name, undos));
+    savepoints.add(new Savepoint(name, undos, undoOthers));
   }
 
   void rollbackTo(String name) {
@@ -259,44 +270,86 @@ final class Block {
     return savepoints.subList(at, savepoints.size());
   }
 
+  /// Marks the transaction as failed. Without a savepoint it cannot go on, so it releases its locks
+  /// at once.
+  void fail() {
+    hasFailed = true;
+    if (savepoints.isEmpty()) {
+      leaveStore();
+    }
+  }
+
   /// Ends the transaction, also if it throws.
   void commit(Portal portal) {
     try {
-      if (!state.deferred.isEmpty()) {
-        run(
-            portal,
-            isReadCommitted,
-            false,
-            running -> {
-              state.deferred.check(true, running);
-              return true;
-            });
-      }
-      // With a held snapshot there is nothing to commit, and the transaction may have expired.
-      if (open != null && held.isEmpty()) {
-        state.finish(open);
-        environment.beforeCommit(open);
-        open.commit();
-        environment.committed(state);
-      }
+      commitAtStore(portal);
     } catch (RuntimeException failed) {
-      restoreSettings.run();
-      throw failed instanceof RetriableException aborted ? explained(aborted) : failed;
+      restoreSession.run();
+      throw failed;
     } finally {
       end();
     }
   }
 
+  /// Commits what the transaction has done so far, runs work outside it, and goes on in a new one.
+  /// Its savepoints keep their names, and all mark the start of that.
+  <T> T suspended(Portal portal, Supplier<T> work) {
+    List<Savepoint> named = List.copyOf(savepoints);
+    savepoints.clear(); // After a failed commit, there is nothing to roll back to.
+    try {
+      commitAtStore(portal);
+    } finally {
+      leaveStore();
+    }
+    state.forgetCommitted();
+    try {
+      return work.get();
+    } finally {
+      restoreSession = sessionSavepoint();
+      state.catalog = environment.catalogs.confirmed();
+      named.forEach(one -> setSavepoint(one.name(), one.undoOthers()));
+    }
+  }
+
+  private void commitAtStore(Portal portal) {
+    if (!state.deferred.isEmpty()) {
+      run(
+          portal,
+          isReadCommitted,
+          false,
+          running -> {
+            state.deferred.check(true, running);
+            return true;
+          });
+    }
+    // With a held snapshot there is nothing to commit, and the transaction may have expired.
+    if (open != null && held.isEmpty()) {
+      try {
+        state.finish(open);
+        environment.beforeCommit(open);
+        open.commit();
+      } catch (RetriableException aborted) {
+        throw explained(aborted);
+      }
+      environment.committed(state);
+    }
+  }
+
   void rollback() {
-    restoreSettings.run();
+    restoreSession.run();
     end();
   }
 
   private void end() {
     environment.endTransaction();
     held.ifPresent(Snapshot::close);
+    leaveStore();
+  }
+
+  private void leaveStore() {
     if (open != null) {
       open.close();
+      open = null;
     }
   }
 }

@@ -16,6 +16,7 @@ import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
+import meridian.sql.syntax.SchemaStatement;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import org.jspecify.annotations.Nullable;
@@ -74,8 +75,7 @@ final class Commands {
           new Explain(environment, transactions, portal)
               .run(statement, how, () -> run(statement, parameters, portal));
       case Request.Data _ -> run(statement, parameters, portal);
-      case Request.Utility(var utility) ->
-          Utilities.run(utility, new Steps(transactions, environment, portal));
+      case Request.Utility(var utility) -> run(utility, portal);
       case Request.Do(String body) ->
           transactions.write(portal, true, false, running -> running.runBlock(body));
       case Request.Begin begin -> transactions.begin(begin);
@@ -124,12 +124,31 @@ final class Commands {
 
   private StatementResult run(
       Prepared statement, Function<Running, List<@Nullable Object>> parameters, Portal portal) {
-    transactions.run(
-        statement,
-        running ->
-            statement.plan(running).execute(parameters.apply(running), running, running.memory()),
-        portal);
-    return portal.result();
+    return new LargeChanges(environment, transactions, portal)
+        .change(
+            statement,
+            parameters,
+            () -> {
+              transactions.run(
+                  statement,
+                  running ->
+                      statement
+                          .plan(running)
+                          .execute(parameters.apply(running), running, running.memory()),
+                  portal);
+              return portal.result();
+            });
+  }
+
+  private StatementResult run(Statement utility, Portal portal) {
+    var host = new Steps(transactions, environment, portal);
+    StatementResult result =
+        new LargeChanges(environment, transactions, portal)
+            .utility(utility, () -> Utilities.run(utility, host));
+    if (utility instanceof SchemaStatement.AlterTable alter) {
+      transactions.disabledKeys.observe(alter, host);
+    }
+    return result;
   }
 
   private void prepare(Request.Prepare written, Prepared outer) {
@@ -177,9 +196,11 @@ final class Commands {
 
   private void declare(Request.Declare written, Arguments parameters, Prepared outer) {
     var query = new Prepared(written.query(), outer.parameterTypes(), outer.source());
-    if (transactions.bind(query::plan).hasEffects()) {
+    PreparedQuery plan = transactions.bind(query::plan);
+    if (plan.hasEffects() && (written.isHeld() || !plan.onlyLocks())) {
       throw SqlError.unsupported(
-          "a cursor that changes or locks something", "run its query with a LIMIT");
+          "a cursor that changes something, or that locks rows and has WITH HOLD",
+          "run its query with a LIMIT");
     }
     if (!written.isHeld() && transactions.block().isEmpty()) {
       transactions.requireBlock("DECLARE CURSOR");

@@ -4,12 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
+import meridian.client.MeridianException;
 import meridian.sql.copy.CopyReader;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowBuffer;
+import meridian.sql.engine.pieces.DividedCopy;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Context;
 import meridian.sql.engine.types.SqlState;
@@ -38,6 +41,10 @@ public final class CopyIn {
   /// The received rows, in which each field is an array of bytes.
   private final RowBuffer rows;
 
+  /// Takes the rows instead if they may commit in pieces.
+  private final Optional<DividedCopy> pieces;
+
+  private long received;
   private boolean hasHeaderPending;
   private boolean hasEnded;
 
@@ -59,6 +66,10 @@ public final class CopyIn {
     Memory memory = environment.options.memory().get();
     portal.onClose(memory::close);
     this.rows = new RowBuffer(memory.open());
+    this.pieces =
+        environment.settings.allowsPieces(Setting.COPY)
+            ? Optional.of(new DividedCopy(this::commitPiece, environment.steps))
+            : Optional.empty();
   }
 
   public Format format() {
@@ -86,7 +97,16 @@ public final class CopyIn {
       environment.cancellation.check();
       readRow();
     }
-    portal.setResult(load());
+    portal.setResult(
+        pieces.isPresent()
+            ? StatementResult.of("COPY", located(pieces.get()::finish))
+            : located(
+                () ->
+                    new LargeChanges(environment, transactions, portal)
+                        .withHint(
+                            () -> load(rows::reader),
+                            () ->
+                                "SET meridian.copy = pieces lets COPY commit in several transactions")));
   }
 
   private void enqueue(byte[] data) {
@@ -106,19 +126,30 @@ public final class CopyIn {
   }
 
   private void readRow() {
+    Optional<@Nullable Object[]> row = located(this::nextRow);
+    if (row.isPresent()) {
+      received++;
+      var _ =
+          located(
+              () -> {
+                pieces.ifPresentOrElse(all -> all.add(row.get()), () -> rows.add(row.get()));
+                return row;
+              });
+    }
+  }
+
+  private Optional<@Nullable Object[]> nextRow() {
     try {
       if (hasHeaderPending) {
         hasHeaderPending = false;
         reader.skipHeader();
-        return;
+        return Optional.empty();
       }
-      reader
-          .next()
-          .ifPresentOrElse(
-              row -> rows.add(row.stream().map(field -> field.orElse(null)).toArray()),
-              () -> hasEnded = true);
+      var fields = reader.next();
+      hasEnded = fields.isEmpty();
+      return fields.map(row -> row.stream().map(field -> field.orElse(null)).toArray());
     } catch (SqlError malformed) {
-      throw inRow(rows.size() + 1, malformed);
+      throw malformed.inRow(received + 1 - committed());
     }
   }
 
@@ -126,26 +157,36 @@ public final class CopyIn {
     return PreparedQuery.copy(request.table(), request.columns(), context.catalog(), context);
   }
 
-  private StatementResult load() {
-    return transactions.write(
-        portal,
-        true,
-        false,
-        running -> {
-          PreparedQuery plan = plan(running);
-          return plan.load(parsed(plan.inputColumns(), running), running, running.memory());
-        });
+  private long commitPiece(List<@Nullable Object[]> piece) {
+    long stored =
+        transactions.suspended(portal, () -> load(() -> Batches.of(piece.iterator())).count());
+    environment.cancellation.restartTimeout();
+    return stored;
   }
 
-  private Batches parsed(List<Scalar.Column> targets, Context context) {
+  private StatementResult load(Supplier<Batches> data) {
+    return environment.awaitingLocks(
+        () ->
+            transactions.write(
+                portal,
+                true,
+                false,
+                running -> {
+                  PreparedQuery plan = plan(running);
+                  Batches values = parsed(data.get(), plan.inputColumns(), running);
+                  return plan.load(values, running, running.memory());
+                }));
+  }
+
+  private Batches parsed(Batches data, List<Scalar.Column> targets, Context context) {
     if (targets.size() != columns) {
       throw SqlState.SERIALIZATION_FAILURE.error(
           "another session has just changed the table: try again");
     }
-    Batches received = rows.reader();
+
     long[] number = {0};
     return max ->
-        received.next(max).stream()
+        data.next(max).stream()
             .map(fields -> parsed(fields, ++number[0], targets, context))
             .toList();
   }
@@ -166,12 +207,33 @@ public final class CopyIn {
                     context);
       }
     } catch (SqlError invalid) {
-      throw inRow(number, invalid);
+      throw invalid.inRow(number);
     }
     return row;
   }
 
-  private SqlError inRow(long number, SqlError error) {
-    return error.leaving("COPY " + request.table().name().getLast() + ", row " + number);
+  private long committed() {
+    return pieces.map(DividedCopy::committed).orElse(0L);
+  }
+
+  /// Adds to the error of some work its row, which is counted from the first that has not been
+  /// committed, and how many have been.
+  private <T> T located(Supplier<T> work) {
+    try {
+      return work.get();
+    } catch (SqlError failed) {
+      throw located(failed);
+    } catch (MeridianException failed) {
+      throw located(StoreErrors.translated(failed, environment.catalogs.cached()));
+    }
+  }
+
+  private SqlError located(SqlError error) {
+    var place = new StringBuilder("COPY ").append(request.table().name().getLast());
+    error.row().ifPresent(row -> place.append(", row ").append(committed() + row));
+    if (pieces.isPresent()) {
+      place.append("; the first ").append(committed()).append(" rows have been committed");
+    }
+    return error.leaving(place.toString());
   }
 }

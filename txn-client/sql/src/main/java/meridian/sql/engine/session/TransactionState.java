@@ -62,6 +62,13 @@ final class TransactionState {
     };
   }
 
+  /// Continues after a commit, as the state of a new transaction with the same time and modes.
+  void forgetCommitted() {
+    hasDefined = false;
+    counters.clear();
+    restartUndos.clear();
+  }
+
   /// Writes the counters, just before the commit.
   void finish(Transaction tx) {
     idleDraws.ifPresent(IdleSequenceDraws::write);

@@ -3,6 +3,8 @@ package meridian.sql.engine.session;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.client.PermanentException;
 import meridian.client.Snapshot;
 import meridian.model.KeyRange;
 import meridian.model.Timestamp;
@@ -11,6 +13,7 @@ import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.eval.RowBuffer;
+import meridian.sql.engine.pieces.TooLarge;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.types.SqlState;
@@ -28,6 +31,7 @@ final class Transactions {
   private static final Duration SMALL_QUERY_TIME_MAX = Duration.ofSeconds(2);
 
   final Cursors cursors;
+  final DisabledKeys disabledKeys = new DisabledKeys();
   private final Environment environment;
   private final Autocommit autocommit;
   private Optional<Block> block = Optional.empty();
@@ -71,7 +75,7 @@ final class Transactions {
 
   void beginImplicit() {
     if (block.isEmpty()) {
-      block = Optional.of(new Block(environment, hasCommitFailed));
+      block = Optional.of(new Block(environment, disabledKeys, hasCommitFailed));
       isUsed = false;
     }
   }
@@ -93,7 +97,7 @@ final class Transactions {
 
   /// Aborts the transaction after an error.
   void fail() {
-    block.ifPresent(open -> open.hasFailed = true);
+    block.ifPresent(Block::fail);
     if (!isExplicit) {
       rollback();
     }
@@ -236,17 +240,25 @@ final class Transactions {
     PreparedQuery plan = bind(statement::plan);
     Function<Running, StatementResult> whole =
         running -> whole(work.apply(running), running, portal);
+    if (block.isEmpty() && plan.isPlainInsert()) {
+      portal.setResult(autocommit.withoutLocks(portal, false, whole));
+      portal.hasCommitted = true;
+      return;
+    }
     if (plan.hasEffects() || !block.map(Block::canUseSnapshot).orElse(true)) {
       portal.setResult(write(portal, true, !plan.hasEffects(), whole));
       return;
     }
-    portal.cost.setBudget(SMALL_QUERY_KEYS_MAX, SMALL_QUERY_TIME_MAX);
+    portal.cost.setBudget(SMALL_QUERY_KEYS_MAX, SMALL_QUERY_TIME_MAX, environment.options.clock());
     try {
       portal.setResult(
           block.isPresent()
               ? block.get().run(portal, true, true, whole)
               : autocommit.read(portal, plan.isOneRequest(), whole));
-    } catch (Rerun tooLarge) {
+    } catch (Rerun | PermanentException failed) {
+      if (!TooLarge.explains(failed)) {
+        throw failed;
+      }
       portal.cost.removeBudget();
       KeyRange keys = SqlKeyLayout.keysOf(environment.options.database());
       stream(
@@ -265,6 +277,21 @@ final class Transactions {
     T result = autocommit.write(portal, locksRows, isQuery, work);
     portal.hasCommitted |= !isQuery;
     return result;
+  }
+
+  /// Commits what any open block has done so far, and runs work outside it, with the same `now()`.
+  <T> T suspended(Portal portal, Supplier<T> work) {
+    Optional<Block> open = block;
+    if (open.isEmpty()) {
+      return work.get();
+    }
+    portal.time = open.get().state.time;
+    block = Optional.empty();
+    try {
+      return open.get().suspended(portal, work);
+    } finally {
+      block = open;
+    }
   }
 
   /// A run in a transaction may have to start again, so the client sees no row before its end.

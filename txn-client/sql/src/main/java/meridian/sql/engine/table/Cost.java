@@ -1,7 +1,9 @@
 package meridian.sql.engine.table;
 
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.client.Known;
 import meridian.client.Result;
@@ -21,7 +23,7 @@ public final class Cost {
   private List<ShardId> shards = List.of();
   private long scannedMax = Long.MAX_VALUE;
   private long keysMax = Long.MAX_VALUE;
-  private long deadlineNanos;
+  private BooleanSupplier isLate = () -> false;
 
   /// The rounds of requests. Those of one round run in parallel.
   public long rounds() {
@@ -73,9 +75,10 @@ public final class Cost {
   }
 
   /// Makes the run end with a [Rerun] once it has read or returned more, or taken longer.
-  public void setBudget(long keyCount, Duration time) {
+  public void setBudget(long keyCount, Duration time, InstantSource clock) {
     keysMax = keyCount;
-    deadlineNanos = System.nanoTime() + time.toNanos();
+    long deadlineMillis = clock.millis() + time.toMillis();
+    isLate = () -> clock.millis() > deadlineMillis;
   }
 
   public void removeBudget() {
@@ -84,9 +87,7 @@ public final class Cost {
 
   public void checkBudget() {
     if (keysMax < Long.MAX_VALUE
-        && (keys > keysMax
-            || bytes > Limits.TXN_READ_BYTES_MAX / 4
-            || System.nanoTime() - deadlineNanos > 0)) {
+        && (keys > keysMax || bytes > Limits.TXN_READ_BYTES_MAX / 4 || isLate.getAsBoolean())) {
       throw new Rerun(Rerun.Cause.TOO_LARGE);
     }
   }

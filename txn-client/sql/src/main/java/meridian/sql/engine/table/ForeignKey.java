@@ -185,7 +185,7 @@ public final class ForeignKey {
     }
   }
 
-  String name() {
+  public String name() {
     return TableDescription.shownName(definition.name());
   }
 

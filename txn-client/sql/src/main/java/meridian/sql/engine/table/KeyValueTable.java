@@ -256,10 +256,12 @@ public final class KeyValueTable implements ChangeableTable {
 
   /// Reads rows in the order of their keys, for a statement that changes them.
   ///
-  /// @param from the least key to read, such as the successor of a [#lockKey]; empty for the first
-  ///   row
-  public Batches readFrom(Key from, List<Integer> columns, Storage storage) {
-    RowCursor cursor = new TableReader(this, storage, true).openAt(from);
+  /// @param last the [version][#VERSION] of the row after which to begin
+  /// @param ranges those of the first index
+  public Batches readAfter(
+      Optional<byte[]> last, List<Range> ranges, List<Integer> columns, Storage storage) {
+    RowCursor cursor =
+        new TableReader(this, storage, true).openAfter(last.map(RowFormat::suffixOf), ranges);
     RowFormat.Decoder decoder = format.new Decoder(columns);
     return max -> cursor.next(max, decoder::decode);
   }

@@ -61,6 +61,28 @@ record TableReader(KeyValueTable table, Storage storage, boolean mayLock) {
     return new RowCursor(this, table.rows, new EntryCursor(storage, List.of(ranges), false));
   }
 
+  /// Opens some ranges of the primary key, without the rows up to one.
+  ///
+  /// @param last the suffix of that row; empty for none
+  RowCursor openAfter(Optional<Value> last, List<Table.Range> ranges) {
+    Optional<Key> start = last.map(suffix -> SqlKeyLayout.unplaced(table.rowKey(suffix)).next());
+    last.filter(_ -> table.homes.isPresent())
+        .ifPresent(suffix -> storage.useValuesOf(SqlKeyLayout.tablespaceOf(table.rowKey(suffix))));
+    List<List<KeyRange>> streams =
+        streams(table.path(table.indexes().getFirst()), ranges, false).stream()
+            .map(stream -> stream.stream().map(range -> from(start, range)).toList())
+            .toList();
+    return new RowCursor(this, table.rows, new EntryCursor(storage, streams, false));
+  }
+
+  private static KeyRange from(Optional<Key> unplaced, KeyRange range) {
+    return unplaced.isEmpty() || range.isEmpty()
+        ? range
+        : range.intersect(
+            KeyRange.from(
+                SqlKeyLayout.in(SqlKeyLayout.tablespaceOf(range.start()), unplaced.get())));
+  }
+
   /// Returns the ranges of keys to read in each tablespace, as [EntryCursor] takes them.
   List<List<KeyRange>> streams(
       KeyValueTable.Path path, List<Table.Range> ranges, boolean isReversed) {
