@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.TestServer;
 import meridian.gateway.pg.TestGateway;
 import meridian.sql.Local;
@@ -37,6 +36,7 @@ import org.postgresql.PGConnection;
 
 /// Runs one script of each client against PostgreSQL and against a gateway. The outputs are equal
 /// except for the lines in `NAME.diff`, where `-` marks PostgreSQL's and `+` the gateway's.
+/// `-Dclients.only=PREFIX` selects libraries and frameworks by their scripts' names.
 @Tag("slow")
 class ClientsTest {
   private static Optional<Postgres> postgres = Optional.empty();
@@ -98,76 +98,20 @@ class ClientsTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aDumpKeepsComputedValues(boolean isDefinedThroughJdbc, @TempDir Path directory)
-      throws Exception {
-    Client dumping =
-        endpoint -> {
-          endpoint.run(directory, List.of(program("pg_dump"), "-f", "computed.dump"));
-          return shown(endpoint, directory);
-        };
-    List<String> original = afterDefining(resource("computed.sql"), isDefinedThroughJdbc, dumping);
-    Client restoring =
-        endpoint -> {
-          load(endpoint, directory, "computed.dump");
-          return shown(endpoint, directory);
-        };
-    assertEquals(
-        List.of(), differences(original, restoring.run(newDatabase("as_" + isDefinedThroughJdbc))));
-    assertEquals(List.of(), differences(original, onGateway("computed", directory, restoring)));
-  }
-
-  private static List<String> shown(Endpoint endpoint, Path directory) throws Exception {
-    return endpoint.run(directory, List.of(program("psql"), "-XAc", "table shown order by id"));
-  }
-
-  /// Runs a client on a gateway whose store has the definitions of a script.
-  private static List<String> afterDefining(String script, boolean throughJdbc, Client client)
-      throws Exception {
-    try (var store = new Local(1_000);
-        var gateway = new TestGateway(new CallerConnectionPool((_, _) -> store.database()))) {
-      execute(throughJdbc ? store.connect() : gateway.connect(), script);
-      return client.run(new Endpoint(gateway.port(), "postgres", ""));
-    }
-  }
-
-  /// Through JDBC, each definition in the script has a result for which PostgreSQL has no
-  /// equivalent. A gateway restores it with that result.
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aDumpMarksWhatPostgresWouldComputeDifferently(
-      boolean isDefinedThroughJdbc, @TempDir Path directory) throws Exception {
-    String script =
-        """
-        create table t(s text, c char(3), d char(5), j jsonb,
-          tail text generated always as (right(s, 1)) stored,
-          head text generated always as (s::varchar(2)) stored,
-          same bool generated always as (j = '{"a": 1.0}') stored,
-          word text generated always as (regexp_replace(s, 'a|ab', '')) stored,
-          check (s::timestamp > '2000-01-01'));
-        create view v as select case when s = '' then c else d end::text as padded, 'x' like s as matches,
-          s::date as day, s::time as moment, quote_ident(s) as quoted from t;
-        """;
-    String computing =
-        "insert into t(s, c, d, j) values ('2024-01-02 23:30+02', 'a', 'b', '{\"a\": 1}') returning *";
-    Client dumping =
-        endpoint -> {
-          endpoint.run(directory, List.of(program("pg_dump"), "-f", "marked.sql"));
-          String dump = Files.readString(directory.resolve("marked.sql"));
-          assertEquals(
-              isDefinedThroughJdbc ? 10 : 0,
-              dump.lines().filter(line -> line.contains("meridian_convention(")).count(),
-              dump);
-          return endpoint.run(directory, List.of(program("psql"), "-XAc", computing));
-        };
-    List<String> original = afterDefining(script, isDefinedThroughJdbc, dumping);
-    Client restoring =
-        endpoint -> {
-          load(endpoint, directory, "marked.sql");
-          return dumping.run(endpoint);
-        };
-    assertEquals(original, onGateway("marked", directory, restoring));
+  @Test
+  void aDumpKeepsComputedValues(@TempDir Path directory) throws Exception {
+    copyScripts(directory);
+    Function<String, Client> loading =
+        file ->
+            endpoint -> {
+              load(endpoint, directory, file);
+              endpoint.run(directory, List.of(program("pg_dump"), "-f", file + ".dump"));
+              return endpoint.run(
+                  directory, List.of(program("psql"), "-XAc", "table shown order by id"));
+            };
+    List<String> original = onGateway("computed", directory, loading.apply("computed.sql"));
+    assertEquals(original, loading.apply("computed.sql.dump").run(newDatabase("computed")));
+    assertEquals(original, onGateway("computed", directory, loading.apply("computed.sql.dump")));
   }
 
   @ParameterizedTest
@@ -305,19 +249,6 @@ class ClientsTest {
   }
 
   @Test
-  void aPathOfMissingSchemasShowsNoMarker() throws Exception {
-    try (var gateway = new TestGateway();
-        Connection connection = gateway.connect();
-        Statement statement = connection.createStatement()) {
-      statement.execute("create table t(s text check (right(s, 1) <> '/'))");
-      statement.execute("set search_path = missing");
-      var rows = statement.executeQuery("select pg_get_constraintdef(oid) from pg_constraint");
-      rows.next();
-      assertFalse(rows.getString(1).contains("meridian_convention"), rows.getString(1));
-    }
-  }
-
-  @Test
   void aDumpOfCommonDefinitionsRestores(@TempDir Path directory) throws Exception {
     copyScripts(directory);
     Function<String, Client> loading =
@@ -410,6 +341,7 @@ class ClientsTest {
 
   private static List<String> runScript(Endpoint endpoint, Path parent, String script)
       throws Exception {
+    assumeTrue(script.matches(System.getProperty("clients.only", "") + ".*"), "not selected");
     Path directory = Files.createTempDirectory(parent, "run");
     copyScripts(directory);
     String file = "use_" + script;
@@ -443,7 +375,10 @@ class ClientsTest {
 
   private static Endpoint newDatabase(String name) throws SQLException {
     Postgres real = postgres.orElseThrow();
-    execute(real.connect(), "create database " + name + " owner " + Endpoint.USER);
+    execute(
+        real.connect(),
+        "create database %s owner %s template template0 lc_ctype 'C.UTF-8'"
+            .formatted(name, Endpoint.USER));
     return new Endpoint(real.port(), name, real.password());
   }
 

@@ -1,4 +1,5 @@
-const { Kysely, PostgresDialect, Migrator, sql } = require("kysely");
+const { Kysely, PostgresDialect, sql } = require("kysely");
+const { Migrator } = require("kysely/migration");
 const { jsonArrayFrom } = require("kysely/helpers/postgres");
 const { Pool } = require("pg");
 const { run, rolledBack } = require("./steps");

@@ -1,5 +1,5 @@
 const { url, run, rolledBack } = require("./steps");
-const sql = require("postgres")(url, { onnotice() {} });
+const sql = require("postgres").default(url, { onnotice() {} });
 
 run({
   migrate: () => sql.begin(s => [

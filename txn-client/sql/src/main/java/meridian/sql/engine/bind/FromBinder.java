@@ -128,7 +128,7 @@ record FromBinder(Binder binder, Scope scope) {
         written,
         table.schema(),
         table.rowType(),
-        primary.columns().stream().<Scalar>map(columns::get).toList());
+        table.primaryKey().stream().<Scalar>map(columns::get).toList());
   }
 
   /// Names the rows of a table or a view.

@@ -38,6 +38,12 @@ public interface Table {
   Batches read(
       Index index, List<Range> ranges, boolean isReversed, List<Integer> columns, Context context);
 
+  /// Returns the positions of the primary key's columns. A key that was added to a table with rows
+  /// need not be the one by which they are stored.
+  default List<Integer> primaryKey() {
+    return indexes().getFirst().columns();
+  }
+
   default List<Field> columns() {
     return rowType().fields().orElseThrow();
   }

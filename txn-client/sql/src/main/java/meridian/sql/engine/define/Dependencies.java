@@ -19,6 +19,7 @@ import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.schema.BoundCatalog;
+import meridian.sql.engine.schema.GroupedViews;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.StoredTexts;
 import meridian.sql.engine.tree.Relation;
@@ -230,25 +231,8 @@ record Dependencies(BoundCatalog catalog) {
         .toList();
   }
 
-  /// Returns the views that group by a primary key, and select the table's other columns.
   private List<Part> viewsThatNeed(TableDefinition table, Unique key) {
-    BoundCatalog without =
-        catalog.with(
-            stored()
-                .with(
-                    table
-                        .constrained(List.of())
-                        .with(
-                            table.indexes().stream()
-                                .filter(index -> index.number() != key.index())
-                                .toList())));
-    return views(table)
-        .filter(
-            view ->
-                Completion.fields(catalog, view).isPresent()
-                    && Completion.fields(without, view).isEmpty())
-        .map(this::whole)
-        .toList();
+    return GroupedViews.needing(catalog, table, key).stream().map(this::whole).toList();
   }
 
   private Stream<ViewDefinition> views(TableDefinition table) {

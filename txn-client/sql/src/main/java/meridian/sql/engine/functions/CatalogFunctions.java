@@ -55,6 +55,11 @@ final class CatalogFunctions {
     declareComments(rows);
     declareAbsentFeatures(rows);
     rows.function("pg_encoding_to_char", INT4).returns(NAME, CatalogFunctions::encoding).stable();
+    rows.function("pg_char_to_encoding", NAME)
+        .returns(INT4, CatalogFunctions::encodingNumber)
+        .stable();
+    rows.function("pg_index_column_has_property", REGCLASS, INT4, TEXT)
+        .stable(BOOL, CatalogFunctions::hasProperty);
     rows.function("getdatabaseencoding").computes(NAME, _ -> encoding(UTF8)).stable();
     rows.function("acldefault", CHAR, OID)
         .computes(ACL_ITEM.array(), CatalogFunctions::defaultPrivileges);
@@ -205,7 +210,7 @@ final class CatalogFunctions {
   }
 
   /// Tools ask about these for every database. The answers are PostgreSQL's for one that has no
-  /// partitions, statistics objects, publications, standby or temporary tables.
+  /// partitions, operator families, statistics objects, publications, standby or temporary tables.
   private static void declareAbsentFeatures(Rows rows) {
     rows.function(
             "pg_get_partkeydef pg_get_statisticsobjdef pg_get_statisticsobjdef_columns pg_get_function_sqlbody",
@@ -216,6 +221,7 @@ final class CatalogFunctions {
         .returnsSet(REGCLASS, _ -> Collections.emptyIterator())
         .named("partitionid", "relid")
         .volatility(Overload.Volatility.VOLATILE);
+    rows.function("pg_opfamily_is_visible", OID).returns(BOOL, _ -> null).stable();
     rows.function("pg_relation_is_publishable", REGCLASS).returns(BOOL, _ -> false).stable();
     rows.function("pg_is_in_recovery")
         .computes(BOOL, _ -> false)
@@ -230,6 +236,26 @@ final class CatalogFunctions {
       throw SqlError.unsupported("the encoding " + number, "all text is UTF8");
     }
     return "UTF8";
+  }
+
+  private static int encodingNumber(String name) {
+    if (!List.of("utf8", "utf-8", "unicode").contains(Ascii.toLowerCase(name))) {
+      throw SqlError.unsupported("the encoding " + name, "all text is UTF8");
+    }
+    return UTF8;
+  }
+
+  /// Every index is listed as an ascending B-tree.
+  private static @Nullable Boolean hasProperty(
+      Context context, int index, int key, String property) {
+    if (SystemObjects.of(context).indexKey(index, key).orElse("").isEmpty()) {
+      return null;
+    }
+    return switch (Ascii.toLowerCase(property)) {
+      case "asc", "nulls_last", "orderable", "returnable", "search_array", "search_nulls" -> true;
+      case "desc", "nulls_first", "distance_orderable" -> false;
+      default -> null;
+    };
   }
 
   private static RecordValue option(@Nullable Object text) {

@@ -15,25 +15,60 @@ import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.bind.Binder;
 import meridian.sql.engine.functions.PostgresCatalog;
+import meridian.sql.engine.types.Ascii;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.From;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
+import meridian.sql.syntax.Tokens;
 
 /// Prints stored expressions and queries as PostgreSQL text, with the present names of their
 /// objects. A name is qualified unless the search path finds it. A text of an earlier format is
 /// returned as it is.
 public record Printer(BoundCatalog catalog) {
+  /// The words that PostgreSQL prints in capitals. Migration tools compare such texts with their
+  /// own.
+  private static final Set<String> CAPITALIZED =
+      Token.words(
+          """
+          AND OR NOT IS NULL DISTINCT FROM IN BETWEEN LIKE ILIKE ANY ALL ARRAY ROW CASE WHEN THEN ELSE
+          END CAST AS COALESCE NULLIF GREATEST LEAST EXTRACT VALUE CURRENT_DATE CURRENT_TIME
+          CURRENT_TIMESTAMP LOCALTIME LOCALTIMESTAMP CURRENT_USER SESSION_USER""");
+
   /// Prints a default, a check, a generated column, an index's term or a trigger's condition.
   public String expression(String stored) {
     if (!StoredSql.isCurrent(stored)) {
       return stored;
     }
     var text = new TokenText(stored);
+    for (int i = 0; i < text.size(); i++) {
+      Token token = text.get(i);
+      if (token.category() == Token.Category.WORD) {
+        text.replace(i, i, token.isAny(CAPITALIZED) ? token.key() : Ascii.toLowerCase(token.key()));
+      }
+    }
     StoredTexts.columns(stored, text)
         .forEach(
             index -> text.replace(index, index, Identifiers.quoteIdent(text.get(index).value())));
     nameObjects(text);
-    return text.toString().substring(StoredSql.MARK.length());
+    return withoutParentheses(text.toString().substring(StoredSql.MARK.length()));
+  }
+
+  /// Removes the parentheses around a whole expression, unless they belong to a row or a subquery.
+  private static String withoutParentheses(String expression) {
+    var in = new Tokens(Lexer.tokens(expression, Profile.EXACT), Profile.EXACT);
+    return in.skipGroup()
+            && in.isAtEnd()
+            && switch (StatementParser.expression(expression)) {
+              case Expr.Row _, Expr.Subquery _ -> false;
+              default -> true;
+            }
+        ? withoutParentheses(
+            expression.substring(expression.indexOf('(') + 1, expression.lastIndexOf(')')).strip())
+        : expression;
   }
 
   /// Prints the query of a view. Its columns may have other names than those of the view.

@@ -1,12 +1,15 @@
 package meridian.sql.engine.system;
 
+import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.ObjectNameType.REGPROC;
+import static meridian.sql.engine.types.OidType.OID;
 
 import java.util.List;
 import java.util.stream.Stream;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.FunctionTable;
 import meridian.sql.engine.functions.Overload;
+import meridian.sql.engine.functions.PostgresCatalog;
 import meridian.sql.engine.functions.ResourceFiles;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Ascii;
@@ -30,6 +33,8 @@ final class BuiltInRows {
   }
 
   private Contents collect() {
+    // ActiveRecord finds the array types by the signature of their input function.
+    function("array_in", List.of(PostgresCatalog.type("cstring").orElseThrow(), OID, INT4));
     for (String family : List.of("array", "enum", "record")) {
       Stream.of("_in", "_out", "_recv", "_send").forEach(suffix -> support(family + suffix));
     }

@@ -63,6 +63,12 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     return catalog.printer().expression(stored);
   }
 
+  /// Like [#expression], for a default or a generated column.
+  String value(String stored, Row owner) {
+    addDependencies(stored, owner);
+    return texts().value(stored);
+  }
+
   void addDependencies(String stored, Row owner) {
     for (long number : StoredTexts.objects(stored)) {
       Definition used = catalog.stored().get(number);
@@ -176,7 +182,7 @@ record DefinitionRows(Contents rows, BoundCatalog catalog) {
     arrayType(type);
     domain
         .initial()
-        .map(term -> expression(term.sql(), type))
+        .map(term -> value(term.sql(), type))
         .ifPresent(text -> type.set("typdefault", text).set("typdefaultbin", text));
     int oid = type.oid();
     for (Definition.Domain.Check check : domain.checks()) {

@@ -13,12 +13,16 @@ import meridian.sql.catalog.ConstraintDefinition.Action;
 import meridian.sql.catalog.ConstraintDefinition.Check;
 import meridian.sql.catalog.ConstraintDefinition.ForeignKey;
 import meridian.sql.catalog.ConstraintDefinition.Unique;
+import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.IndexDeclaration;
 import meridian.sql.catalog.IndexDefinition;
 import meridian.sql.catalog.IndexExpressions;
+import meridian.sql.catalog.MaterializedViews;
 import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.SchemaChangeGuards;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.ViewDefinition;
+import meridian.sql.engine.schema.GroupedViews;
 import meridian.sql.engine.schema.Names;
 import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.schema.StoredTexts;
@@ -219,6 +223,17 @@ record KeyRows(DefinitionRows definitions, TableDefinition table, Row relation) 
         .set("conkey", numbers(table, key.places()))
         .set("conindid", index);
     rows().dependency(new Row("pg_class").set("oid", index), "i", "pg_constraint", row.oid());
+    if (key.isPrimary()) {
+      // A dump then defines such a view after the key.
+      for (ViewDefinition view : GroupedViews.needing(definitions.catalog(), table, key)) {
+        int rule =
+            Oids.of(
+                MaterializedViews.owner(definitions.catalog().stored(), view)
+                    .<Definition>map(owner -> owner)
+                    .orElse(view));
+        rows().dependency(new Row("pg_rewrite").set("oid", rule), "n", "pg_constraint", row.oid());
+      }
+    }
   }
 
   private void foreignKey(Row row, ForeignKey key) {

@@ -1,9 +1,11 @@
 package meridian.sql.engine.system;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.QualifiedName;
+import meridian.sql.catalog.StoredSql;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.catalog.ViewDefinition;
 import meridian.sql.engine.bind.Binder;
@@ -14,9 +16,11 @@ import meridian.sql.engine.schema.Oids;
 import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.Type;
+import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.FunctionSource;
 import meridian.sql.syntax.FunctionTypes;
 import meridian.sql.syntax.Identifiers;
+import meridian.sql.syntax.StatementParser;
 import meridian.sql.syntax.Token;
 
 /// Prints views, functions, triggers and types, for the system catalogs and for dumps. A text that
@@ -31,6 +35,31 @@ public record ObjectTexts(BoundCatalog catalog) {
   public String check(String stored, boolean isPretty) {
     return (isPretty ? "CHECK (%s)" : "CHECK ((%s))")
         .formatted(catalog.printer().expression(stored));
+  }
+
+  /// Returns a default or a generated column. Frameworks recognize a constant by its form.
+  String value(String stored) {
+    String text = catalog.printer().expression(stored);
+    if (!StoredSql.isCurrent(stored)) {
+      return text;
+    }
+    if (text.matches("-[0-9]+(\\.[0-9]*)?")) {
+      int bits = text.contains(".") ? Long.SIZE : new BigInteger(text).bitLength();
+      return "'%s'::%s"
+          .formatted(
+              text, bits < Integer.SIZE ? "integer" : bits < Long.SIZE ? "bigint" : "numeric");
+    }
+    return switch (StatementParser.expression(text)) {
+      case Expr.Prefix _,
+          Expr.Infix _,
+          Expr.Logical _,
+          Expr.Test _,
+          Expr.Between _,
+          Expr.In _,
+          Expr.Quantified _ ->
+          "(" + text + ")";
+      default -> text;
+    };
   }
 
   /// Returns the default of a serial column.

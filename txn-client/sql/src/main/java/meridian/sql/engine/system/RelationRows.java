@@ -196,10 +196,9 @@ final class RelationRows {
     switch (column.filling()) {
       case Filling.Nothing() -> {}
       case Filling.Default(String expression) ->
-          filling(attribute, row -> definitions.expression(expression, row));
+          filling(attribute, row -> definitions.value(expression, row));
       case Filling.Generated(String expression) ->
-          filling(
-              attribute.set("attgenerated", "s"), row -> definitions.expression(expression, row));
+          filling(attribute.set("attgenerated", "s"), row -> definitions.value(expression, row));
       case Filling.Identity(long sequence, boolean isAlways)
           when column.declared().isSerial() && !isAlways -> {
         owned.put(sequence, "a");
