@@ -153,6 +153,22 @@ public final class KeyValueTable implements ChangeableTable {
   }
 
   @Override
+  public List<Integer> primaryKey() {
+    return description
+        .definition()
+        .primaryKey()
+        .filter(
+            key ->
+                description
+                    .definition()
+                    .index(key.index())
+                    .filter(IndexDefinition::isFilled)
+                    .isPresent())
+        .map(key -> description.positions(key.places()))
+        .orElse(List.of());
+  }
+
+  @Override
   public double rowCount() {
     // A small table may be about to grow, and a scan of it conflicts with every change.
     return Math.max(Limits.PAGE_ROWS_MAX, (double) statistics.rows());
