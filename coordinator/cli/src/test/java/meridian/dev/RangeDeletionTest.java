@@ -45,8 +45,8 @@ import meridian.paxos.FastPathSettings;
 import meridian.program.Program;
 import meridian.runtime.Cluster;
 import meridian.shell.ShellCommand;
-import meridian.sql.SqlSession;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.engine.session.Session;
 import meridian.txn.Entry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -208,12 +208,12 @@ class RangeDeletionTest {
   void aLargeTableIsDeletedInOneRevision() throws SQLException {
     try (var connection = MeridianDriver.connect(db);
         var sql = connection.createStatement()) {
-      SqlSession session = connection.unwrap(SqlSession.class);
-      session.engine().steps().setRows(5);
+      Session session = connection.unwrap(Session.class);
+      session.steps().setRows(5);
       sql.execute("create table t(id int primary key)");
       for (String statement : List.of("truncate table t", "drop table t")) {
         sql.execute("insert into t select * from generate_series(1, 200)");
-        long table = session.catalog().named("t").orElseThrow().number();
+        long table = session.knownCatalog().named("t").orElseThrow().number();
         KeyRange rows =
             new KeyRange(
                 SqlKeyLayout.stamp(table).next(),
@@ -233,11 +233,11 @@ class RangeDeletionTest {
           var writer = MeridianDriver.connect(db);
           var ddl = owner.createStatement();
           var dml = writer.createStatement()) {
-        SqlSession session = owner.unwrap(SqlSession.class);
-        session.engine().steps().setRows(5);
+        Session session = owner.unwrap(Session.class);
+        session.steps().setRows(5);
         ddl.execute("create table if not exists w(id int primary key, u int unique)");
-        ddl.execute("insert into w select x, x from system_range(1, 200)");
-        long table = session.catalog().named("w").orElseThrow().number();
+        ddl.execute("insert into w select x, x from generate_series(1, 200) x");
+        long table = session.knownCatalog().named("w").orElseThrow().number();
         writer.setAutoCommit(false);
         var savepoint = writer.setSavepoint();
         dml.execute("insert into w values (500, 500)");

@@ -23,7 +23,7 @@ import meridian.harness.cluster.Processes;
 import meridian.harness.cluster.ServerCluster;
 import meridian.model.Key;
 import meridian.model.Value;
-import meridian.sql.SqlErrorTranslator;
+import meridian.sql.engine.session.StoreErrors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -181,7 +181,7 @@ class DamagedDiskIT {
     assertFalse(Files.exists(folder.resolve("out")));
     try (Database db = connect(1)) {
       var lost = assertThrows(PermanentException.class, () -> db.get(key(7), ReadOptions.NEAREST));
-      assertEquals("XX001", SqlErrorTranslator.translated(lost).getSQLState());
+      assertEquals("XX001", StoreErrors.translated(lost).state());
       assertThrows(MeridianException.class, () -> db.get(key(7)));
     }
   }

@@ -20,7 +20,6 @@ import meridian.model.Key;
 import meridian.model.KeyRange;
 import meridian.model.ShardId;
 import meridian.model.Value;
-import meridian.sql.SqlSession;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,7 @@ class TablesOnMovingShardsTest {
         Connection connection = MeridianDriver.connect(db);
         Statement sql = connection.createStatement()) {
       sql.execute("create table t(id int primary key, n int unique)");
-      sql.execute("insert into t select x, x from system_range(1, 3000)");
+      sql.execute("insert into t select x, x from generate_series(1, 3000) x");
       long then = db.put(Key.utf8("~"), Value.number(0)).millis() + 1;
       Look.await("that time is over", () -> db.now().millis() > then);
       sql.execute("create table later(id int)");
@@ -64,8 +63,6 @@ class TablesOnMovingShardsTest {
       sql.setFetchSize(100);
       long first = 3_000 * 3_001 / 2;
       String past = "select n from t as of system time '" + Instant.ofEpochMilli(then) + "'";
-      SqlSession session = connection.unwrap(SqlSession.class);
-      assertTrue(session.canStream(session.plan(past)));
       assertEquals(first, sum(sql, past));
       assertEquals(1, sql.executeUpdate("insert into later values (1)"));
       assertEquals(first + 20_000L * rounds, sum(sql, "select n from t"));

@@ -83,6 +83,8 @@ final class Parameters {
             : given[2] instanceof SQLType named ? named.getVendorTypeNumber() : (int) given[2];
     if (IGNORED_TYPES.contains(type)) {
       to.setObject(position, value);
+    } else if (type == Types.TIMESTAMP_WITH_TIMEZONE && value instanceof Timestamp time) {
+      to.setObject(position, converted(time.toInstant()));
     } else {
       to.setObject(position, value, type, given.length > 3 ? (int) given[3] : -1);
     }

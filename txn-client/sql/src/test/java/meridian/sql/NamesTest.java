@@ -40,7 +40,7 @@ class NamesTest extends Cases {
           "select {v} from a",
           "select {a.v} from a join b on a.id = b.id",
           "select {b.v} from b a, a b",
-          "select {main.a.v} from b left join main.a using (id)",
+          "select {public.a.v} from b left join public.a using (id)",
           "select {a.v} from (b join a on true) join b c on true",
           "select {v} from a where exists (select 1 from b where v is null)",
           "select (select {v} from a) from b",
@@ -96,6 +96,6 @@ class NamesTest extends Cases {
     run(
         "create table stay(a date, b date, weeks int generated always as ((b - a) / 7) stored, check (b - a < 30))");
     gives("1", "insert into stay(a, b) values ('2024-01-01', '2024-01-14') returning weeks");
-    fails("23513", "", "insert into stay(a, b) values ('2024-01-01', '2024-02-14')");
+    fails("23514", "", "insert into stay(a, b) values ('2024-01-01', '2024-02-14')");
   }
 }

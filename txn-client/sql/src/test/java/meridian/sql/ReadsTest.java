@@ -31,7 +31,7 @@ class ReadsTest {
       assertEquals("2", rows(b, "select count(*) from t"));
 
       each(b, "set reads max-staleness 10s");
-      assertEquals("42S02", state(b, "select id from t"), "the table is younger");
+      assertEquals("42P01", state(b, "select id from t"), "the table is younger");
       local.awaitAge(writer, 10);
       local.resetRequests();
       each(b, "set reads max-staleness 10ms", "select a.id from t a join t b on a.id = b.id + 1");

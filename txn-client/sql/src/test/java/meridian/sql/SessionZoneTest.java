@@ -13,7 +13,6 @@ import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.util.GregorianCalendar;
 import java.util.TimeZone;
-import meridian.sql.h2.Engine;
 import org.junit.jupiter.api.Test;
 
 /// Sessions whose time zone is neither UTC nor that of the JVM.
@@ -37,17 +36,8 @@ class SessionZoneTest extends Cases {
             + " case since when '2024-06-01' then 1 end e from t",
         "set time zone 'Asia/Tokyo'",
         "insert into t(id) values (1)");
-    gives("2024-06-01 00:00:00-09:30", "select since from t");
-    gives("TRUE 2024-06-01 00:00:00-09:30 TRUE TRUE 1", "select * from v");
-  }
-
-  @Test
-  void theZoneSurvivesARestartAfterLackOfMemory() throws SQLException {
-    try (var engine = new Engine()) {
-      Local.each(engine.jdbc(), "set time zone 'Pacific/Marquesas'");
-      engine.restart();
-      assertEquals("Pacific/Marquesas", engine.timeZone());
-    }
+    gives("2024-06-01 18:30:00+09", "select since from t");
+    gives("t 2024-06-01 18:30:00+09 t t 1", "select * from v");
   }
 
   @Test
@@ -55,7 +45,12 @@ class SessionZoneTest extends Cases {
     createTable();
     Date day = Date.valueOf("2024-01-01");
     Time time = Time.valueOf("01:02:03");
-    gives("2024-01-01 01:02:03 2024-01-01 12:00:00", "select ?, ?, ?", day, time, NOON);
+    gives(
+        "2024-01-01 01:02:03 2024-01-01 12:00:00",
+        "select ?::date, ?::time, ?::timestamp",
+        day,
+        time,
+        NOON);
     try (var query =
         c.prepareStatement(
             "select date '2024-01-01' d, time '01:02:03', timestamp '2024-01-01 12:00:00'")) {
@@ -130,7 +125,7 @@ class SessionZoneTest extends Cases {
         given.toLocalDateTime(),
         given.toInstant());
     gives("1 changed", "insert into fine select id, ? from t where ts is not null", given);
-    gives("2024-01-01 12:00:00.123456789", "select ts from fine where ts = ?", given);
+    gives("2024-01-01 12:00:00.123457", "select ts from fine where ts = ?", given);
     gives("1", "select id from (select * from fine) s where ts = ?", given);
   }
 
@@ -194,9 +189,9 @@ class SessionZoneTest extends Cases {
     gives(
         "2024-01-01 00:00:00 " + day.getTime() / 1_000,
         "select ts, extract(epoch from at)::bigint from t");
-    gives("2024-01-01", "select ? from t where at between ? and ?", day, day, day);
+    gives("2024-01-01", "select ?::date from t where at between ? and ?", day, day, day);
     gives("1", "select id from t where (at at time zone 'UTC')::date <= ?", day);
-    gives("2024-01-01", "insert into t values (2, null, now(), ?) returning note", day);
+    gives("2024-01-01", "insert into t values (2, null, now(), ?::date) returning note", day);
   }
 
   @Test
@@ -211,7 +206,7 @@ class SessionZoneTest extends Cases {
       assertEquals(
           Instant.parse("2024-07-01T15:00:00Z").toEpochMilli(), rows.getDate(1, tokyo).getTime());
       assertEquals(
-          Instant.parse("1969-12-31T22:30:00Z").toEpochMilli(), rows.getTime(1, tokyo).getTime());
+          Instant.parse("1970-01-01T22:30:00Z").toEpochMilli(), rows.getTime(1, tokyo).getTime());
       assertEquals(Timestamp.valueOf("1970-01-01 10:00:00"), rows.getTimestamp(2));
     }
   }

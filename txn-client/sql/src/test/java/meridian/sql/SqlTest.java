@@ -5,7 +5,6 @@ import static meridian.sql.Local.rows;
 import static meridian.sql.Local.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.Connection;
@@ -15,8 +14,10 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import meridian.client.ReadOptions;
 import meridian.model.Key;
 import meridian.model.Value;
+import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.codec.TupleWriter;
 import org.junit.jupiter.api.AfterEach;
@@ -98,9 +99,9 @@ class SqlTest {
   @Test
   void refusesWhatConstraintsForbidAndKeepsNothingOfIt() throws SQLException {
     makeOrders();
-    assertEquals("23506", state(a, "insert into line values (1,'zz',1)"));
+    assertEquals("23503", state(a, "insert into line values (1,'zz',1)"));
     assertEquals("23503", state(a, "delete from ordr where id=1"));
-    assertEquals("23513", state(a, "insert into item values('d',-1)"));
+    assertEquals("23514", state(a, "insert into item values('d',-1)"));
     assertEquals("23502", state(a, "insert into ordr values(9,null,null)"));
     assertEquals("23505", state(a, "insert into ordr values(10,'x',null),(1,'y',null)"));
     assertEquals(
@@ -125,13 +126,13 @@ class SqlTest {
 
     each(a, "begin", "create table t9(x int primary key)", "insert into t9 values(1)");
     assertEquals("1", rows(a, "select x from t9"));
-    assertEquals("42S02", state(b, "select x from t9"));
+    assertEquals("42P01", state(b, "select x from t9"));
     each(a, "rollback");
-    assertEquals("42S02", state(a, "select x from t9"));
+    assertEquals("42P01", state(a, "select x from t9"));
     each(a, "create table t9(x int primary key)", "insert into t9 values(1)");
     assertEquals("1", rows(b, "select x from t9"));
     each(a, "drop table t9");
-    assertEquals("42S02", state(b, "select x from t9"));
+    assertEquals("42P01", state(b, "select x from t9"));
     each(a, "create table t9(x int primary key)");
     assertEquals("", rows(b, "select x from t9"));
   }
@@ -180,8 +181,8 @@ class SqlTest {
     assertEquals("b;c", rows(b, "select sku from dear order by sku"));
     each(a, "create or replace view dear as select * from item where price > 10");
     assertEquals("c", rows(b, "select sku from dear order by sku"));
-    assertEquals("1", rows(b, "select next value for s"));
-    assertTrue(Integer.parseInt(rows(a, "select next value for s")) > 1);
+    assertEquals("1", rows(b, "select nextval('s')"));
+    assertTrue(Integer.parseInt(rows(a, "select nextval('s')")) > 1);
   }
 
   @Test
@@ -229,9 +230,8 @@ class SqlTest {
     each(
         a,
         "create table t(id serial primary key, data jsonb, at timestamptz default now(), b bytea)",
-        "insert into t(data) values (json '{\"timestamptz\": 1}'::json)");
-    assertEquals("{\"timestamptz\":1} TRUE", rows(b, "select data, at <= now() from t"));
-    assertEquals("t main", rows(a, "show tables"));
+        "insert into t(data) values ('{\"timestamptz\":1}')");
+    assertEquals("{\"timestamptz\": 1} t", rows(b, "select data, at <= now() from t"));
   }
 
   @Test
@@ -241,8 +241,7 @@ class SqlTest {
     assertEquals("3", rows(a, "select count(*) from item as of system time '-1ms'"));
     assertEquals("1", rows(a, "select count(*) from item as of system time '-1ms' where sku='a'"));
     assertEquals("22007", state(a, "select 1 from item as of system time 'soon'"));
-    assertEquals(
-        "22007", state(a, "select 1 from item as of system time '+999999999-01-01 00:00'"));
+    assertEquals("22008", state(a, "select 1 from item as of system time '999999999-01-01'"));
     each(a, "begin");
     assertEquals("25001", state(a, "select 1 from item as of system time '-1s'"));
   }
@@ -253,10 +252,16 @@ class SqlTest {
     each(a, "create index by_price on item(price)");
     assertEquals("item 3 rows, all well", rows(a, "check table item"));
     assertEquals("line 3 rows, all well", rows(b, "check table line"));
-    assertEquals("42S02", state(a, "check table nothing"));
+    assertEquals("42P01", state(a, "check table nothing"));
 
     // Corrupt the table: delete a row directly, leaving its index entry and its child rows.
-    long table = a.unwrap(SqlSession.class).catalog().named("item").orElseThrow().number();
+    long table =
+        local
+            .database()
+            .<Catalog>reading(ReadOptions.STRICT, Catalog::read)
+            .named("item")
+            .orElseThrow()
+            .number();
     byte[] row = new TupleWriter().raw(SqlKeyLayout.table(table)).integer(1).text("c").toBytes();
     local.database().withReservedKeys().delete(Key.wrap(row));
 
@@ -282,11 +287,11 @@ class SqlTest {
     for (int i = 0; i < 72; i += 8) {
       each(
           a,
-          "insert into big select x, mod(x, 70), repeat('x', 1000000) from system_range("
+          "insert into big select x, mod(x, 70), repeat('x', 1000000) from generate_series("
               + i
               + ", "
               + (i + 7)
-              + ")");
+              + ") x");
     }
     assertEquals("72", rows(a, "select count(*) from big where fill <> ''"));
     each(a, "begin");
@@ -317,7 +322,7 @@ class SqlTest {
   @Tag("slow")
   void aStreamThatReadsAheadReturnsEachRowOnce() throws SQLException {
     each(a, "create table t(id int primary key)");
-    each(a, "insert into t select x from system_range(1, 2500)");
+    each(a, "insert into t select x from generate_series(1, 2500) x");
     try (Statement select = a.createStatement()) {
       select.setFetchSize(10);
       for (String query :
@@ -328,26 +333,6 @@ class SqlTest {
         assertEquals(rows(b, query), String.join(";", Local.rows(select.executeQuery(query))));
       }
     }
-  }
-
-  @Test
-  void aVariableTakesItsValueFromTables() throws SQLException {
-    makeOrders();
-    each(a, "set @many = (select count(*) from item)");
-    assertEquals("3", rows(a, "select @many"));
-    each(a, "set @new = (select sku from final table (insert into item values ('d', 4)))");
-    assertEquals("4", rows(b, "select count(*) from item"));
-  }
-
-  /// A write outside a statement would be lost silently.
-  @Test
-  void noRowIsWrittenOrReadOutsideOfAStatement() throws SQLException {
-    makeOrders();
-    try (Statement h2 = a.unwrap(SqlSession.class).h2().createStatement()) {
-      assertThrows(SQLException.class, () -> h2.execute("insert into item values ('d', 4)"));
-      assertThrows(SQLException.class, () -> h2.execute("select * from item"));
-    }
-    assertEquals("3", rows(a, "select count(*) from item"));
   }
 
   @Test

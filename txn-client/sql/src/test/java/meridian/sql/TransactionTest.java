@@ -56,8 +56,10 @@ class TransactionTest {
     assertEquals("0;110", rows(a, "select n from acc order by id"));
     a.rollback();
 
-    each(a, "insert into acc values(3,3)");
+    each(a, "insert into acc values(3,3)", "savepoint s");
     assertEquals("23505", state(a, "insert into acc values(4,4),(1,1)"));
+    assertEquals("25P02", state(a, "select 1"));
+    each(a, "rollback to s");
     a.commit();
     assertEquals("1;2;3", rows(b, "select id from acc order by id"));
   }
@@ -112,7 +114,7 @@ class TransactionTest {
       each(a, "begin", "delete from t", rollback);
       assertEquals("1", rows(a, "select id from t"), rollback);
     }
-    assertEquals("0A000", state(a, "begin read often"));
+    assertEquals("42601", state(a, "begin read often"));
   }
 
   @Test
@@ -129,12 +131,13 @@ class TransactionTest {
   void aSavepointThatIsReleasedIsGoneWithThoseSetAfterIt() throws SQLException {
     each(a, "create table t(id int primary key)");
     assertEquals("25P01", state(a, "release savepoint s"));
-    each(a, "begin", "savepoint one", "savepoint two", "savepoint three");
+    each(a, "begin", "savepoint one");
     assertEquals("3B001", state(a, "release savepoint four"));
+    each(a, "rollback to one", "savepoint two", "savepoint three");
     each(a, "insert into t values (1)", "release two");
+    assertEquals("1", rows(a, "select id from t"), "what was written since stays");
     assertEquals("3B001", state(a, "rollback to three"));
     assertEquals("3B001", state(a, "rollback to two"));
-    assertEquals("1", rows(a, "select id from t"), "what was written since stays");
     each(a, "rollback to one", "commit");
     assertEquals("", rows(b, "select id from t"));
 

@@ -63,13 +63,13 @@ import meridian.runtime.grpc.NodeServer;
 import meridian.server.NodeStarter;
 import meridian.server.host.HostedNode;
 import meridian.server.http.HttpApi;
-import meridian.sql.SqlSession;
 import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.SqlKeyLayout;
 import meridian.sql.catalog.TableReplacement;
 import meridian.sql.catalog.Truncation;
+import meridian.sql.engine.session.Session;
 import meridian.tls.Certificates;
 import meridian.tls.TlsFiles;
 import org.junit.jupiter.api.AfterAll;
@@ -414,13 +414,23 @@ class AccessTest {
         sql(root, "grant all on town to sam");
         sql(root, "grant select on all tables to analyst");
         sql(sam, insert);
+        assertEquals(
+            "t f;",
+            sql(
+                sam,
+                "select has_table_privilege('town', 'insert'), has_table_privilege('pay', 'insert')"));
+        assertEquals(
+            "t f;",
+            sql(
+                root,
+                "select has_table_privilege('sam', 'pay', 'select'), has_schema_privilege('sam', 'public', 'create')"));
         assertEquals("town ALL;pay SELECT;", sql(sam, "show grants for sam"));
         refusedSql("42501 user sam may not change definitions", sam, "drop table town");
         refusedSql("0LP01 sam would keep", root, "revoke all on town from sam");
         refusedSql("0LP01 there is no user", root, "grant all on town to nobody");
         refusedSql("0A000", root, "grant insert on pay to sam");
 
-        sql(root, "revoke all on schema main from analyst");
+        sql(root, "revoke all on all tables from analyst");
         sql(root, "revoke insert, update, delete on town from sam");
         assertEquals("1 Ghent;", sql(sam, "select * from town"));
         refusedSql("42501", sam, "delete from town");
@@ -590,14 +600,14 @@ class AccessTest {
       try (Connection owner = DriverManager.getConnection(url, "owner", "correct staple");
           Connection clerk = DriverManager.getConnection(url, "clerk", "correct staple");
           Connection inTransaction = DriverManager.getConnection(url, "clerk", "correct staple")) {
-        sql(owner, "insert into log(d) select x from system_range(1, 50)");
-        owner.unwrap(SqlSession.class).engine().steps().setRows(2);
+        sql(owner, "insert into log(d) select x from generate_series(1, 50) x");
+        owner.unwrap(Session.class).steps().setRows(2);
         for (String change :
             List.of(
                 "truncate log",
                 // a small table is copied at once
                 "alter table log alter column d type numeric(10, 4)",
-                "insert into log(d) select x from system_range(1, 4)",
+                "insert into log(d) select x from generate_series(1, 4) x",
                 "alter table log alter column s type varchar(9)",
                 "alter table log add primary key(id)",
                 // a large table changes in steps
@@ -629,7 +639,7 @@ class AccessTest {
         assertEquals("", sql(root, "show grants for viewers"));
 
         // A grantee cannot take its rights to another table, and a new table inherits none.
-        Database ofClerk = clerk.unwrap(SqlSession.class).database();
+        Database ofClerk = clerk.unwrap(Database.class);
         String move = new TableReplacement(1, 2, List.of()).name();
         var refused =
             assertThrows(RuntimeException.class, () -> ofClerk.changeAccess(move, List.of()));
@@ -656,7 +666,8 @@ class AccessTest {
 
   private static void refusedSql(String start, Connection connection, String text) {
     SQLException error = assertThrows(SQLException.class, () -> sql(connection, text));
-    String said = error.getSQLState() + " " + error.getMessage();
+    String message = error.getMessage().replaceFirst("^(ERROR: )?(permission denied: )?", "");
+    String said = error.getSQLState() + " " + message;
     assertTrue(said.startsWith(start), said);
   }
 

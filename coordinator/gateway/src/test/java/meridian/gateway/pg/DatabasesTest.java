@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.StringJoiner;
 import meridian.client.Database;
 import meridian.client.Meridian;
@@ -116,16 +117,10 @@ class DatabasesTest {
     }
     assertEquals("1", ask(admin, "select * from postgres.public.t"));
     assertEquals("1", ask(admin, "select nextval('postgres.public.' || 's')"));
-    run(
-        admin,
-        "create table named(name text)",
-        "insert into named values ('test.main.s')",
-        "create view drawing as select nextval(name) from named",
-        "create table drawn(a int, b bigint default nextval('test.main.' || 's'))");
-    assertEquals("0A000", ask(admin, "select * from drawing"));
-    assertEquals("0A000", ask(admin, "insert into drawn(a) values (1)"));
-    run(admin, "update named set name = 'postgres.main.s'");
-    assertEquals("2", ask(admin, "select * from drawing"));
+    run(admin, "create table named(name text)", "insert into named values ('test.public.s')");
+    assertEquals("0A000", ask(admin, "select nextval(name) from named"));
+    run(admin, "update named set name = 'postgres.public.s'");
+    assertEquals("2", ask(admin, "select nextval(name) from named"));
     assertEquals("a", ask(admin, "select 'a'::postgres.public.mood"));
     assertEquals("", ask(admin, "analyze postgres.public.t"));
     CopyManager copy = admin.unwrap(PGConnection.class).getCopyAPI();
@@ -137,7 +132,7 @@ class DatabasesTest {
             () -> copy.copyIn("copy test.public.t from stdin", new StringReader("")));
     assertTrue(foreign.getMessage().contains("cross-database"), foreign.getMessage());
     try (Connection jdbc = DriverManager.getConnection("jdbc:" + server.uri())) {
-      assertEquals("TRUE", ask(jdbc, "select nextval('s' || '') > 1"));
+      assertEquals("t", ask(jdbc, "select nextval('s' || '') > 1"));
       for (String sql :
           List.of(
               "select nextval('test.public.' || 's')",
@@ -146,7 +141,7 @@ class DatabasesTest {
               "select 'a'::test.public.mood")) {
         assertEquals("0A000", ask(jdbc, sql), sql);
       }
-      assertEquals("42S02", ask(jdbc, "select ('test.main.' || 't')::regclass"));
+      assertEquals("0A000", ask(jdbc, "select ('test.public.' || 't')::regclass"));
     }
   }
 
@@ -221,7 +216,7 @@ class DatabasesTest {
   }
 
   @Test
-  void anInsertIsRefusedIfItsFunctionWouldMissEarlierRows() throws Exception {
+  void theFunctionOfAnInsertSeesTheEarlierRows() throws Exception {
     run(
         admin,
         "create table t(id int primary key, n int)",
@@ -239,7 +234,9 @@ class DatabasesTest {
           "select * from outermost",
           "with s as (select g, f() from generate_series(1, 2) g) select * from s"
         }) {
-      assertEquals("0A000", ask(admin, "insert into t " + rows), rows);
+      run(admin, "insert into t " + rows);
+      assertEquals("1 2", ask(admin, "select n from t order by n"), rows);
+      run(admin, "delete from t");
     }
     for (String rows :
         List.of(
@@ -259,7 +256,7 @@ class DatabasesTest {
         "insert into t select g, f() from (select g from generate_series(6, 7) g order by g) s");
     assertEquals("1 2 3 4 5 6 7", ask(admin, "select n from t order by id"));
     String with = "with s as (select g, f() from generate_series(8, 9) g) ";
-    assertEquals("0A000", ask(admin, with + "insert into t select * from s"));
+    assertEquals("8 9", ask(admin, with + "insert into t select * from s returning n"));
 
     run(
         admin,
@@ -268,7 +265,8 @@ class DatabasesTest {
             + " 'begin insert into t values (new.n + 100, new.n); return new; end'",
         "create trigger feed before insert on u for each row execute function feed()");
     assertEquals(
-        "0A000", ask(admin, "insert into u select f() from generate_series(1, 2) limit 2"));
+        "10 11",
+        ask(admin, "insert into u select f() from generate_series(1, 2) limit 2 returning n"));
   }
 
   @Test
@@ -282,6 +280,23 @@ class DatabasesTest {
       assertEquals("1", ask(shop, "table \"My-Shop\".public.orders"));
     }
     assertFalse(refusalOf("shop_test").contains("RENAME"), "it would take the tables of My-Shop");
+  }
+
+  @Test
+  void withoutUsersEveryRightIsHeld() throws Exception {
+    run(admin, "create table t(id serial)", "create database other");
+    Map.of(
+            "table_privilege('t', 'select, insert')", "t",
+            "column_privilege('t'::regclass, 'id', 'update')", "t",
+            "schema_privilege('public', 'create')", "t",
+            "database_privilege('other', 'connect')", "t",
+            "table_privilege('t', 'select with grant option')", "f",
+            "table_privilege(1, 'select')", "null",
+            "table_privilege('u', 'select')", "42P01",
+            "column_privilege('t', 'other', 'select')", "42703",
+            "database_privilege('none', 'connect')", "3D000",
+            "table_privilege('t', 'execute')", "22023")
+        .forEach((call, answer) -> assertEquals(answer, ask(admin, "select has_" + call), call));
   }
 
   private String refusalOf(String database) {
@@ -322,7 +337,7 @@ class DatabasesTest {
         assertEquals("t", ask(one, "select relname from pg_class where oid = 's.t'::regclass"));
       }
       assertEquals("a", ask(jdbc, "select v from s.t where id = 1"));
-      assertEquals("FALSE", ask(jdbc, "select pg_try_advisory_lock(1)"));
+      assertEquals("f", ask(jdbc, "select pg_try_advisory_lock(1)"));
       run(other, "notify c, 'other'", "drop table s.t");
       run(admin, "notify c, 'own'");
       assertEquals(

@@ -26,7 +26,6 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.CallerCredentials;
 import meridian.gateway.access.TestServer;
 import meridian.model.Lifetime;
-import meridian.sql.SqlSession;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.SqlKeyLayout;
 import org.junit.jupiter.api.AfterAll;
@@ -80,7 +79,7 @@ class SessionCoordinationTest {
   }
 
   private boolean isFree(String lock) throws SQLException {
-    return rows(driver, "select pg_try_advisory_xact_lock(" + lock + ")").equals("TRUE");
+    return rows(driver, "select pg_try_advisory_xact_lock(" + lock + ")").equals("t");
   }
 
   @Test
@@ -107,12 +106,14 @@ class SessionCoordinationTest {
     assertFalse(isFree("1"));
     each(first, "select pg_advisory_unlock_all()");
     assertTrue(isFree("1"));
-    assertEquals("0A000", state(first, "create view v as select pg_try_advisory_lock(1)"));
+    each(first, "create view v as select pg_try_advisory_lock(1)");
+    assertTrue(isFree("1"));
+    each(first, "table v");
+    assertFalse(isFree("1"));
   }
 
   @Test
-  void aFailureAfterTheEngineHasFinishedChangesNoLocks() throws SQLException {
-    // The gateway applies set_config to the finished query's rows.
+  void aFailedStatementChangesNoLocks() throws SQLException {
     String invalid = ", set_config('statement_timeout', 'never', false)";
     assertEquals("22023", state(first, "select pg_advisory_lock(1)" + invalid));
     assertTrue(isFree("1"));
@@ -195,7 +196,7 @@ class SessionCoordinationTest {
 
   @Test
   void aSessionThatHasLostALockCannotWrite() throws SQLException {
-    Database kv = driver.unwrap(SqlSession.class).database();
+    Database kv = driver.unwrap(Database.class);
     for (String write :
         List.of("insert into t values (60, 0)", "begin; insert into t values (60, 0); commit")) {
       try (Connection holder = gateway.connect()) {
@@ -338,25 +339,17 @@ class SessionCoordinationTest {
         "create type \"Role\" as enum ('admin')",
         "create table \"Post\"(id int, \"userId\" int)",
         "insert into \"Post\" values (1, 2)");
-    for (String sql :
-        List.of(
-            "drop type if exists role cascade",
-            "alter table \"Post\" drop column if exists userid",
-            "drop schema if exists app cascade",
-            "create schema if not exists app")) {
-      assertEquals("0A000", state(second, sql), sql);
-    }
+    each(
+        second,
+        "drop type if exists role cascade",
+        "alter table \"Post\" drop column if exists userid",
+        "drop schema if exists app cascade",
+        "create schema if not exists app");
     each(second, "drop table if exists post", "alter table if exists post drop id");
     assertEquals("1 2 admin", rows(first, "select *, 'admin'::\"Role\" from \"Post\""));
-    each(driver, "create table Orders(Id int, Note text)");
-    assertEquals("42P01", state(first, "truncate Orders"));
     each(
         first,
-        "truncate \"Orders\", \"Post\"",
         "alter table \"Post\" drop \"userId\"",
-        "alter table \"Orders\" add n int",
-        "alter table \"Orders\" drop \"Note\"",
-        "drop table if exists \"Orders\"",
         "drop table \"Post\"",
         "drop schema \"App\"",
         "drop type if exists public.\"Role\"",
@@ -371,7 +364,7 @@ class SessionCoordinationTest {
     each(driver, next);
     each(first, "alter sequence reused rename to former", "create sequence reused start with 500");
     assertEquals("500", rows(second, next));
-    assertTrue(Long.parseLong(rows(driver, "select next value for reused")) > 500);
+    assertTrue(Long.parseLong(rows(driver, "select nextval('reused')")) > 500);
     assertEquals("1", rows(second, "select currval('former')"));
   }
 
@@ -443,9 +436,8 @@ class SessionCoordinationTest {
     }
     assertEquals("-1 1;-2 2", rows(first, "select -n as \"N\", n from sale order by n"));
     assertEquals("-2;-1", rows(first, "select -n as \"N\" from sale order by \"N\""));
-    // PostgreSQL rejects these, so they can only mean the alias.
-    assertEquals("-2;-1", rows(first, "select distinct -n as \"N\" from sale order by n"));
+    assertEquals("42P10", state(first, "select distinct -n as \"N\" from sale order by n"));
     assertEquals(
-        "-2;-1", rows(first, "select -sum(n) as \"N\" from sale group by id % 2 order by n"));
+        "42803", state(first, "select -sum(n) as \"N\" from sale group by id % 2 order by n"));
   }
 }

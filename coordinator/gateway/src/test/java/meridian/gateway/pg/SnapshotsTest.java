@@ -18,7 +18,6 @@ import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.access.TestServer;
 import meridian.jdbc.MeridianDriver;
 import meridian.sql.Local;
-import meridian.sql.SqlSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,7 +40,7 @@ class SnapshotsTest {
 
   SnapshotsTest() throws Exception {
     createAccounts(reader);
-    writer.unwrap(SqlSession.class).refresh();
+    each(writer, SUM);
   }
 
   @AfterEach
@@ -99,7 +98,7 @@ class SnapshotsTest {
   void aStreamedQueryIncludesACommitThatIsAheadOfTheReadersClock() throws SQLException {
     try (Connection jdbc = store.connect();
         Statement statement = jdbc.createStatement()) {
-      jdbc.unwrap(SqlSession.class).refresh();
+      each(jdbc, SUM);
       transferAhead();
       statement.setFetchSize(10);
       assertEquals(
@@ -145,7 +144,7 @@ class SnapshotsTest {
   }
 
   private void transferAhead() throws SQLException {
-    Database kv = writer.unwrap(SqlSession.class).database();
+    Database kv = writer.unwrap(Database.class);
     kv.saw(kv.now().plusMillis(1_500));
     each(writer, TRANSFER);
   }

@@ -33,7 +33,9 @@ final class PrivilegeFunctions {
   private PrivilegeFunctions() {}
 
   /// @param object a name or an oid
-  private record Question(Context context, String user, Object object, String privilege) {
+  /// @param column a name or a number
+  private record Question(
+      Context context, String user, Object object, Optional<Object> column, String privilege) {
     /// Returns the object's oid, or empty if an oid belongs to none.
     Optional<Integer> find(Kind kind) {
       SystemObjects objects = SystemObjects.of(context);
@@ -110,10 +112,12 @@ final class PrivilegeFunctions {
             "unrecognized privilege type \"%s\": use %s", item.strip(), valid.replace("|", ", "));
       }
       Object object = call.get(objectAt, call.type(objectAt));
+      Optional<Object> column =
+          Optional.ofNullable(call.value(objectAt + 1)).filter(_ -> call.count() > objectAt + 2);
       Optional<Boolean> has =
           user.isEmpty()
               ? Optional.of(false)
-              : answer.to(new Question(context, user.get(), object, privilege));
+              : answer.to(new Question(context, user.get(), object, column, privilege));
       if (has.isEmpty()) {
         return null;
       }
@@ -140,7 +144,18 @@ final class PrivilegeFunctions {
         };
     return asked
         .find(Kind.RELATION)
+        .filter(oid -> asked.column().map(column -> exists(oid, column, asked)).orElse(true))
         .map(oid -> SessionServices.of(asked.context()).hasOnRelation(asked.user(), oid, right));
+  }
+
+  /// Checks the name of a table's column.
+  private static boolean exists(int relation, Object column, Question asked) {
+    Optional<List<String>> names = SessionServices.of(asked.context()).columns(relation);
+    if (column instanceof String name && names.filter(all -> !all.contains(name)).isPresent()) {
+      throw SqlState.UNDEFINED_COLUMN.error(
+          "column \"%s\" of relation \"%s\" does not exist", name, asked.object());
+    }
+    return !(column instanceof Number number) || number.intValue() != 0;
   }
 
   /// Answers for an object that has no privileges apart from those on its database.

@@ -95,7 +95,7 @@ final class Catalogs {
               SessionCatalog.of(
                   stored,
                   environment.schemasOf(searchPath),
-                  environment.options.databaseName()::equals));
+                  name -> name.equals(environment.databaseName())));
     }
     return bound.schemas();
   }

@@ -16,12 +16,16 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import meridian.client.Database;
+import meridian.client.PermanentException;
+import meridian.client.ReadOptions;
 import meridian.client.ReadTransaction;
 import meridian.client.Transaction;
+import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Limits;
 import meridian.model.RegionId;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.GrantTransfers;
@@ -62,6 +66,8 @@ final class Environment {
   /// Whether another database has taken the name under which the session opened the default one.
   private boolean isDisplaced;
 
+  private String databaseName;
+
   /// The latest value that the session has drawn from each sequence, with the most recent last.
   final SequencedMap<Long, Long> drawn = new LinkedHashMap<>();
 
@@ -79,6 +85,7 @@ final class Environment {
   Environment(Database connection, Session.Options options) {
     this.kv = connection.withReservedKeys().counting(roundTrips.counter());
     this.options = options;
+    this.databaseName = options.databaseName();
     this.settings = new Settings(options.user(), this::requireTablespace);
     this.locks = new AdvisoryLocks(kv);
     this.listener = new Listener(kv, options.database());
@@ -185,11 +192,39 @@ final class Environment {
             });
   }
 
+  /// Returns the name under which the session has opened its database. Without one, that is the
+  /// name of the default database when it is first needed.
+  String databaseName() {
+    if (databaseName.isEmpty()) {
+      databaseName =
+          databases()
+              .flatMap(
+                  all ->
+                      all.entrySet().stream().filter(one -> one.getValue().isDefault()).findFirst())
+              .map(Map.Entry::getKey)
+              .orElse(Databases.DEFAULT_NAME);
+    }
+    return databaseName;
+  }
+
+  /// Lists all databases, unless the user may only use the default one.
+  Optional<Map<String, DatabaseId>> databases() {
+    try {
+      return Optional.of(kv.<Map<String, DatabaseId>>reading(ReadOptions.STRICT, Databases::all));
+    } catch (PermanentException refused) {
+      if (refused.errorReason() != ErrorReason.PERMISSION_DENIED) {
+        throw refused;
+      }
+      return Optional.empty();
+    }
+  }
+
   /// Checks the name under which the session has opened the default database. Giving any database a
   /// name makes all sessions of the default one read its catalog again, and so call this.
   void checkName(ReadTransaction tx) {
     isDisplaced |=
         options.database().isDefault()
+            && !options.databaseName().isEmpty()
             && Databases.find(tx, options.databaseName()).filter(id -> !id.isDefault()).isPresent();
     requireAlive();
   }
@@ -222,9 +257,12 @@ final class Environment {
   Runnable rerunPoint() {
     int count = notices.size();
     Runnable rewindLocks = locks.mark();
+    var keptDrawn = new LinkedHashMap<>(drawn);
     return () -> {
       notices.subList(count, notices.size()).clear();
       rewindLocks.run();
+      drawn.clear();
+      drawn.putAll(keptDrawn);
     };
   }
 

@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.client.ReadOptions;
-import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.TableDefinition;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
@@ -94,10 +92,7 @@ class Planning implements StorageContext, SessionFacts {
 
   @Override
   public String database() {
-    String name = environment.options.databaseName();
-    return name.isEmpty()
-        ? environment.kv.<String>reading(ReadOptions.SESSION, Databases::nameOfDefault)
-        : name;
+    return environment.databaseName();
   }
 
   @Override

@@ -4,17 +4,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import meridian.client.PermanentException;
-import meridian.client.ReadOptions;
 import meridian.client.Transaction;
-import meridian.model.ErrorReason;
 import meridian.model.Key;
 import meridian.model.Value;
 import meridian.sql.catalog.Catalog;
+import meridian.sql.catalog.ColumnDefinition;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.catalog.Databases;
 import meridian.sql.catalog.Definition;
 import meridian.sql.catalog.SqlKeyLayout;
+import meridian.sql.catalog.TableDefinition;
 import meridian.sql.coordination.AdvisoryLocks;
 import meridian.sql.coordination.Notification;
 import meridian.sql.engine.schema.Oids;
@@ -113,16 +112,12 @@ final class Services implements SessionServices {
 
   @Override
   public Map<String, Long> databases() {
-    try {
-      return environment.kv.read(ReadOptions.STRICT, Databases::all).entrySet().stream()
-          .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().number()));
-    } catch (PermanentException refused) {
-      // A user of the default database need not have the right to list the others.
-      if (refused.errorReason() != ErrorReason.PERMISSION_DENIED) {
-        throw refused;
-      }
-      return Map.of(context.database(), context.catalog().stored().database().number());
-    }
+    return environment
+        .databases()
+        .orElseGet(() -> Map.of(context.database(), database))
+        .entrySet()
+        .stream()
+        .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().number()));
   }
 
   @Override
@@ -151,6 +146,14 @@ final class Services implements SessionServices {
       case WRITE -> rights.mayWrite(object.get());
       case DEFINE -> rights.mayDefine();
     };
+  }
+
+  @Override
+  public Optional<List<String>> columns(int oid) {
+    return Oids.owner(context.catalog().stored(), oid)
+        .filter(one -> one instanceof TableDefinition && Oids.of(one) == oid)
+        .map(
+            one -> ((TableDefinition) one).columns().stream().map(ColumnDefinition::name).toList());
   }
 
   private UserRights rights(String user, Catalog catalog) {

@@ -15,6 +15,7 @@ import meridian.sql.catalog.Catalog;
 import meridian.sql.catalog.DatabaseId;
 import meridian.sql.coordination.Notification;
 import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.Steps;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.types.Ascii;
@@ -335,6 +336,11 @@ public final class Session implements AutoCloseable {
 
   public PreparedStatements statements() {
     return statements;
+  }
+
+  /// Returns the size of the steps of a large change, and the listener for their progress.
+  public Steps steps() {
+    return environment.steps;
   }
 
   public Cursors cursors() {

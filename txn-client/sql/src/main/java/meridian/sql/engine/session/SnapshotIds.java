@@ -19,7 +19,8 @@ final class SnapshotIds {
   static Timestamp parse(String id, Timestamp now) {
     if (FORM.matcher(id).matches()) {
       var snapshot = new Timestamp(HexFormat.fromHexDigitsToLong(id));
-      if (snapshot.isAfter(now.minusMillis(Limits.SNAPSHOT_KEPT_MILLIS_MAX))
+      // The snapshot of idle shards can have any age. The store refuses one that it has discarded.
+      if (snapshot.isAfter(Timestamp.ZERO)
           && !snapshot.isAfter(now.plusMillis(Limits.AHEAD_MILLIS_MAX))) {
         return snapshot;
       }

@@ -29,8 +29,13 @@ import meridian.sql.engine.eval.Slots;
 import meridian.sql.engine.table.TableCheck.Expected;
 import meridian.sql.engine.table.TableCheck.Problem;
 import meridian.sql.engine.tree.TableDescription;
+import meridian.sql.engine.types.ArrayType;
 import meridian.sql.engine.types.Category;
+import meridian.sql.engine.types.DomainType;
+import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.NetworkType;
+import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 import meridian.txn.Entry;
@@ -201,8 +206,10 @@ final class RowCheck {
     @Nullable Object[] values = table.format.decode(Value.EMPTY, bytes).values();
     for (int at = 0; at < values.length; at++) {
       Field field = description.columns().get(at).field();
-      if (values[at] != null && !isGuard(field.name())) {
-        field.type().erased().check(values[at], context);
+      Object value = values[at];
+      if (value != null && isRestricted(field.type()) && !isGuard(field.name())) {
+        Type<Object> type = field.type().erased();
+        var _ = type.parse(type.format(value, context), context);
       }
     }
     var suffix = new TupleWriter();
@@ -213,6 +220,15 @@ final class RowCheck {
       StoredIndex.append(suffix, keys.fields(), Evaluator.all(keys.values(), values, ofIndexes));
     }
     return new StoredRow(Value.wrap(suffix.toBytes()), bytes, values);
+  }
+
+  /// Whether a type allows fewer values than its encoding can hold.
+  private static boolean isRestricted(Type<?> type) {
+    return switch (type) {
+      case ArrayType array -> isRestricted(array.element());
+      case EnumType _, DomainType<?> _, NetworkType _ -> true;
+      default -> false;
+    };
   }
 
   /// Names a row by its first column.

@@ -43,6 +43,9 @@ public interface SessionServices {
 
   boolean hasOnRelation(String user, int oid, Right right);
 
+  /// Returns the names of a relation's columns, if it is one of the user's tables.
+  Optional<List<String>> columns(int oid);
+
   static SessionServices of(Context context) {
     return SessionFacts.of(context).services();
   }
