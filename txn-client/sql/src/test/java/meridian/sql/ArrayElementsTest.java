@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Arrays keep values that exceed the type that H2 infers for their elements.
+/// Arrays keep values that are longer or more precise than their other elements.
 class ArrayElementsTest extends Cases {
   @BeforeEach
   void fill() throws SQLException {

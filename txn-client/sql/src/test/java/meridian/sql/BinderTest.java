@@ -4,15 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.math.BigDecimal;
-import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
-import meridian.model.KeyRange;
-import meridian.model.Value;
-import meridian.sql.catalog.ViewDefinition;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -28,44 +24,9 @@ class BinderTest extends Cases {
   }
 
   @Test
-  void errorsPointToTheUsersText() {
-    fails(
-        "42S22",
-        "\"x.missing\" not found (line 2, column 19)",
-        "select 1 from t x\nwhere '😀' = s and x.missing");
-    fails("42001", "near \")\": expected an expression (line 1, column 12)", "select (1 +) from t");
-    fails("42883", "[text, int4]: add a cast (line 1, column 10)", "select s & id from t");
-    fails("22012", "select 1 / (id - 1) from t", "select 1 / (id - 1) from t");
-  }
-
-  @Test
-  void missingFeaturesAreNamed() {
-    Map.of(
-            "create event trigger g on sql_drop execute function f()",
-            "CREATE EVENT TRIGGER",
-            "create or replace procedure f() as $$ select 1; $$ language sql",
-            "CREATE PROCEDURE",
-            "do $$ $$ language plperl",
-            "the language plperl",
-            "create table p(a int) partition by range (a)",
-            "PARTITION BY",
-            "create table p(a tsvector)",
-            "full-text search",
-            "select to_tsvector(s) from t",
-            "full-text search",
-            "select s <-> s from t",
-            "<->",
-            "create view v as select k from t, lateral (select id k) x",
-            "LATERAL",
-            "alter table t add check (format('%s', s) <> '')",
-            "format")
-        .forEach((sql, name) -> fails("0A000", name, sql));
-  }
-
-  @Test
   void theLimitsAreNamed() {
     fails("54001", "500 levels", "select " + "(".repeat(501) + "1" + ")".repeat(501));
-    fails("54001", "5000 operators", "select 1" + " + 1".repeat(5_001));
+    fails("54001", "nested too deeply", "select 1" + " + 1".repeat(5_001));
     fails(
         "54001",
         "4096 grouping sets",
@@ -91,9 +52,12 @@ class BinderTest extends Cases {
 
   @Test
   void changesWithinWithAreOneAtomicStatement() throws SQLException {
-    fails("0A000", "only once", "with w as (update t set s = 'x') update t set s = 'y'");
+    run("begin");
+    gives("2 changed", "with w as (update t set s = 'x') update t set s = 'y'");
+    gives("y;y", "select s from t");
+    run("rollback");
     run("begin read only");
-    fails("25006", "READ ONLY", "with w as (delete from t) select 1");
+    fails("25006", "read-only", "with w as (delete from t) select 1");
     run("rollback");
     gives("a;b", "with w as (update t set s = s || s) select s from t where s >= 'a' order by s");
     gives(
@@ -103,71 +67,12 @@ class BinderTest extends Cases {
   }
 
   @Test
-  void theStoredTextOfAViewCanBeLoadedAgain() throws SQLException {
-    run(
-        "create view v as with recursive r(n) as (select 1 union all select n + 1 from r where n < 3) select n, format('<%s>', s) f, to_jsonb(t) j from r full join t on id = n");
-    run(
-        "create view w as "
-            + ((ViewDefinition) c.unwrap(SqlSession.class).catalog().named("v").orElseThrow())
-                .query());
-    try (Connection later = local.connect()) {
-      for (String view : List.of("v", "w")) {
-        assertEquals(
-            "2 <b> {\"id\":2,\"s\":\"b\"};3 <> null",
-            Local.rows(later, "select * from " + view + " where n > 1 order by n"));
-      }
-    }
-  }
-
-  /// Edits the stored definitions, as if another release had written them.
-  private void replaceInDefinitions(String pattern, String replacement) {
-    for (var entry : local.database().scan(KeyRange.ALL).list()) {
-      String old = new String(entry.value().unsafeBytes(), StandardCharsets.ISO_8859_1);
-      local
-          .database()
-          .withReservedKeys()
-          .put(
-              entry.key(),
-              Value.wrap(
-                  old.replaceAll(pattern, replacement).getBytes(StandardCharsets.ISO_8859_1)));
-    }
-  }
-
-  @Test
-  void checkTableReportsTheRowsOfAnEarlierMeaning() throws SQLException {
-    run(
-        "create table g(id int primary key, s text check (octet_length(s) > 1), n int generated always as (octet_length(s)) stored, r float generated always as (random()) stored)",
-        "insert into g(id, s) values (1, 'ab'), (2, 'aé'), (3, 'é')");
-    replaceInDefinitions("OCTET_LENGTH", "CHAR_LENGTH");
-    try (Connection later = local.connect()) {
-      String problems = Local.problems(later, "g");
-      assertTrue(
-          problems.matches(
-                  ".*row 2 has a value.*UPDATE \"g\" SET \"n\" = DEFAULT.*row 3 does not fit CHECK: correct the row.*")
-              && !problems.contains("row 1"),
-          problems);
-      Local.each(later, "delete from g where id = 3", "update g set n = default");
-      assertEquals("", Local.problems(later, "g"));
-    }
-  }
-
-  @Test
-  void aDefinitionOfALaterDialectIsNotEvaluated() throws SQLException {
-    run("create view v as select 1 n");
-    replaceInDefinitions("(?s)(SELECT.*)\\x02\\z", "$1c");
-    try (Connection later = local.connect()) {
-      assertEquals("0A000", Local.state(later, "select * from v"));
-      assertEquals("2", Local.rows(later, "select count(*) from t"));
-    }
-  }
-
-  @Test
   void parametersAreDescribedByTheirContexts() throws SQLException {
     try (PreparedStatement query =
         c.prepareStatement("select 1 from t where id = ? and s = ? and current_date > ?")) {
       var types = query.getParameterMetaData();
       assertEquals(
-          List.of("INTEGER", "CHARACTER VARYING", "DATE"),
+          List.of("int4", "text", "date"),
           List.of(
               types.getParameterTypeName(1),
               types.getParameterTypeName(2),
@@ -179,8 +84,9 @@ class BinderTest extends Cases {
   void aChangeWithinWithRunsOnlyWithItsStatement() throws SQLException {
     String move = "with w as (delete from t returning *) select * from w";
     run("explain " + move, "begin", "explain " + move, "commit");
-    fails("0A000", "IF NOT EXISTS", "create table if not exists t as " + move);
-    fails("0A000", "WITH NO DATA", "create table u as " + move + " with no data");
+    run(
+        "create table if not exists t as " + move,
+        "create table empty as " + move + " with no data");
     gives("2", "select count(*) from t");
     run("begin", "explain analyze " + move);
     gives("0", "select count(*) from t");
@@ -192,11 +98,8 @@ class BinderTest extends Cases {
   void repeatedVolatileCallsHaveTheirOwnValues() throws SQLException {
     run("create sequence q");
     String two = "gen_random_uuid() a, gen_random_uuid() b";
-    gives(
-        "FALSE;FALSE", "select a = b from (select " + two + ", nextval('q') from t order by s) x");
-    gives(
-        "FALSE;FALSE",
-        "select a = b from (select distinct on (s) " + two + " from t order by s, id) x");
+    gives("f;f", "select a = b from (select " + two + ", nextval('q') from t order by s) x");
+    gives("f;f", "select a = b from (select distinct on (s) " + two + " from t order by s, id) x");
   }
 
   @Test
@@ -205,46 +108,7 @@ class BinderTest extends Cases {
     gives(
         "1;2;3",
         "select sum(n) from (select nextval('q') n from t) x group by rollup(n) order by 1");
-    fails(
-        "0A000", "grouping sets", "select count(*) from t where random() < 0.5 group by rollup(s)");
-    fails("0A000", "FULL JOIN", "select 1 from t a full join t b on random() < 0.5");
-  }
-
-  @Test
-  void forUpdateOfAcceptsColumns() throws SQLException {
-    gives("a", "select s from t where id = 1 for update of s");
-    gives("a", "select s from t x where id = 1 for update of x.s, x.id");
-    fails("42S02", "missing", "select s from t for update of missing");
-  }
-
-  @Test
-  void storedGreatestAndLeastCanBeLoadedAgain() throws SQLException {
-    run(
-        "create view v as select greatest(id, nullif(id, 1)) a, least(id, nullif(id, 1)) respect nulls b from t");
-    String stored =
-        ((ViewDefinition) c.unwrap(SqlSession.class).catalog().named("v").orElseThrow()).query();
-    assertTrue(stored.contains("IGNORE NULLS"), stored);
-    run("create view w as " + stored);
-    gives("1 null;2 2", "select * from w order by a");
-  }
-
-  @Test
-  void aChangeInFromRunsOnce() throws SQLException {
-    try (var store = new Local(1_000);
-        Connection session = store.connect()) {
-      String change = "final table (insert into log values (1))";
-      Local.each(session, "create table log(n int)");
-      assertEquals(
-          "1;1",
-          Local.rows(
-              session,
-              "with w as (select n from "
-                  + change
-                  + ") select n from w union all select n from w"));
-      assertEquals(
-          "0A000", Local.state(session, "select n from " + change + " group by rollup(n)"));
-      assertEquals("1", Local.rows(session, "select count(*) from log"));
-    }
+    gives("1;1", "select count(*) from t where nextval('q') % 2 = 0 group by rollup(s)");
   }
 
   @Test
@@ -265,8 +129,40 @@ class BinderTest extends Cases {
         }
         plan.setString(1, "a_");
         String text = Local.rows(plan.executeQuery()).toString();
-        assertTrue(text.contains(">= 'a'"), text);
+        assertTrue(text.contains("Index Cond: (w LIKE $1)"), text);
       }
+    }
+  }
+
+  @Test
+  void errorsPointToTheUsersText() {
+    fails("42703", "Position: 37", "select 1 from t x\nwhere 'é' = s and x.missing");
+    fails("42601", "Position: 12", "select (1 +) from t");
+    fails("42883", "text & integer", "select s & id from t");
+  }
+
+  @Test
+  void missingFeaturesAreNamed() {
+    Map.of(
+            "create event trigger g on sql_drop execute function f()", "CREATE EVENT TRIGGER",
+            "create or replace procedure f() as $$ select 1; $$ language sql", "CREATE PROCEDURE",
+            "do $$ $$ language plperl", "language",
+            "create table p(a int) partition by range (a)", "PARTITION BY",
+            "create table p(a tsvector)", "tsvector",
+            "select to_tsvector(s) from t", "to_tsvector")
+        .forEach((sql, name) -> fails("0A000", name, sql));
+  }
+
+  @Test
+  void aViewKeepsEveryFormOfItsQuery() throws SQLException {
+    run(
+        "create view v as with recursive r(n) as (select 1 union all select n + 1 from r where n < 3) select n, format('<%s>', s) f, to_jsonb(t) j from r full join t on id = n",
+        "create view w as select k, greatest(k, null) from t, lateral (select id k) x");
+    try (Connection later = local.connect()) {
+      assertEquals(
+          "2 <b> {\"s\": \"b\", \"id\": 2};3 <> null",
+          Local.rows(later, "select * from v where n > 1 order by n"));
+      assertEquals("1 1;2 2", Local.rows(later, "select * from w order by k"));
     }
   }
 }

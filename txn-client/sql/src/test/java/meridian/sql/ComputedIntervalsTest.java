@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests that interval arithmetic keeps the fields that H2's result type lacks.
+/// Tests that interval arithmetic keeps all fields of its result.
 class ComputedIntervalsTest extends Cases {
   @BeforeEach
   void fill() throws SQLException {
@@ -35,7 +35,7 @@ class ComputedIntervalsTest extends Cases {
           "2024-01-30 18:00:00", "select d - i from (select d, %s i from t) s".formatted(interval));
     }
     gives("2024-01-31 01:30:00", "select d + (? * interval '1 minute') from t", 90);
-    gives("2024-02-06", "select d + (n * interval '1' day) from t");
+    gives("2024-02-06 00:00:00", "select d + (n * interval '1' day) from t");
   }
 
   @Test

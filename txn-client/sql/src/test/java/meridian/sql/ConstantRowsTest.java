@@ -20,14 +20,14 @@ class ConstantRowsTest extends Cases {
     gives("007;b", select.formatted("(k, s) = (1, '007') or ((k, s) = (2, 'b'))"));
     gives("b", select.formatted("(k, n) in ((1, 1.2), (2, 2.5))"));
     String plan = Local.rows(c, "explain select n from t where (k, s) in ((1, '7'), (2, 'b'))");
-    assertTrue(plan.contains("PRIMARY_KEY"), plan);
+    assertTrue(plan.contains("using t_pkey"), plan);
     run(
         "create view v as select s from t where (k, n) in ((1, 1.2), (2, 2.5))",
         "alter table t add check ((k, s) not in ((3, 'c'), (4, 'd')))");
     try (var other = local.connect()) {
       assertEquals("b", Local.rows(other, "select * from v"));
     }
-    fails("23513", "", "insert into t values (3, 'c', 0)");
+    fails("23514", "", "insert into t values (3, 'c', 0)");
     gives("1 changed", "delete from t where (k, n) in ((1, 1.2), (1, 2))");
   }
 
@@ -50,6 +50,6 @@ class ConstantRowsTest extends Cases {
       gives("1.50;2.50", "select n from t where " + condition + " order by n");
     }
     String plan = Local.rows(c, "explain select n from t where (1::int, 1.5) = (k, n)");
-    assertTrue(plan.contains("PRIMARY_KEY"), plan);
+    assertTrue(plan.contains("using t_pkey"), plan);
   }
 }

@@ -6,11 +6,11 @@ import org.junit.jupiter.api.Test;
 
 /// Subqueries within `VALUES` and `unnest` after FROM.
 class ConstructedRowsTest extends Cases {
-  /// A subquery whose correct value is 9. Plain H2 returns 10.
+  /// A subquery whose correct value is 9.
   private static final String NINE = "(select max(m) from generate_series(1, 10, 4) s(m))";
 
   @Test
-  void subqueriesInRowsAreCorrected() throws SQLException {
+  void subqueriesInRowsHaveTheirValues() throws SQLException {
     gives("9", "select n from (values (%s)) v(n)".formatted(NINE));
     gives("9;2", "select n from (values (%s), (2)) v(n)".formatted(NINE));
     gives("9;2", "select n from unnest(array[%s, 2]) u(n)".formatted(NINE));
@@ -49,7 +49,7 @@ class ConstructedRowsTest extends Cases {
     String computed = "unnest(array[1 + 1, 10]) u(m)";
     gives("2;10", "select m from " + computed);
     gives("10", "select max(m) from " + computed);
-    gives("TRUE", "select 2 in (select m from %s)".formatted(computed));
+    gives("t", "select 2 in (select m from %s)".formatted(computed));
     gives("10", "select max(m) from unnest(array[? + 1, 10]) u(m)", 1);
     gives("1 changed", "create table counted as select count(m) n from " + computed);
     run("create table t(n int)");

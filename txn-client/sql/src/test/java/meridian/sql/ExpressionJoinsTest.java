@@ -75,7 +75,9 @@ class ExpressionJoinsTest {
         "drop table if exists t, u",
         "create table t(id int primary key, s text, k int)",
         "create table u(id int, s text, k int)",
-        "insert into t select x, 'T' || x, nullif(x % 50, 7) from system_range(1, " + rows + ")",
+        "insert into t select x, 'T' || x, nullif(x % 50, 7) from generate_series(1, "
+            + rows
+            + ") x",
         "insert into u select id, lower(s), k from t");
   }
 
@@ -83,12 +85,12 @@ class ExpressionJoinsTest {
   @Test
   void aLookupFindsTheRowsThatComparingEveryPairFinds() throws SQLException {
     fill(200);
-    each(c, "update u set s = id where id % 3 = 0");
+    each(c, "update u set s = id::text where id % 3 = 0");
     for (String query :
         List.of(
             "select sum(t.id * u.id), count(*) from t left join u on (t.k + 1 = u.k * 2)#",
             "select sum(t.id * u.id) from t, u where (t.k * 1.0 = u.k + 0)# and u.id > 20",
-            "select sum(u.id) from t, u where u.s not like 't%' and (t.id + 0 = u.s::int)#",
+            "select sum(u.id) from t, u where (t.id + 0 = case when u.s not like 't%' then u.s::int end)#",
             "select sum(u.id) from t left join u on u.id < 9 where (t.k + 0 = u.k + 0)#",
             "select count(*) from t left join u on (t.k + 0 = u.k + 0)# where u.id is null",
             "select sum((select max(id) from u where (u.k + t.k = t.id + 0)#)) from t",
@@ -105,7 +107,7 @@ class ExpressionJoinsTest {
   void eachExecutionSeesItsOwnParametersAndRows() throws SQLException {
     fill(200);
     String sql = "update t set k = t.k + 1 from u where t.k + t.id * 100 + ? = u.id * 100 + u.k";
-    assertTrue(rows(c, "explain " + sql.replace("?", "0")).contains("IN_MEMORY_BY_EXPRESSION"));
+    assertTrue(rows(c, "explain " + sql.replace("?", "0")).contains("Hash Join"));
     try (PreparedStatement s = c.prepareStatement(sql)) {
       for (int offset : List.of(0, 0, -1)) {
         s.setInt(1, offset);

@@ -3,7 +3,6 @@ package meridian.sql;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.sql.SQLException;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /// Joins and subqueries that must not visit every row of one table for each row of another.
@@ -22,7 +21,8 @@ class JoinBoundsTest extends Cases {
           "select count(s.k) from a left join (select k, sum(n) from b group by k) s on s.k = a.k"
         }) {
       gives("98", query);
-      assertTrue(Local.rows(c, "explain analyze " + query).contains("SCAN_BY_k"), query);
+      String plan = Local.rows(c, "explain analyze " + query);
+      assertTrue(plan.matches(".*Seq Scan on b [^;]* loops=1\\).*"), plan);
     }
     gives(
         "99",
@@ -54,14 +54,14 @@ class JoinBoundsTest extends Cases {
 
   @Test
   void aJoinedWindowIsComputedOnce() throws SQLException {
-    c.setNetworkTimeout(Runnable::run, 30_000); // computing it per row takes many minutes
+    run("set statement_timeout = '30s'"); // computing it per row takes many minutes
     String ranked =
-        "select x % 10000 k, x, row_number() over (partition by x % 10000 order by x desc) r from system_range(1, 20000)";
+        "select x % 10000 k, x, row_number() over (partition by x % 10000 order by x desc) r from generate_series(1, 20000) x";
     for (String joined :
         new String[] {"(%s) s on r = 1 and", "(select * from (%s) w where r = 1) s on"}) {
       gives(
           "9999 10001",
-          "select count(k), min(s.x) from system_range(1, 20000) a left join "
+          "select count(k), min(s.x) from generate_series(1, 20000) a(x) left join "
               + joined.formatted(ranked)
               + " s.k = a.x");
     }
@@ -91,19 +91,8 @@ class JoinBoundsTest extends Cases {
     for (String range : new String[] {"b.k < 10", "b.k > 90", "b.k between 41 and 50"}) {
       String query = "select count(b.k) from a left join b on b.k = a.k and " + range;
       gives("10", query);
-      try (var statement = c.createStatement()) {
-        String plan = Local.rows(statement.executeQuery("explain analyze " + query)).getFirst();
-        assertTrue(plan.contains("IN_MEMORY_BY_k"), plan);
-        assertTrue(
-            Pattern.compile("scanCount: (\\d+)")
-                    .matcher(plan)
-                    .results()
-                    .mapToInt(count -> Integer.parseInt(count.group(1)))
-                    .max()
-                    .orElseThrow()
-                < 2_000,
-            plan);
-      }
+      String plan = Local.rows(c, "explain analyze " + query);
+      assertTrue(plan.contains("Hash Left Join") && !plan.contains("Join Filter"), plan);
     }
   }
 }

@@ -1,13 +1,10 @@
 package meridian.sql;
 
-import static meridian.sql.Local.each;
-import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.regex.Pattern;
+import meridian.sql.engine.Client;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -16,43 +13,41 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Counts the rows that joins visit, in the shapes of TPC-H's queries 7, 9 and 22. A join that
-/// filters late visits each of the 10,000 items at least twice.
+/// Counts the rows that joins produce, in the shapes of TPC-H's queries 7, 9 and 22. A join that
+/// filters late produces a row for each of the 10,000 items.
 @Tag("slow")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JoinFiltersTest {
   private static final int ITEMS = 10_000;
-  private static final Pattern VISITED = Pattern.compile("scanCount: (\\d+)");
+  private static final Pattern VISITED = Pattern.compile("(?:Join|Loop) [^;]*actual rows=(\\d+)");
 
   private final Local local = new Local(1_000);
-  private Connection c;
+  private final Client c = new Client(local.database());
 
   @BeforeAll
-  void fill() throws SQLException {
-    c = local.connect();
-    each(
-        c,
+  void fill() {
+    c.each(
         "create table nation(id int primary key, name text)",
         "create table part(id int primary key, name text, low int, high int)",
         "create table item(id int primary key, part int, sale int, origin int, target int)",
         "create table sale(id int primary key, total int)",
-        "insert into nation select x, 'n' || x from system_range(0, 24)",
-        "insert into part select x, 'a ' || x || ' part', mod(x, 100), 1 from system_range(0, 999)",
-        "insert into sale select x, 1 from system_range(0, 499)",
+        "insert into nation select x, 'n' || x from generate_series(0, 24) x",
+        "insert into part select x, 'a ' || x || ' part', mod(x, 100), 1 from generate_series(0, 999) x",
+        "insert into sale select x, 1 from generate_series(0, 499) x",
         "insert into item select x, mod(x, 1000), x / 20, mod(x, 25), nullif(x / 400, 24)"
-            + " from system_range(0, 9999)",
+            + " from generate_series(0, 9999) x",
         "analyze");
   }
 
   @AfterAll
-  void close() throws SQLException {
+  void close() {
     c.close();
     local.close();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"p.name like '%00 part'", "p.low = p.high - 1 and p.id + 0 > 0"})
-  void aFilterThatNoIndexServesComesFirst(String filter) throws SQLException {
+  void aFilterThatNoIndexServesComesFirst(String filter) {
     check(
         "90",
         ITEMS / 5,
@@ -61,7 +56,7 @@ class JoinFiltersTest {
   }
 
   @Test
-  void alternativesAcrossTablesFilterEachTable() throws SQLException {
+  void alternativesAcrossTablesFilterEachTable() {
     check(
         "32",
         ITEMS / 2,
@@ -77,29 +72,28 @@ class JoinFiltersTest {
         "a.name = 'n1' and b.name = 'n2' or a.name < 'n2' and b.name is null",
         "a.name >= 'n1' and a.name <= 'n2' and b.name = 'n2' or a.name = 'n5' and b.name < 'n1'"
       })
-  void impliedFiltersKeepAllRows(String condition) throws SQLException {
+  void impliedFiltersKeepAllRows(String condition) {
     String from =
         " from item i join nation a on a.id = i.origin left join nation b on b.id = i.target";
     assertEquals(
-        rows(c, "select sum(case when " + condition + " then i.id end)" + from),
-        rows(c, "select sum(i.id)" + from + " where " + condition));
+        c.rows("select sum(case when " + condition + " then i.id end)" + from),
+        c.rows("select sum(i.id)" + from + " where " + condition));
   }
 
   @Test
-  void aScanThatASubqueryContinuesDoesNotRepeatTheStatement() throws SQLException {
+  void aScanThatASubqueryContinuesDoesNotRepeatTheStatement() {
     assertEquals(
         "500",
-        rows(
-            c,
+        c.rows(
             "select count(*) from part p where not exists (select 1 from item where sale = p.id)"));
-    assertTrue(c.unwrap(SqlSession.class).cost().runs() <= 2);
+    assertTrue(c.cost().runs() <= 2);
   }
 
-  private void check(String result, int visitedMax, String query) throws SQLException {
-    assertEquals(result, rows(c, query));
-    String plan = rows(c, "explain analyze " + query);
+  private void check(String result, int visitedMax, String query) {
+    assertEquals(result, c.rows(query));
+    String plan = c.rows("explain analyze " + query);
     long visited =
         VISITED.matcher(plan).results().mapToLong(one -> Long.parseLong(one.group(1))).sum();
-    assertTrue(visited <= visitedMax && plan.contains("IN_MEMORY_BY_"), plan);
+    assertTrue(visited <= visitedMax && plan.contains("Hash Join"), plan);
   }
 }

@@ -2,6 +2,7 @@ package meridian.sql;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,15 +23,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs SQLite's sqllogictest suite. Each result must match either the suite's expected result or
-/// plain H2's.
+/// PostgreSQL's.
 ///
 /// `-Dlogic.files=test/index/in/100/slt_good_0.test,...` runs the given files in full. A folder
 /// selects all files in it, so `test/` is the whole suite. `-Dlogic.list=true` prints each query
-/// that H2 refuses or answers differently.
+/// that PostgreSQL refuses or answers differently.
 @Tag("slow")
 class LogicTest {
   private static final List<String> SELECTION =
@@ -63,17 +65,24 @@ class LogicTest {
     List<String> files = named.isEmpty() ? SELECTION : startingWith(named.split(","));
     int most = named.isEmpty() ? QUERIES_EACH : Integer.MAX_VALUE;
     int right = 0;
-    for (String file : files) {
-      try (var local = new Local(1_000);
-          Connection ours = local.connect();
-          Connection plain = PlainH2.connect()) {
-        var run = new FileRun(file, ours, plain, most);
-        run.all();
-        assertEquals(List.of(), run.wrong, file);
-        System.out.printf("%-45s %5d right, %4d as H2%n", file, run.right, run.asH2);
-        right += run.right;
+    var wrong = new ArrayList<String>();
+    assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
+    try (var server = new Postgres(Postgres.programs().orElseThrow());
+        Connection theirs = server.connect()) {
+      for (String file : files) {
+        Local.each(theirs, "drop schema public cascade", "create schema public");
+        try (var local = new Local(1_000);
+            Connection ours = local.connect()) {
+          var run = new FileRun(file, ours, theirs, most);
+          run.all();
+          run.wrong.forEach(one -> wrong.add(file + ": " + one));
+          System.out.printf(
+              "%-45s %5d right, %4d as PostgreSQL%n", file, run.right, run.asPostgres);
+          right += run.right;
+        }
       }
     }
+    assertEquals("", String.join("\n", wrong));
     assertTrue(right > 0, "nothing was tested");
   }
 
@@ -91,18 +100,18 @@ class LogicTest {
   private static final class FileRun {
     private final String file;
     private final Connection ours;
-    private final Connection plain;
+    private final Connection theirs;
     private final int queriesMax;
     private final List<String> wrong = new ArrayList<>();
     private int right;
 
-    /// The number of queries whose result matches plain H2's but not the suite's.
-    private int asH2;
+    /// The number of queries whose result matches PostgreSQL's but not the suite's.
+    private int asPostgres;
 
-    FileRun(String file, Connection ours, Connection plain, int queriesMax) {
+    FileRun(String file, Connection ours, Connection theirs, int queriesMax) {
       this.file = file;
       this.ours = ours;
-      this.plain = plain;
+      this.theirs = theirs;
       this.queriesMax = queriesMax;
     }
 
@@ -115,7 +124,7 @@ class LogicTest {
         var block = new ArrayList<String>();
         boolean goesOn = true;
         for (String line = in.readLine();
-            line != null && goesOn && right + asH2 < queriesMax;
+            line != null && goesOn && right + asPostgres < queriesMax;
             line = in.readLine()) {
           if (!line.isBlank()) {
             if (!line.startsWith("#")) {
@@ -138,7 +147,7 @@ class LogicTest {
       for (; block.get(at).matches("(skipif|onlyif) .*"); at++) {
         String[] words = block.get(at).split("\\s+", -1);
         if (words[0].equals("onlyif") != words[1].equals("postgresql")) {
-          return true; // run the PostgreSQL variants, which suit H2 best
+          return true; // run the PostgreSQL variants
         }
       }
       String[] head = block.get(at).split("\\s+", -1);
@@ -150,9 +159,9 @@ class LogicTest {
       switch (head[0]) {
         case "statement" -> {
           String our = Local.state(ours, sql);
-          String its = Local.state(plain, sql);
+          String its = Local.state(theirs, sql);
           if (!our.equals(its)) {
-            wrong.add(sql + ": " + our + ", plain H2: " + its);
+            wrong.add(sql + ": " + our + ", PostgreSQL: " + its);
           }
         }
         case "query" -> {
@@ -169,10 +178,10 @@ class LogicTest {
       String answer = answer(ours, sql, types, sort);
       if (isSame(answer, expected)) {
         right++;
-      } else if (answer.equals(answer(plain, sql, types, sort))) {
-        asH2++;
+      } else if (answer.equals(answer(theirs, sql, types, sort))) {
+        asPostgres++;
         if (Boolean.getBoolean("logic.list")) {
-          System.out.println(Local.state(plain, sql) + " " + sql);
+          System.out.println(Local.state(theirs, sql) + " " + sql);
         }
       } else {
         wrong.add(sql + "\n" + answer + "\nnot\n" + expected);

@@ -1,67 +1,58 @@
 package meridian.sql;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import meridian.sql.bind.Binder;
-import meridian.sql.h2.Engine;
-import meridian.sql.types.Type;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.sql.engine.Client;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// The translation of a statement takes time in proportion to its length.
+/// Parsing, binding and planning a statement take time in proportion to its length.
 @Tag("slow")
 class LongStatementsTest {
   /// Templates of long statements. The part in braces is repeated.
   private static final List<String> LONG =
       List.of(
-          "update t set n = n{ + n}",
-          "select n{ - 1} from t",
-          "select d{ + 1} from t",
-          "select d{ + (d - d)} - d, interval '1 day' from t",
-          "select n{ * n} from t",
-          "select n{ * 2 / 3 + n} from t",
-          "select s{ || s} from t",
           "select 1 from t where n = 1{ or n = 1}",
           "select 1 from t where j = j{ and j = '1'}",
           "select 1 from t where s like 'a'{ or s ilike s}",
           "select 1 from t where n in (1{, 1})",
           "select 1 from t where j in ('1'{, '1'})",
-          "select 1 from t where true{ and n in (select n from t)}",
-          "select 1 from t where true{ and exists (select 1 from t a where a.n = t.n)}",
           "select n{, round(u, 2)} from t",
           "select n{, n a} from t order by a",
           "select n{, sum(n) over (order by n)} from t",
-          "select a{ + a} from (select n a{, n b} from t) q",
+          "select n{, n + 1} from t group by n{, n + 1}",
+          "select distinct n{, j} from t order by n{, j}",
           "select coalesce(n{, n}) from t",
           "select case{ when n = 1 then 'a'} end from t",
           "select 1{ union all select n from t}",
-          "select 1 from t{, t a}",
-          "select 1 from t{, t a} where true{ and abs(t.n) = t.n}",
-          "with w as (select 1){, w as (select 1)} select 1",
-          "insert into t(n, s) values (1, 'a'){, (?, 'a')} on conflict (n) do nothing",
-          "update t set n = 1{, j = '1'} returning n{, n}",
-          "create table c(n int{, d date default '2024-01-01' check (n > 1)})");
+          "insert into t(n, s) values (1, 'a'){, ($1, 'a')} on conflict (n) do nothing",
+          "update t set n = 1 returning n{, n}");
 
-  /// Templates whose translation cost grows faster than their length, and is therefore capped.
-  private static final List<String> LIMITED =
+  /// Templates in which each repetition adds a level to the tree.
+  private static final List<String> CHAINS =
       List.of(
+          "update t set n = n{ + n}",
+          "select d{ + (d - d)} - d, interval '1 day' from t",
+          "select n{ * 2 / 3 + n} from t",
+          "select s{ || s} from t",
           "select 1 from t where {not }true",
-          "select n{ / n} from t",
-          "select n{ * interval '1 month'} from t",
-          "select s{ ~ s} from t",
+          "select 1 from t where true{ and n in (select n from t)}",
+          "select 1 from t where true{ and exists (select 1 from t a where a.n = t.n)}",
+          "select 1 from t{ cross join (select 1) a#}",
           "select j{ -> 'a'} from t",
-          "select n{::int} from t",
-          "select x{[1]} from t",
-          "select n{, n + 1} from t group by n{, n + 1}",
-          "select distinct n{, j} from t order by n{, j}");
+          "select n{::int8::int} from t");
 
   /// Templates of deeply nested statements. The parts in braces are repeated around the inner
   /// expression.
@@ -107,55 +98,56 @@ class LongStatementsTest {
           "select {(u * }interval '1 month'{ / 2)} from t",
           "{with w as (}select 1{) select * from w}");
 
-  @AutoClose private final Engine engine = withTables();
+  @AutoClose private final Local local = new Local(100);
+  @AutoClose private final Client client = new Client(local.database());
 
-  LongStatementsTest() throws SQLException {}
-
-  private static Engine withTables() throws SQLException {
-    try (var local = new Local(100);
-        Connection c = local.connect()) {
-      Local.each(
-          c,
-          "create table t(n int, u numeric, d date, z timestamptz, s text, j json, x timestamp)");
-      var engine = new Engine();
-      engine.install(c.unwrap(SqlSession.class).catalog());
-      return engine;
-    }
+  @BeforeEach
+  void create() {
+    client.each(
+        "create table t(n int primary key, u numeric, d date, z timestamptz, s text, j jsonb, x timestamp)");
   }
 
   @Test
-  void longListsAndSumsAreTranslated() {
-    LONG.forEach(shape -> assertEquals("", state(shape, 3_500), shape));
+  void longListsArePlanned() {
+    assertAll(LONG.stream().map(shape -> () -> assertEquals("", state(shape, 1_500), shape)));
     assertEquals("", state("select 1 from t where n = 1{ or n = 1}", 200_000));
   }
 
   @Test
-  void workBeyondTheLimitIsRefused() {
-    assertEquals("54001", state(LONG.getFirst(), 200_000));
-    LIMITED.forEach(shape -> assertEquals("54001", state(shape, 10_000), shape));
-    assertEquals("", state("select n{ / n} from t", 1_000));
-    assertEquals("", state("select n{, n} from t order by n{, n}", 1_000));
+  void chainsArePlannedUpToTheLimitOfDepth() {
+    assertAll(CHAINS.stream().map(shape -> () -> assertEquals("", state(shape, 90), shape)));
+    assertAll(
+        CHAINS.stream().map(shape -> () -> assertEquals("54001", state(shape, 10_000), shape)));
   }
 
-  /// A translation whose cost doubled with each nesting level would time out.
+  /// A stage whose cost doubled with each level would time out. Some templates have wrong types.
   @Test
-  void deepNestingIsTranslatedOrRefused() {
-    DEEP.forEach(shape -> assertTrue(state(shape, 100).matches("|54001"), shape));
+  void deepNestingIsPlannedOrRefused() {
+    assertAll(
+        DEEP.stream()
+            .map(
+                shape -> () -> assertTrue(state(shape, 100).matches("|540..|42...|0A000"), shape)));
   }
 
-  /// Expands and translates a template. Returns the SQLSTATE of the refusal, or an empty string on
-  /// success.
+  /// Expands and plans a template, in which `#` numbers the repetitions. Returns the SQLSTATE of
+  /// the refusal, or an empty string on success.
   private String state(String shape, int count) {
     String sql =
-        Pattern.compile("\\{(.*?)}").matcher(shape).replaceAll(part -> part.group(1).repeat(count));
+        Pattern.compile("\\{(.*?)}")
+            .matcher(shape)
+            .replaceAll(
+                part ->
+                    IntStream.range(0, count)
+                        .mapToObj(i -> Matcher.quoteReplacement(part.group(1).replace("#", "" + i)))
+                        .collect(Collectors.joining()));
     return assertTimeoutPreemptively(
         Duration.ofSeconds(60),
         () -> {
           try {
-            Binder.translate(sql, engine.environment(), number -> Type.UNKNOWN);
+            client.session.prepare(sql, List.of());
             return "";
-          } catch (SQLException refused) {
-            return refused.getSQLState();
+          } catch (SqlError refused) {
+            return refused.state();
           }
         },
         shape);

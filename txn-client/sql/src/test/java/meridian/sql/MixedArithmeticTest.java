@@ -15,11 +15,11 @@ class MixedArithmeticTest extends Cases {
   }
 
   @Test
-  void anyFactorThatLeavesAFractionOfAMonthIsRefused() throws SQLException {
-    fails("0A000", "fraction", "select d + ? * interval '1 month' from t", 1.5);
+  void aFractionOfAMonthBecomesDays() throws SQLException {
+    gives("2024-02-16 00:00:00", "select d + ? * interval '1 month' from t", 1.5);
     gives("2024-03-01 00:00:00", "select d + ? * interval '1 month' from t", 2);
     run("create view v as select max(d) + interval '1 month' * sum(n) x from t");
-    fails("0A000", "fraction", "select * from v");
+    gives("2024-02-16 00:00:00", "select * from v");
   }
 
   @Test
@@ -61,7 +61,6 @@ class MixedArithmeticTest extends Cases {
     gives("1", "select (2::double precision::int + 1::bigint) / 2");
     gives("0.428571428571", "select (2::float8 * 1.5 / 7::smallint)::numeric(20, 12)");
     gives(
-        "TRUE",
-        "select case when interval '1 day' > interval '1 hour' then 1 else 2.5 end / 2 = 0.5");
+        "t", "select case when interval '1 day' > interval '1 hour' then 1 else 2.5 end / 2 = 0.5");
   }
 }

@@ -9,6 +9,7 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
@@ -22,14 +23,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.sql.h2.function.TextFunctions;
+import meridian.sql.engine.Client;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs random ordered pages and ORs of ranges on two databases, of which only one has indexes.
 ///
-/// `-Dplans.seed` and `-Dplans.statements` choose other statements, and more for each type. The
-/// seed also decides which types get a gateway's defaults.
+/// `-Dplans.seed` and `-Dplans.statements` choose other statements, and more for each type.
 @Tag("slow")
 class OrderedPlansTest {
   private static final int SEED = Integer.getInteger("plans.seed", 0);
@@ -73,11 +73,7 @@ class OrderedPlansTest {
               "k / 3|k::text",
               NUMBERS),
           new KeyType(
-              "numeric",
-              "-1.5|0|0.1|2|11|100",
-              "2.004|0.1::float8",
-              "k * 2|concat(k, 'x')",
-              NUMBERS),
+              "numeric", "-1.5|0|0.1|2|11|100", "2.004|0.1::float8", "k * 2|k::text", NUMBERS),
           new KeyType(
               "double precision",
               "'-Infinity'|-1|0|0.1|1.5|1e20|'NaN'",
@@ -89,7 +85,7 @@ class OrderedPlansTest {
               "text",
               "''|'a'|'a '|'A'|'B'|'ab'|'é'|'😀'|'ﬁ'|E'a\\t'",
               "'a'::char(3)|'b'::char(1)|'b'",
-              "lower(k)|k::char(2)|k collate \"C\"|concat(k, g > 0)",
+              "lower(k)|k::char(2)|k collate \"C\"|coalesce(k, g::text)",
               TEXTS),
           new KeyType(
               "char(3)",
@@ -122,7 +118,7 @@ class OrderedPlansTest {
               "mood",
               "'sad'|'ok'|'happy'",
               "'ok'",
-              "coalesce(k, 'ok')|k::text",
+              "coalesce(k, 'ok')|k = 'ok'",
               List.of("ok", "sad")),
           new KeyType(
               "int[]",
@@ -273,37 +269,35 @@ class OrderedPlansTest {
           Connection indexed = with.connect();
           Connection scanned = without.connect()) {
         var random = new Random((long) SEED * TYPES.size() + i);
-        new Trial(TYPES.get(i), (SEED + i) % 2 == 1, random, indexed, scanned).run();
+        new Trial(TYPES.get(i), random, indexed, scanned).run();
       }
     }
     assertEquals("", String.join("\n", differences));
     int all = TYPES.size() * STATEMENTS;
     assertTrue(counts.getOrDefault("rows", 0) > all / 2, "few results: " + counts);
     assertTrue(counts.getOrDefault("errors", 0) < all / 50, "errors test little: " + counts);
-    for (String plan : List.of("INDEX_UNION", "index sorted")) {
+    for (String plan : List.of("Append", ") OR (", "Index Scan Backward", "Incremental Sort")) {
       assertTrue(counts.getOrDefault(plan, 0) > all / 200, "few plans: " + counts);
     }
   }
 
   @Test
-  void aPartialIndexIsNotGivenUpForTheOrderOfAllRows() throws SQLException {
+  void aPartialIndexIsNotGivenUpForTheOrderOfAllRows() {
     try (var local = new Local(1_000);
-        Connection c = local.connect()) {
-      each(
-          c,
+        var c = new Client(local.database())) {
+      c.each(
           "create table job(id int primary key, done boolean, name text, due int)",
           "create index on job(due) where not done",
           "create index on job(lower(name))",
-          "insert into job select x, x < 98, 'n' || x, x from system_range(1, 100)");
+          "insert into job select x, x < 98, 'n' || x, x from generate_series(1, 100) x");
       assertEquals(
-          "100;98;99", rows(c, "select id from job where not done order by lower(name) limit 5"));
-      assertEquals(3, c.unwrap(SqlSession.class).cost().rowsScanned());
+          "100;98;99", c.rows("select id from job where not done order by lower(name) limit 5"));
+      assertEquals(3, c.cost().rowsScanned());
     }
   }
 
   private final class Trial {
     private final KeyType type;
-    private final boolean isGateway;
     private final Random random;
     private final Connection indexed;
     private final Connection scanned;
@@ -312,9 +306,8 @@ class OrderedPlansTest {
     private int parameters;
     private int lastId;
 
-    Trial(KeyType type, boolean isGateway, Random random, Connection indexed, Connection scanned) {
+    Trial(KeyType type, Random random, Connection indexed, Connection scanned) {
       this.type = type;
-      this.isGateway = isGateway;
       this.random = random;
       this.indexed = indexed;
       this.scanned = scanned;
@@ -325,7 +318,8 @@ class OrderedPlansTest {
       create();
       for (int i = 0; i < STATEMENTS; i++) {
         if (i == STATEMENTS / 2) {
-          both("begin");
+          indexed.setAutoCommit(false);
+          scanned.setAutoCommit(false);
         }
         if (i >= STATEMENTS / 2 && i % 10 == 0) {
           hasParameters = false;
@@ -337,21 +331,19 @@ class OrderedPlansTest {
         compare(query);
         if (i % 4 == 0 && !hasParameters) {
           String plan = outcomes(indexed, "explain " + query, List.of(List.of()), 0).getFirst();
-          Stream.of("INDEX_UNION", "index sorted").filter(plan::contains).forEach(this::count);
+          Stream.of("Append", ") OR (", "Index Scan Backward", "Incremental Sort")
+              .filter(plan::contains)
+              .forEach(this::count);
         }
       }
-      both("commit");
+      indexed.setAutoCommit(true);
+      scanned.setAutoCommit(true);
       for (String table : INDEXES.keySet()) {
         compare("select * from " + table);
       }
     }
 
     private void create() throws SQLException {
-      for (Connection c : List.of(indexed, scanned)) {
-        if (isGateway) {
-          c.unwrap(SqlSession.class).engine().usePostgresDefaults(TextFunctions.class);
-        }
-      }
       both("set time zone 'America/New_York'");
       both("create type mood as enum ('sad', 'ok', 'happy')");
       for (String table : INDEXES.keySet()) {
@@ -419,7 +411,7 @@ class OrderedPlansTest {
     }
 
     /// Runs a statement on both databases, repeatedly if it has parameters.
-    private void compare(String sql) {
+    private void compare(String sql) throws SQLException {
       List<List<Object>> runs =
           Stream.generate(() -> Stream.generate(this::parameter).limit(parameters).toList())
               .limit(parameters == 0 ? 1 : 3)
@@ -430,8 +422,8 @@ class OrderedPlansTest {
           one -> count(one.startsWith("error") ? "errors" : one.isEmpty() ? "empty" : "rows"));
       if (!expected.equals(actual)) {
         differences.add(
-            "%s, gateway %s: %s %s\n  scanned %s\n  indexed %s"
-                .formatted(type.sql, isGateway, sql, runs, expected, actual));
+            "%s: %s %s\n  scanned %s\n  indexed %s"
+                .formatted(type.sql, sql, runs, expected, actual));
       }
       parameters = 0;
     }
@@ -455,8 +447,9 @@ class OrderedPlansTest {
   }
 
   private static List<String> outcomes(
-      Connection c, String sql, List<List<Object>> runs, int fetchSize) {
+      Connection c, String sql, List<List<Object>> runs, int fetchSize) throws SQLException {
     var outcomes = new ArrayList<String>();
+    Savepoint before = c.getAutoCommit() ? null : c.setSavepoint();
     try (PreparedStatement statement = c.prepareStatement(sql)) {
       statement.setFetchSize(fetchSize);
       for (List<Object> values : runs) {
@@ -467,6 +460,9 @@ class OrderedPlansTest {
       }
     } catch (SQLException failed) {
       outcomes.add("error " + failed.getSQLState());
+      if (before != null) {
+        c.rollback(before);
+      }
     }
     return outcomes;
   }

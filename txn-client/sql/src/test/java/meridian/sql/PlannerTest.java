@@ -1,20 +1,15 @@
 package meridian.sql;
 
-import static meridian.sql.Local.each;
-import static meridian.sql.Local.rows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.jdbc.MeridianDriver;
-import meridian.sql.h2.StatementStats;
+import meridian.sql.engine.Client;
+import meridian.sql.engine.table.Cost;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,49 +21,46 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PlannerTest {
   private final Local local = new Local(1_000);
-  private Connection c;
+  private Client c = new Client(local.database());
 
   @BeforeAll
-  void fill() throws SQLException {
-    c = local.connect();
-    each(
-        c,
+  void fill() {
+    c.each(
         "create table buyer(id int primary key, parent int, name text)",
         "create table sale(id int primary key, buyer int, state int, total int)",
         "create index by_state on sale(state)",
         "create index by_buyer on sale(buyer)",
-        "insert into buyer select x, x / 2, 'b' || x from system_range(1, 10000)");
+        "insert into buyer select x, x / 2, 'b' || x from generate_series(1, 10000) x");
     for (int i = 0; i < 30_000; i += 5_000) {
-      each(
-          c,
-          "insert into sale select x, 1 + mod(x, 10000), mod(x, 2), 1 from system_range(%d, %d)"
+      c.each(
+          "insert into sale select x, 1 + mod(x, 10000), mod(x, 2), 1 from generate_series(%d, %d) x"
               .formatted(i + 1, i + 5_000));
     }
   }
 
   @AfterAll
-  void close() throws SQLException {
+  void close() {
     c.close();
     local.close();
   }
 
-  private StatementStats check(String result, int roundsMax, String query) throws SQLException {
-    assertEquals(result, rows(c, query), query);
-    StatementStats cost = c.unwrap(SqlSession.class).cost();
+  private Cost check(String result, int roundsMax, String query) {
+    assertEquals(result, c.rows(query), query);
+    Cost cost = c.cost();
     assertTrue(
         cost.rounds() > 0 && cost.rounds() <= roundsMax,
-        cost.rounds() + " rounds: " + rows(c, "explain " + query));
+        cost.rounds() + " rounds: " + c.rows("explain " + query));
     return cost;
   }
 
-  private void checkThatExplainShowsTheUnionOfAGroupedQuery() throws SQLException {
+  private void checkThatExplainShowsTheUnionOfAGroupedQuery() {
     String query = "select state, count(*) from sale where buyer = 8 or id = 1 group by state";
-    check("1 4", 3, query);
-    String plan = rows(c, "explain " + query);
-    assertTrue(plan.contains("INDEX_UNION"), plan);
+    check("1|4", 3, query);
+    String plan = c.rows("explain " + query);
+    assertTrue(plan.contains("Append"), plan);
   }
 
-  private void checkIndexedQueries() throws SQLException {
+  private void checkIndexedQueries() {
     check("3", 2, "select sum(total) from sale where state = 1 and buyer = 8");
     check(
         "300",
@@ -86,27 +78,27 @@ class PlannerTest {
   }
 
   @Test
-  void indexedQueriesReadNoWholeTableWithOrWithoutAnalyze() throws SQLException {
+  void indexedQueriesReadNoWholeTableWithOrWithoutAnalyze() {
     checkIndexedQueries();
-    each(c, "analyze verbose sale(state), buyer");
+    c.each("analyze verbose sale(state), buyer");
     checkIndexedQueries();
     c.close();
-    c = MeridianDriver.connect(local.database().newSession()); // has only the stored statistics
+    c = new Client(local.database().newSession()); // has only the stored statistics
     check("0", 1, "select count(*) from sale where state = 7 and id > 5");
     check("1;2", 4, "select s.id from buyer b join sale s on s.buyer = b.id order by s.id limit 2");
     checkThatExplainShowsTheUnionOfAGroupedQuery();
-    assertEquals("42S02", Local.state(c, "analyze missing"));
+    assertEquals("42P01", c.state("analyze missing"));
   }
 
   @Test
-  void aKeysetQueryFetchesLittleMoreThanItsLimit() throws SQLException {
+  void aKeysetQueryFetchesLittleMoreThanItsLimit() {
     for (String rest :
         List.of(
             "id > 500 order by id",
             "(buyer, id) > (9000, 0) order by buyer nulls last, id",
             "state = 1 order by id desc")) {
       assertEquals(
-          12,
+          10,
           check(
                   "10",
                   2,
@@ -117,18 +109,17 @@ class PlannerTest {
   }
 
   @Test
-  void commonQueriesReadLittleMoreThanTheyReturn() throws SQLException {
-    each(
-        c,
+  void commonQueriesReadLittleMoreThanTheyReturn() {
+    c.each(
         "create table job(id int primary key, queue int, due int, done boolean, name text)",
         "create index on job(due) where not done",
         "create index finished on job(queue, id) where done",
         "create index on job(lower(name))",
         "create index named on job(queue, name)",
-        "insert into job select x, mod(x, 2), 9000 - x, x < 2000, case when x < 1000 then 'N' || x end from system_range(1, 4000)",
+        "insert into job select x, mod(x, 2), 9000 - x, x < 2000, case when x < 1000 then 'N' || x end from generate_series(1, 4000) x",
         "analyze job");
     checkRows("4000", 3, "select id from job where not done order by due nulls last limit 1");
-    each(c, "create index on job(name)", "create index on job(id) where due < 5003");
+    c.each("create index on job(name)", "create index on job(id) where due < 5003");
     checkRows(
         "3998", 3, "select id from job where due < 5003 order by name nulls last, id limit 1");
     checkRows("1;3", 4, "select id from job where done and queue = 1 order by id limit 2");
@@ -140,28 +131,48 @@ class PlannerTest {
     checkRows("5", 7, "select count(*) from job where id < 3 or id > 3997");
   }
 
-  private void checkRows(String result, int rowsMax, String query) throws SQLException {
+  private void checkRows(String result, int rowsMax, String query) {
     long scanned = check(result, 4, query).rowsScanned();
-    assertTrue(scanned <= rowsMax, scanned + " rows: " + rows(c, "explain " + query));
+    assertTrue(scanned <= rowsMax, scanned + " rows: " + c.rows("explain " + query));
   }
 
   @Test
-  void rangesBetweenParametersUseTheirIndex() throws SQLException {
-    String ranges = String.join(" or ", Collections.nCopies(20, "id between ? and ?"));
-    try (var query = c.prepareStatement("select count(*) from sale where " + ranges)) {
-      for (int i = 1; i <= 40; i++) {
-        query.setInt(i, 1_000 * ((i + 1) / 2) + 1 - i % 2);
-      }
-      try (var count = query.executeQuery()) {
-        assertTrue(count.next());
-        assertEquals(40, count.getInt(1));
-      }
-    }
-    assertEquals(2, c.unwrap(SqlSession.class).cost().rounds());
+  void rangesBetweenParametersUseTheirIndex() {
+    String ranges =
+        IntStream.range(0, 20)
+            .mapToObj(i -> "id between $%d and $%d".formatted(2 * i + 1, 2 * i + 2))
+            .collect(Collectors.joining(" or "));
+    c.each("prepare counted as select count(*) from sale where " + ranges);
+    assertEquals(
+        "40",
+        c.rows(
+            IntStream.rangeClosed(1, 20)
+                .mapToObj(i -> 1_000 * i + ", " + (1_000 * i + 1))
+                .collect(Collectors.joining(", ", "execute counted(", ")"))));
+    assertEquals(1, c.cost().rounds());
   }
 
   @Test
-  void anEqualityThatAllAlternativesShareJoinsTheTables() throws SQLException {
+  void aPageOfAJoinReadsOnlyItsRows() {
+    checkRows(
+        "30000|b1;29999|b10000",
+        4,
+        "select s.id, b.name from sale s join buyer b on b.id = s.buyer order by s.id desc limit 2");
+    checkRows(
+        "29999|b10000;19999|b10000",
+        4,
+        "select s.id, b.name from sale s join buyer b on b.id = s.buyer order by s.buyer desc, s.id desc limit 2");
+  }
+
+  @Test
+  void aConditionOnAColumnThatTheGroupsKeyDeterminesReachesItsIndex() {
+    c.each(
+        "create view totals as select s.id, s.buyer, count(b.id) n from sale s left join buyer b on b.id = s.state group by s.id");
+    checkRows("3", 6, "select sum(n) from totals where buyer = 8");
+  }
+
+  @Test
+  void anEqualityThatAllAlternativesShareJoinsTheTables() {
     check(
         "6",
         45, // One scan of each table.
@@ -171,10 +182,9 @@ class PlannerTest {
   }
 
   @Test
-  void indexesDoNotChangeResults() throws SQLException {
-    each(
-        c,
-        "create table plain as select x id, nullif(mod(x, 4), 0) a, nullif(mod(x * x, 7), 0) b from system_range(1, 60)",
+  void indexesDoNotChangeResults() {
+    c.each(
+        "create table plain as select x id, nullif(mod(x, 4), 0) a, nullif(mod(x * x, 7), 0) b from generate_series(1, 60) x",
         "create table keyed(id int primary key, a int, b int)",
         "create index on keyed(a, b)",
         "create index on keyed(b)",
@@ -227,30 +237,29 @@ class PlannerTest {
                   any.apply(List.of("asc", "desc")),
                   random.nextInt(3));
       assertEquals(
-          rows(c, "select * from plain" + rest), rows(c, "select * from keyed" + rest), rest);
+          c.rows("select * from plain" + rest), c.rows("select * from keyed" + rest), rest);
     }
     for (String table : List.of("plain", "keyed")) {
-      each(c, "update " + table + " set a = a + 1 where a = 1 or b = 2");
+      c.each("update " + table + " set a = a + 1 where a = 1 or b = 2");
     }
-    assertEquals("", rows(c, "select * from plain except select * from keyed"));
+    assertEquals("", c.rows("select * from plain except select * from keyed"));
   }
 
   @Test
-  void aLargeUnionOfIndexesReturnsEachRowOnce() throws SQLException {
+  void aLargeUnionOfIndexesReturnsEachRowOnce() {
     check("30000", 31, "select count(*) from sale where buyer = 8 or state in (0, 1)");
-    each(
-        c,
+    c.each(
         "create table grown(id int primary key, a int)",
         "create index on grown(a)",
         "analyze grown",
-        "insert into grown select x, 1 from system_range(1, 5500)");
+        "insert into grown select x, 1 from generate_series(1, 5500) x");
     assertEquals(
-        "5500 5500",
-        rows(c, "select count(*), count(distinct id) from grown where id = 7 or a = 1"));
+        "5500|5500",
+        c.rows("select count(*), count(distinct id) from grown where id = 7 or a = 1"));
   }
 
   @Test
-  void aLargeJoinStartsAtItsSelectiveTable() throws SQLException {
+  void aLargeJoinStartsAtItsSelectiveTable() {
     String joins =
         IntStream.range(1, 30)
             .mapToObj(i -> " join buyer b%d on b%1$d.id = b%d.id".formatted(i, i - 1))

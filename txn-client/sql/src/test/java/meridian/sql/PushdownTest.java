@@ -5,15 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
-import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests that an outer condition only filters the result of a subquery or a view, without changing
 /// how it is computed.
 class PushdownTest extends Cases {
-  private static final String FIRST_TWO = "qualify row_number() over (order by a) < 3";
-
   /// Queries that each return the rows 1 and 2.
   private static final List<String> QUERIES =
       List.of(
@@ -23,12 +20,9 @@ class PushdownTest extends Cases {
           "((select a from t) intersect (select a from t)) order by 1 fetch first 2 rows only",
           "(table t union table t order by 1 limit 2) except select 9",
           "with w as (select a from t) select a from w except select 9 order by 1 limit 2",
-          "select a from t " + FIRST_TWO,
-          "select a from t " + FIRST_TWO + " order by a limit all",
-          "select 1 a union distinct select a from t " + FIRST_TWO + " order by 1",
-          "(select a from t " + FIRST_TWO + ") limit 3",
-          "select * except (b) from (select a, 0 b from t) u " + FIRST_TWO,
-          "select a from t where rownum() < 3");
+          "select distinct on (a < 2) a from t order by a < 2, a",
+          "select a from (select a, row_number() over (order by a) n from t) u where n < 3",
+          "select min(a) a from t group by a > 1");
 
   @BeforeEach
   void fill() throws SQLException {
@@ -58,26 +52,9 @@ class PushdownTest extends Cases {
   }
 
   @Test
-  void aViewFollowsAPatternThatChanges() throws SQLException {
-    run(
-        "create table names(s text primary key)",
-        "insert into names values ('a1'), ('b1')",
-        "set @prefix = 'a'",
-        "create view v as select s from names where s like @prefix || '%'");
-    assertEquals("a1", Local.rows(c, "select * from v"));
-    run("set @prefix = 'b'");
-    assertEquals("b1", Local.rows(c, "select * from v"));
-  }
-
-  @Test
   void aLimitedSubqueryMayRepeatTheValuesOfAnIndex() throws SQLException {
     run("create table u(a int, b int, primary key(a, b))", "insert into u values (1, 1), (2, 1)");
     gives("1", "select a from u where a in (select b from u limit ?)", 2);
-  }
-
-  @Test
-  void minusIsNoSetOperator() throws SQLException {
-    gives("2", "select minus from (select a minus from t order by 1 limit 2) s where minus > 1");
   }
 
   @Test
@@ -86,12 +63,5 @@ class PushdownTest extends Cases {
         "0A000",
         "LIMIT in a recursive query",
         "with recursive r(n) as (select 1 union all select n + 1 from r where n < 9 limit 3) table r");
-  }
-
-  @Test
-  void aViewThatWasStoredWithoutAFenceGetsOne() throws SQLException {
-    String stored = "SELECT X FROM SYSTEM_RANGE(1, 4) QUALIFY ROW_NUMBER() OVER (ORDER BY X) < 3";
-    String sql = "SELECT * FROM (%s) s WHERE X >= 2".formatted(Dialect.ofStored(stored));
-    assertEquals("2", Local.rows(c.unwrap(SqlSession.class).h2(), sql));
   }
 }

@@ -6,11 +6,10 @@ import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Locale;
-import meridian.sql.dialect.Dialect;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Queries and expressions that H2 alone would refuse or answer differently from PostgreSQL.
+/// Queries and expressions in which earlier releases differed from PostgreSQL.
 @Isolated("changes the default locale")
 class QueriesTest extends Cases {
   @Test
@@ -23,7 +22,7 @@ class QueriesTest extends Cases {
         "insert into later values (1), (2), (3)");
     gives("1", "with t as (select * from t where id = 1) select count(t.id) from t");
     gives("3", "with t as (select 1 id) select count(*) from later, (t a join T b on true)");
-    gives("3", "with t as (select 1 id) select count(*) from main.t");
+    gives("3", "with t as (select 1 id) select count(*) from public.t");
     gives("1 3", "select (with t as (select 1) select count(*) from t), count(*) from t");
     gives("2024", "with d as (select date '2024-01-01' d) select extract(year from d) from d");
     gives(
@@ -47,16 +46,16 @@ class QueriesTest extends Cases {
     gives("99 99 99", "select ceil(s * r)::int, ceil(r * b)::int, ceil(-r * -10.0)::int from t");
     gives("98.00000190734863", "select x * s from (select max(r) x, s from t group by s) g");
     gives("106.04000091552734", "select s + r * r from t");
-    gives("10.780001 9.0", "select (r * 1.1)::real, floor(r) + 30000000::real - 30000000 from t");
-    gives("96.04 98.0", "select r * r, r * s::real from t");
+    gives("10.780001 9", "select (r * 1.1)::real, floor(r) + 30000000::real - 30000000 from t");
+    gives("96.04 98", "select r * r, r * s::real from t");
   }
 
   @Test
   void aQuotientBesideARealKeepsItsDigits() throws SQLException {
     run("create table t(r real, i int)", "insert into t values (3000, 1)");
-    gives("1000.0 3000.3333333333335", "select i / 3.0 * r, r + 1 / 3.0 from t");
+    gives("1000 3000.3333333333335", "select i / 3.0 * r, r + 1 / 3.0 from t");
     run("update t set r = i / 3.0 * r");
-    gives("1000.0", "select r from t");
+    gives("1000", "select r from t");
   }
 
   @Test
@@ -68,7 +67,7 @@ class QueriesTest extends Cases {
   @Test
   void aLeadingSignBesideARealAppliesToItsOwnOperand() throws SQLException {
     run("create table t(r real, n numeric(6, 2), i int)", "insert into t values (0.5, 10, 3)");
-    gives("-6.5 3.0", "select -n + i + r, -r + r + i from t");
+    gives("-6.5 3", "select -n + i + r, -r + r + i from t");
     gives("-6.5", "select distinct on (i) -n + i + r from t");
     run("update t set n = -n + i + r where -r + r + i = 3");
     gives("-6.50", "select n from t");
@@ -90,7 +89,7 @@ class QueriesTest extends Cases {
   }
 
   @Test
-  void aFractionOfAComputedNumberOfMonthsIsRefused() throws SQLException {
+  void aFractionOfAComputedNumberOfMonthsBecomesDays() throws SQLException {
     run("create table t(i int, d date)");
     for (String half :
         new String[] {
@@ -104,7 +103,7 @@ class QueriesTest extends Cases {
       run("delete from t", "insert into t values (4, '2024-03-01')");
       gives("2024-05-01", query);
       run("update t set i = 3");
-      fails("0A000", "a fraction of a month", query);
+      gives("2024-04-16", query);
     }
   }
 
@@ -145,15 +144,18 @@ class QueriesTest extends Cases {
         "insert into t values ('\\x00ff', '{\"a\": [1, {\"b\": \"x\"}], \"n\": null}')");
     gives(
         "00ff 5c01",
-        "select rawtohex(b), rawtohex(?::bytea) from t where b = '\\x00ff'",
+        "select encode(b, 'hex'), encode(?::bytea, 'hex') from t where b = '\\x00ff'",
         "\\\\\\001");
     gives("1", "select count(*) from t where b in ('\\x01', '\\x00FF') and '\\x00ff' = t.b");
     gives("x 1 null null", "select j->'a'->1->>'b', j -> 'a' -> -2, j->>'n', j->'z' from t");
     gives(
-        "{\"a\":1} [1] null", "select '{\"a\": 1}'::jsonb, ?::json, cast(? as jsonb)", "[1]", null);
+        "{\"a\": 1} [1] null",
+        "select '{\"a\": 1}'::jsonb, ?::json, cast(? as jsonb)",
+        "[1]",
+        null);
     gives("[2]", "update t set j = ? returning j", "[2]");
-    fails("22P02", "pairs", "insert into t(b) values ('\\x0')");
-    fails("22018", "", "insert into t(j) values ('{\"a\": 1')");
+    fails("22023", "hexadecimal", "insert into t(b) values ('\\x0')");
+    fails("22P02", "", "insert into t(j) values ('{\"a\": 1')");
   }
 
   @Test
@@ -163,16 +165,8 @@ class QueriesTest extends Cases {
         "alter table t alter column b set default '\\x01'",
         "insert into t(id, k) values (1, '{\"a\": 1}')",
         "alter table t add column later bytea default '\\x02'");
-    gives("{} [ ] 01 02", "select j, json, rawtohex(b), rawtohex(later) from t");
-    gives("1", "select id from t where j = '{ }' and k -> 'a' in ('1', '2')");
-  }
-
-  @Test
-  void aViewOfAnEarlierReleaseKeepsItsWithQuery() throws SQLException {
-    run("create table w(id int)");
-    String stored =
-        "WITH \"w\"(\"id\") AS (SELECT 1 AS \"id\") SELECT \"w\".\"id\" FROM \"w\" \"w\"";
-    assertEquals("1", Local.rows(c.unwrap(SqlSession.class).h2(), Dialect.ofStored(stored)));
+    gives("{} [ ] 01 02", "select j, json, encode(b, 'hex'), encode(later, 'hex') from t");
+    gives("1", "select id from t where j = '{ }' and k ->> 'a' in ('1', '2')");
   }
 
   @Test
@@ -180,18 +174,18 @@ class QueriesTest extends Cases {
     run(
         "create table t(id int primary key, s text constraint one_s unique)",
         "insert into t values (1, 'a')");
-    fails("23505", "unique constraint one_s on t(s)", "insert into t values (2, 'a')");
-    fails("23505", "primary key on t(id)", "insert into t values (1, 'b')");
+    fails("23505", "one_s", "insert into t values (2, 'a')");
+    fails("23505", "t_pkey", "insert into t values (1, 'b')");
   }
 
   @Test
   void aSequenceOfADefaultCannotBeDropped() throws SQLException {
     run("create sequence s", "create table t(id int default nextval('s'))");
-    fails("90107", "depends", "drop sequence s");
+    fails("2BP01", "depend", "drop sequence s");
     gives("1", "insert into t default values returning id");
     gives(
         "2 0.5",
-        "select 4 / next value for s, cast(1 / percentile_disc(1) within group (order by 2.0) as real)");
+        "select 4 / nextval('s'), cast(1 / percentile_disc(1) within group (order by 2.0) as real)");
   }
 
   @Test
@@ -200,7 +194,7 @@ class QueriesTest extends Cases {
     gives("1", "select nextval('\"My ids\"')");
     gives("1", "select currval('\"My ids\"')");
     gives("2", "insert into t default values returning id");
-    fails("90107", "depends", "drop sequence \"My ids\"");
+    fails("2BP01", "depend", "drop sequence \"My ids\"");
   }
 
   @Test
@@ -208,7 +202,7 @@ class QueriesTest extends Cases {
     gives("it's\r\n\\é😀", "select E'it\\'s\\r\\n\\\\\\303\\xa9\\U0001F600'");
     gives("a;'$$? b", "select $x$a;'$$?$x$, /* a /* nested; */ ? */ $$b$$;");
     fails("22021", "UTF-8", "select E'\\xff'");
-    fails("42601", "closing", "select E'a\\'");
+    fails("42601", "string", "select E'a\\'");
   }
 
   @Test
@@ -241,7 +235,7 @@ class QueriesTest extends Cases {
     gives("2024-01-01 12:00:00", "select (array[at])[1] at time zone 'UTC' from t");
     gives("2024-02-01 00:00:00", "select d + cast('1 day' as interval) from t");
     gives("2024-02-01 00:00:00", "select d + cast(? as interval) from t", "1 day");
-    fails("22007", "invalid interval", "select interval '1 fortnight'");
+    fails("22007", "type interval", "select interval '1 fortnight'");
   }
 
   @Test
@@ -251,16 +245,14 @@ class QueriesTest extends Cases {
       for (Locale locale : new Locale[] {Locale.US, Locale.of("tr", "TR")}) {
         Locale.setDefault(locale);
         gives(
-            "2024-01-01 00:00:00 1 1 1 1",
-            "select date_trunc('week', t), extract(week from t), date_part('week', t), week(t), dayofweek(t)"
+            "2024-01-01 00:00:00 1 1 7",
+            "select date_trunc('week', t), extract(week from t), date_part('week', t), extract(isodow from t)"
                 + " from (select timestamp '2024-01-07 10:00:00' t) s");
         gives(
-            "I i January",
-            "select upper('i'), lower('I'), formatdatetime(date '2024-01-07', 'MMMM')");
+            "I i January", "select upper('i'), lower('I'), to_char(date '2024-01-07', 'FMMonth')");
         gives("2024-01", "select to_char(date '2024-01-07', 'YYYY-MM')");
         gives("2020 20 53 7 1", "select to_char(date '2021-01-03', 'IYYY IY IW ID W')");
       }
-      fails("0A000", "locale", "select to_char(date '2024-01-07', 'Month')");
     } finally {
       Locale.setDefault(before);
     }
@@ -268,9 +260,7 @@ class QueriesTest extends Cases {
 
   @Test
   void regularExpressionsMatchAndReplace() throws SQLException {
-    gives(
-        "TRUE FALSE TRUE TRUE",
-        "select 'a' || 'b' ~ '^ab', 'A' ~ 'a', 'A' ~* 'a', 'A' not regexp 'a'");
+    gives("t f t t", "select 'a' || 'b' ~ '^ab', 'A' ~ 'a', 'A' ~* 'a', 'A' !~ 'a'");
     gives(
         "<a>$b b-b",
         "select regexp_replace('ab', '(a)', '<\\1>$'), regexp_replace('a-a', 'a', 'b', 'g')");
@@ -280,26 +270,17 @@ class QueriesTest extends Cases {
   @Test
   void everydaySyntaxWorks() throws SQLException {
     run(
-        "create table t(id bigint primary key generated by default as identity, datetime datetime,"
-            + " tiny tinyint, blob blob, text clob, twice int not null generated always as (tiny * 2) stored)",
+        "create table t(id bigint primary key generated by default as identity, datetime timestamp,"
+            + " tiny smallint, blob bytea, text text, twice int not null generated always as (tiny * 2) stored)",
         "insert into t(datetime, tiny, text) values ({ts '2024-01-02 03:04:05'}, 3, 'a%')");
     gives(
         "1 6 A%",
         "select id, twice, {fn ucase(text)} from t where text like 'a!%' {escape '!'} and datetime > {d '2024-01-01'};");
-    gives("t", "select table_name from information_schema.tables where table_schema = 'main'");
+    gives("t", "select table_name from information_schema.tables where table_schema = 'public'");
     gives("1", "select id from t for no key update");
-    fails("0A000", "subquery", "select id from (select id from t) u for update skip locked");
+    gives("1", "select id from (select id from t) u for update skip locked");
     run("truncate t");
     gives("0", "select count(*) from t");
-  }
-
-  @Test
-  void anIndexHintIsRefused() throws SQLException {
-    run("create table t(id int primary key, use int)", "create index k on t(use)");
-    fails("0A000", "USE INDEX", "select * from t use index(k) where use = 1");
-    fails("0A000", "USE INDEX", "select * from t a join t b use index (k) on a.id = b.use");
-    fails("0A000", "USE INDEX", "delete from t where id in (select id from t use index())");
-    gives("", "select use index from t");
   }
 
   @Test
@@ -316,11 +297,9 @@ class QueriesTest extends Cases {
     }
     try (Connection other = local.connect()) {
       assertEquals(
-          "TRUE",
-          Local.rows(other, "insert into t(n) values (1) returning id between 3001 and 3300"));
+          "t", Local.rows(other, "insert into t(n) values (1) returning id between 3001 and 3300"));
       assertEquals(
-          "TRUE",
-          Local.rows(other, "insert into s(n) values (1) returning id between 101 and 110"));
+          "t", Local.rows(other, "insert into s(n) values (1) returning id between 101 and 110"));
     }
   }
 }

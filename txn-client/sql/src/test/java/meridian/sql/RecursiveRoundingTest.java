@@ -12,13 +12,13 @@ import org.junit.jupiter.api.Test;
 class RecursiveRoundingTest extends Cases {
   @Test
   void eachStepIsRounded() throws SQLException {
-    for (String type : List.of("numeric(8, 2)", "numeric", "double precision")) {
+    for (String type : List.of("numeric", "double precision")) {
       gives("300100;900300", steps(type, "floor(x * 3)"));
       gives("14300;2100", steps(type, "ceil(x / 7)"));
       gives("14300;2000", steps(type, "round(x / 7)"));
       gives("99900;99800", steps(type, "trunc(x - 1)"));
-      gives("14294;2042", steps(type, "round(x / 7, 2)"));
     }
+    gives("14294;2042", steps("numeric", "round(x / 7, 2)"));
   }
 
   @Test

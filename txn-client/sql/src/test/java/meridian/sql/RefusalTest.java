@@ -39,45 +39,7 @@ class RefusalTest {
     local.close();
   }
 
-  @Test
-  void whatH2WouldAnswerWronglyIsRefused() throws SQLException {
-    for (String sql :
-        List.of(
-            "select (select sum(acc.n)) from acc",
-            "select (select max(n) from generate_series(1, 2) s(x)) from acc",
-            "select (select count(*) filter (where o.n > 0) from acc i) from acc o",
-            "select interval '1 month' / 2",
-            "select 1.5 * interval '1 month'",
-            "select interval '3' year / (n + 6) from acc",
-            "select hash('SHA-256', 'a', 2000000000)")) {
-      assertEquals("0A000", state(c, sql), sql);
-    }
-  }
-
-  /// PostgreSQL lacks these forms, but earlier Meridian releases evaluated them correctly.
-  @Test
-  void h2sOwnFormsAreNotRefused() throws SQLException {
-    assertEquals(
-        "TRUE TRUE",
-        rows(
-            c,
-            "select hash('SHA-256', 'a', 2) = hash('SHA-256', hash('SHA-256', 'a')), hash('SHA-256', 'a', n) = hash('SHA-256', 'a') from acc"));
-    assertEquals(
-        "1", rows(c, "select percentile_disc(0.9) within group (order by n) over () from acc"));
-  }
-
-  /// H2 would compute 100,000 digits for each row, and could not be cancelled meanwhile.
-  @Test
-  void aQuotientOfAnUnlimitedNumericHasFewDigits() throws SQLException {
-    each(c, "create table price(p numeric)", "insert into price values (1), (0), (0)");
-    for (String value :
-        List.of("max(p) / 3", "1 / (max(p) + 2)", "avg(p)", "max(p::int)::numeric / 3")) {
-      String digits = rows(c, "select " + value + " from (select x.p as p from price x) s");
-      assertTrue(digits.matches("0\\.3{20,100}"), value + " has " + digits.length() + " digits");
-    }
-  }
-
-  /// H2 can read files, run Java and open connections. No user statement may reach those features.
+  /// Neither H2's statements of this kind nor PostgreSQL's exist.
   @Test
   void noStatementReadsAFileRunsJavaOrOpensAConnection(@TempDir Path folder) throws Exception {
     Path secret = Files.writeString(folder.resolve("secret"), "a\n1\n");
@@ -97,6 +59,11 @@ class RefusalTest {
             "create trigger t before insert on acc for each row call 'x.Y'",
             "create table l(x int) engine \"x.y.Z\"",
             "create table l as select file_read(" + file + ") x",
+            "select pg_read_file(" + file + ")",
+            "copy acc to " + made,
+            "copy acc from " + file,
+            "copy acc to program 'true'",
+            "load " + file,
             "script",
             "script to " + made,
             "runscript from " + file,
@@ -105,7 +72,6 @@ class RefusalTest {
             "execute immediate 'drop table acc'",
             "create user x password 'x'",
             "create role r",
-            "grant select on acc to public",
             "alter user plain admin true",
             "set trace_level_file 4",
             "set cluster 'x'",
@@ -114,31 +80,15 @@ class RefusalTest {
             "set lazy_query_execution 1",
             "drop schema main cascade",
             "drop all objects",
-            "create local temporary table tt(x int)",
             "create memory table information_schema.x(a int)",
             "select * from information_schema.users, information_schema.rights where 1/0=1",
             "select 1; drop all objects")) {
       assertNotEquals("ok", state(c, sql), sql);
     }
-    // The name public denotes the stored default schema, and not H2's own in memory.
-    each(c, "create table public.p(x int)");
-    assertEquals("0", rows(c, "select count(*) from main.p"));
-    // A view's definition may call such a function, but querying the view grants no extra
-    // privileges.
-    state(c, "create view v as select file_read(" + file + ") x");
-    assertNotEquals("ok", state(c, "select * from v"));
     try (Stream<Path> files = Files.list(folder)) {
       assertEquals(List.of(secret), files.toList());
     }
-    assertEquals("1 1 a", assertRows("select * from acc"));
-  }
-
-  private String assertRows(String sql) {
-    try {
-      return rows(c, sql);
-    } catch (SQLException e) {
-      throw new AssertionError(e);
-    }
+    assertEquals("1 1 a", rows(c, "select * from acc"));
   }
 
   @Test
@@ -157,13 +107,14 @@ class RefusalTest {
     var names = Stream.iterate(1, n -> n + 1).limit(10_000).map(String::valueOf).toList();
     assertEquals("1", rows(c, "select n from acc where id in (" + String.join(",", names) + ")"));
     assertEquals(
-        "54000", state(c, "insert into acc(id, name) select x, 'a' from system_range(2, 200000)"));
+        "54000",
+        state(c, "insert into acc(id, name) select x, 'a' from generate_series(2, 200000) x"));
     assertEquals("22001", state(c, "insert into acc values (2, 2, 'longer than it may be')"));
-    assertEquals("22018", state(c, "insert into acc values ('two', 2, 'a')"));
+    assertEquals("22P02", state(c, "insert into acc values ('two', 2, 'a')"));
     assertEquals("22012", state(c, "update acc set n = n / 0"));
-    assertEquals("42S22", state(c, "select nme from acc"));
-    assertEquals("42S02", state(c, "select * from ac"));
-    assertEquals("42000", state(c, "select 'a"));
+    assertEquals("42703", state(c, "select nme from acc"));
+    assertEquals("42P01", state(c, "select * from ac"));
+    assertEquals("42601", state(c, "select 'a"));
     assertEquals("3B001", state(c, "rollback to savepoint s").replace("25P01", "3B001"));
     assertEquals("23505", state(c, "insert into acc values (2, 2, 'b'), (1, 1, 'c')"));
     assertEquals("1", rows(c, "select count(*) from acc"));
@@ -171,7 +122,7 @@ class RefusalTest {
     assertTrue(rows(c, statement).length() == 1_000_000);
   }
 
-  /// An index lookup must find the same rows as H2 would without the index.
+  /// An index lookup must find the same rows as a scan.
   @Test
   void noValueIsTooLargeToCompareWith() throws SQLException {
     each(
@@ -181,14 +132,14 @@ class RefusalTest {
         "create unique index by_name on t(name)",
         "insert into t values (1, 1, 'x'), (2, 2, repeat('y', 4000))");
     assertEquals("2", rows(c, "select count(*) from t where n < 1e700"));
-    assertEquals("2", rows(c, "select count(*) from t where n > -1e99999999"));
-    assertEquals("2", rows(c, "select count(*) from t where n > 1e-99999999"));
+    assertEquals("2", rows(c, "select count(*) from t where n > -1e99999"));
+    assertEquals("2", rows(c, "select count(*) from t where n > 1e-9999"));
     assertEquals("2", rows(c, "select count(*) from t where name < repeat('z', 5000)"));
     assertEquals("2", rows(c, "select id from t where name > repeat('x', 5000)"));
     assertEquals("0", rows(c, "select count(*) from t where name = repeat('y', 5000)"));
     assertEquals("54000", state(c, "insert into t values (3, 3, repeat('y', 5000))"));
     each(c, "create table digits(n decimal(1000) primary key)");
-    assertEquals("22003", state(c, "insert into digits values (1e700)"));
+    assertEquals("0A000", state(c, "insert into digits values (1e700)"));
     assertEquals("0", rows(c, "select count(*) from digits"));
   }
 
@@ -196,7 +147,7 @@ class RefusalTest {
   void noTimeIsTooLongAgoToAskFor() throws SQLException {
     for (String then :
         new String[] {"-999999999h", "0001-01-01 00:00:00", "+99999-01-01T00:00:00"}) {
-      assertNotEquals("HY000", state(c, "select 1 from acc as of system time '" + then + "'"));
+      assertNotEquals("XX000", state(c, "select 1 from acc as of system time '" + then + "'"));
     }
   }
 
@@ -239,8 +190,8 @@ class RefusalTest {
 
   @Test
   void checksEveryTableThatIsNamed() throws SQLException {
-    assertEquals("42S02", state(c, "check table nope, acc"));
+    assertEquals("42P01", state(c, "check table nope, acc"));
     assertEquals("42601", state(c, "check table nope acc"));
-    assertEquals("acc 1 rows, all well", rows(c, "-- now\ncheck table main.\"acc\" /* too */;"));
+    assertEquals("acc 1 rows, all well", rows(c, "-- now\ncheck table public.\"acc\" /* too */;"));
   }
 }

@@ -7,7 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-/// `generate_series` has the same rows however H2 reads it.
+/// `generate_series` has the same rows in every position.
 class SeriesTest extends Cases {
   @Test
   void minAndMaxAreMembers() throws SQLException {
@@ -28,7 +28,7 @@ class SeriesTest extends Cases {
   }
 
   @Test
-  void subqueriesInTheBoundsAreCorrectedToo() throws SQLException {
+  void subqueriesInTheBoundsAreEvaluated() throws SQLException {
     run(
         "create table j(v jsonb)",
         "insert into j values ('{\"a\":1,\"b\":2}'), ('{\"b\":2,\"a\":1}')");

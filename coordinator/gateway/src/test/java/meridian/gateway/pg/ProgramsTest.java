@@ -16,7 +16,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.sql.Local;
 import meridian.sql.postgres.Postgres;
-import meridian.sql.syntax.Conditions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,7 +29,7 @@ class ProgramsTest {
   void throughAGateway(boolean isReadCommitted) throws Exception {
     try (var gateway = new TestGateway(TestGateway.inMemory(), isReadCommitted);
         Connection connection = gateway.connect(isReadCommitted ? "" : "&preferQueryMode=simple")) {
-      compare(connection, true);
+      compare(connection);
     }
   }
 
@@ -38,20 +37,19 @@ class ProgramsTest {
   void throughTheDriver() throws Exception {
     try (var local = new Local(2);
         Connection connection = local.connect()) {
-      compare(connection, false);
+      compare(connection);
     }
   }
 
-  private static void compare(Connection meridian, boolean isGateway) throws Exception {
+  private static void compare(Connection meridian) throws Exception {
     assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
-    List<String> script =
-        script().stream().filter(one -> isGateway || !one.matches("do .*|.*-- gateway")).toList();
+    List<String> script = script();
     List<String> expected;
     try (var server = new Postgres(Postgres.programs().orElseThrow());
         Connection postgres = server.connect()) {
-      expected = answers(postgres, script, isGateway);
+      expected = answers(postgres, script);
     }
-    List<String> actual = answers(meridian, script, isGateway);
+    List<String> actual = answers(meridian, script);
     assertEquals(
         "",
         IntStream.range(0, script.size())
@@ -72,31 +70,27 @@ class ProgramsTest {
     }
   }
 
-  private static List<String> answers(Connection connection, List<String> script, boolean isGateway)
+  private static List<String> answers(Connection connection, List<String> script)
       throws SQLException {
     var answers = new ArrayList<String>();
     for (String sql : script) {
       try (Statement statement = connection.createStatement()) {
         statement.setEscapeProcessing(false);
         answers.add(
-            answer(statement, sql, isGateway)
-                + (isGateway && !sql.matches("(drop|alter) .*") ? notices(statement) : ""));
+            answer(statement, sql) + (!sql.matches("(drop|alter) .*") ? notices(statement) : ""));
       }
     }
     return answers;
   }
 
-  private static String answer(Statement statement, String sql, boolean isGateway) {
+  private static String answer(Statement statement, String sql) {
     try {
       if (statement.execute(sql)) {
-        String rows = Local.rows(statement.getResultSet()).toString();
-        return isGateway
-            ? rows
-            : rows.replaceAll("(?i)\\btrue\\b", "t").replaceAll("(?i)\\bfalse\\b", "f");
+        return Local.rows(statement.getResultSet()).toString();
       }
       return sql.matches("(insert|update|delete|merge) .*") ? "" + statement.getUpdateCount() : "";
     } catch (SQLException failed) {
-      return Conditions.ofEngine(failed.getSQLState());
+      return failed.getSQLState();
     }
   }
 

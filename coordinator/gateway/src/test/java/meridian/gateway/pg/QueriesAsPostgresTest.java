@@ -6,8 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -26,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Runs files of statements on a gateway and on PostgreSQL, and compares the labels and rows. Row
-/// order is ignored, and numbers are compared to 12 digits.
+/// order is ignored.
 @Tag("slow")
 class QueriesAsPostgresTest {
   @ParameterizedTest
@@ -40,7 +38,7 @@ class QueriesAsPostgresTest {
         "results.sql",
         "applications.sql"
       })
-  void onlyTheMarkedStatementsDiffer(String file) throws IOException, SQLException {
+  void onlyTheMarkedStatementsAreRefused(String file) throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
     assumeTrue(programs.isPresent(), "PostgreSQL is not installed");
     var wrong = new ArrayList<String>();
@@ -52,8 +50,7 @@ class QueriesAsPostgresTest {
           Files.readAllLines(Path.of("src/test/resources/meridian/gateway/pg", file))) {
         List<String> our = answer(ours, sql);
         List<String> their = answer(theirs, sql);
-        if (our.getFirst().equals(their.getFirst())
-            == (sql.contains("-- differs") && !sql.startsWith("--"))) {
+        if (!our.getFirst().equals(sql.endsWith("-- refused") ? "0A000" : their.getFirst())) {
           wrong.add("%s%n  Meridian   %s%n  PostgreSQL %s".formatted(sql, our, their));
         }
       }
@@ -78,22 +75,10 @@ class QueriesAsPostgresTest {
     try (var gateway = new TestGateway();
         Connection ours = gateway.connect("&preferQueryMode=simple")) {
       assertEquals(
-          List.of("42703", "ERROR: Column \"missing\" not found\n  Position: 32"),
+          List.of("42703", "ERROR: column \"missing\" does not exist\n  Position: 32"),
           answer(ours, "select 'é';  SELECT /* x */ 1, Missing"));
-      assertEquals("0A000", answer(ours, "create table t(a text default current_user)").getFirst());
-      assertEquals("0A000", answer(ours, "select '(1,2)'::point").getFirst());
-    }
-  }
 
-  @Test
-  void aSetOperationRefusesToShowBlanksThatItHasLost() throws IOException, SQLException {
-    try (var gateway = new TestGateway();
-        Connection ours = gateway.connect()) {
-      answer(ours, "create table t(c char(3))");
-      for (String operator : List.of("union", "except", "except all", "intersect all")) {
-        String sql = "select coalesce(c, '12') from t " + operator + " select c from t";
-        assertEquals("0A000", answer(ours, sql).getFirst(), operator);
-      }
+      assertEquals("0A000", answer(ours, "select '(1,2)'::point").getFirst());
     }
   }
 
@@ -135,14 +120,7 @@ class QueriesAsPostgresTest {
       while (result.next()) {
         var row = new ArrayList<String>();
         for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
-          row.add(
-              result.getMetaData().getColumnLabel(i)
-                  + "="
-                  + (result.getObject(i) instanceof Number
-                      ? new BigDecimal(result.getString(i), new MathContext(12))
-                          .stripTrailingZeros()
-                          .toPlainString()
-                      : result.getString(i)));
+          row.add(result.getMetaData().getColumnLabel(i) + "=" + result.getString(i));
         }
         rows.add(row.toString());
       }

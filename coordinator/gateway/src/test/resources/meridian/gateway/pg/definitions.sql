@@ -130,7 +130,7 @@ alter table price set schema app
 alter table app.price rename to cost
 select count(*) from app.cost
 drop schema app
-drop schema if exists main cascade -- differs
+drop schema if exists main cascade
 delete from app.t where public.t.id = 1
 drop schema app cascade
 select * from app.t
@@ -141,7 +141,7 @@ comment on extension "uuid-ossp" is 'x'
 create table ids(id uuid default public.uuid_generate_v4() primary key)
 insert into ids values (default), (default), (uuid_generate_v4())
 drop extension if exists hstore
-create extension hstore -- differs
+create extension hstore
 -- Constraints and renames
 create table k1(d int constraint fk references t, interval int, rownum int, unique (interval, rownum), check (d < rownum))
 create unlogged table k2(d int constraint fk references t match simple not deferrable, s text collate "C") with (fillfactor = 90)
@@ -222,10 +222,10 @@ reset search_path
 create table made as select 'ab' as a, 'ab'::varchar(2) as b, extract(year from date '2025-01-01') as y, c from (select 'x' as c) s with no data
 insert into made values ('longer', 'ab', 2025, 'longer'), ('a', 'b', 0.5, 'c')
 insert into made(b) values ('abc')
-insert into made(b) values ('😀😀') -- differs: refused with 0A000
-delete from made where a is null -- differs: only PostgreSQL has that row
+insert into made(b) values ('😀😀')
+delete from made where a is null
 select a, y / 10 from made
-update made set a = 'z' from generate_series(1, 1) where false returning * -- differs: refused without a primary key
+update made set a = 'z' from generate_series(1, 1) where false returning *
 -- An uncorrelated subquery is evaluated once
 create sequence once
 select (select nextval('once')) as a, (select nextval('once')) as b from made
@@ -246,7 +246,7 @@ select 1e60::float8::real
 select 2.5::float8::int, 0.0::real, 0.15::real, 'NaN'::float8::real::text
 select ('12:00:01.5+0' || g)::time from generate_series(1, 2) g
 select distinct x from (values (interval '2 mon 1 day'), ('1 mon 1 day'), ('31 days')) v(x) order by 1 limit 2
-select to_char(date '2020-01-02', 'DL') -- differs: refused with 0A000
+select to_char(date '2020-01-02', 'DL')
 select to_char(timestamp '2020-01-02', 'DDSS"X"')
 -- The method and the operator classes of an index outlive other changes.
 create table sorted(id int primary key, a text, b varchar(9), n int)

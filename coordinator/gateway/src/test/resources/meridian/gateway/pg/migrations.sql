@@ -4,7 +4,7 @@ create table u(a int, c int)
 create view v as select round(x.a) as e, u.c from t x, u
 alter table t alter a type numeric(5, 1)
 alter table t alter b type numeric(5, 1)
-alter table t alter d type numeric(5, 1) -- differs: refused with 0A000
+alter table t alter d type numeric(5, 1)
 alter table t alter c type numeric(5, 1)
 alter table t alter e type int, alter f type text
 insert into t(c) values (2.4) returning c, e, f
@@ -46,7 +46,7 @@ select * from total
 refresh materialized view concurrently total
 refresh materialized view top
 select * from over_top
-refresh materialized view sale -- differs: 42809, as for DROP
+refresh materialized view sale
 insert into total values (5, 5)
 delete from total
 truncate total
@@ -81,7 +81,7 @@ revoke usage on schema public from public
 grant all on schema public to public
 set standard_conforming_strings = off
 select 'a\tb\\' as a, E'\\n' as b, $$\n$$ as c, text'\101' as d
-select 'it\'s' -- differs: refused with 0A000
+select 'it\'s'
 reset standard_conforming_strings
 select 'a\tb'
 -- Expressions
@@ -104,21 +104,21 @@ select id from town where name in (N'Leith ', N'Ghent')
 select '1'::jsonb -> 0 as a, '"x"'::jsonb ->> -1 as b, '{}'::jsonb -> 0 as c, '[5]'::jsonb -> 0 as d
 select '1e-60'::real
 update w set r = '1e-60'
-select stddev(x)::text from (values (1), ('NaN'::float8)) v(x) -- differs: refused with 0A000
+select stddev(x)::text from (values (1), ('NaN'::float8)) v(x)
 select stddev(x), corr(x, x) from (values (1), (2::float8)) v(x)
-select to_char(1, '9V9' || left(t, 0)) from w -- differs: refused with 0A000
+select to_char(1, '9V9' || left(t, 0)) from w
 select to_char(1.5, '990.00FM')
 set timezone = 'Europe/Paris'
 select to_char(at, 'TZH:TZM') as a, ('2020-07-01 12:00 CET' || left(t, 0))::timestamptz as b from w
 select '1990-01-01 00:00:00.5'::timestamp(0) as a, '2020-01-01 00:00:00.5'::timestamptz(0) as b, null::timestamp(0) as c
 select time '00:00:00.0000006' = '00:00:00.000001' as a, timestamp '2020-01-01 00:00:00.0000006' = '2020-01-01 00:00:00.000001' as b
 select to_timestamp('2020 1.26', 'YYYY SS.FF1') as a, interval '1.26' second(1) as b, interval '0.0000006 s' as c
-select '90'::text::interval minute -- differs: refused with 0A000
+select '90'::text::interval minute
 select pg_typeof(count(*)) as a, pg_typeof(now()) as b, pg_typeof(array[1.5]) as c, array_dims(array[[1], [2]]) from w
 create table kept(id int, f float8, c char(4) check (c like 'a___'), x text check (x like '_'), j jsonb, fi int generated always as (f::int) stored, fa int generated always as (f) stored, fr float8 generated always as (round(f)) stored, jt text generated always as (j::text) stored)
 insert into kept(id, f, c, x, j) values (1, 2.5, 'a', '😀', '{"a":[1,2]}'), (2, null, null, null, null)
 select * from kept
-alter table kept alter c type char(6) -- differs: refused with 0A000
+alter table kept alter c type char(6)
 create materialized view kept_rows as select f::int as a, round(f) as b, j->>'a' as d, concat(c, '|') as e, x like '_' as g, c like 'a' as h, octet_length(c) as i from kept with no data
 refresh materialized view kept_rows
 select * from kept_rows
@@ -126,15 +126,15 @@ create view rate as select 1.5 as n
 create materialized view kept_rate as select * from rate with no data
 refresh materialized view kept_rate
 create or replace view rate as select 1.2345 as n
-refresh materialized view kept_rate -- differs: refused with 0A000
+refresh materialized view kept_rate
 select n > 1.2 as unrounded from kept_rate
 create table node(id serial, root int)
 create table leaf(id serial, node int)
 insert into node(id, root) values (nextval('node_id_seq'), currval('node_id_seq')) returning *
 insert into leaf(node) values (currval('node_id_seq')) returning *
-insert into node(root) values (currval('node_id_seq')) -- differs: refused with 0A000
-insert into node values (default, lastval()) -- differs: refused with 0A000
-insert into node(root, id) values (currval('node_id_seq'), nextval('node_id_seq')) -- differs: refused with 0A000
-select interval '1 mon' intersect select interval '30 days' -- differs: refused with 0A000
+insert into node(root) values (currval('node_id_seq'))
+insert into node values (default, lastval())
+insert into node(root, id) values (currval('node_id_seq'), nextval('node_id_seq'))
+select interval '1 mon' intersect select interval '30 days'
 set timezone = 'America/New_York'
 select timestamptz '2024-03-09 17:00Z' + case id when 1 then interval '24 hours' else interval '1 day' end as t from kept

@@ -1,5 +1,4 @@
 -- One statement on each line. ProgramsTest compares rows, counts, SQLSTATEs and notices with PostgreSQL's.
--- A line that ends with "-- gateway" is not run through the JDBC driver.
 
 -- DO
 create table log(n serial primary key, what text)
@@ -36,7 +35,7 @@ do $$ begin exit; end $$
 do $$ begin if true then null; end; $$
 do $$ declare x int := 1; begin begin insert into log(what) values ('undone'); x := 2; perform 1 / (x - 2); exception when unique_violation then null; when data_exception then raise notice '% %', x, sqlstate; end; insert into log(what) values ('kept'); end $$
 do $$ begin raise 'a' using detail = 'b'; exception when others then raise notice '%', sqlerrm; raise; end $$
-do $$ begin insert into log values (1, 'twice'); exception when unique_violation then raise notice '%', sqlerrm; end $$ -- gateway
+do $$ begin insert into log values (1, 'twice'); exception when unique_violation then raise notice '%', sqlerrm; end $$
 select what from log order by n
 
 -- Schema changes in DO
@@ -48,8 +47,8 @@ do $$ begin alter table made add a int; exception when duplicate_column then rai
 do $$ begin create table gone(a int); raise 'undo'; end $$
 select * from gone
 do $$ declare r record; begin select * into r from made; raise notice '%', r.b > 'ok'; end $$
-do $$ begin if not exists (select from information_schema.columns where table_name = 'made' and column_name = 'd') then alter table made add d int; end if; end $$ -- gateway
-do $$ declare r record; t regclass := 'made'; begin for r in select attname from pg_attribute where attrelid = t and attnum > 0 order by attnum loop raise notice '% %', t, r.attname; end loop; perform setval('log_n_seq', 100); end $$ -- gateway
+do $$ begin if not exists (select from information_schema.columns where table_name = 'made' and column_name = 'd') then alter table made add d int; end if; end $$
+do $$ declare r record; t regclass := 'made'; begin for r in select attname from pg_attribute where attrelid = t and attnum > 0 order by attnum loop raise notice '% %', t, r.attname; end loop; perform setval('log_n_seq', 100); end $$
 begin
 do $$ begin insert into made(a) values (2); end $$
 rollback
@@ -111,8 +110,8 @@ comment on function factorial_of is 'n!'
 select factorial_of(null)
 do $$ begin execute format('alter table %I add w int, add x int', 'pair'); end $$
 select * from pair order by k
-create function has_column(t text, c text) returns boolean language sql as 'select exists (select from information_schema.columns where table_name = t and column_name = c)' -- gateway
-select has_column('pair', 'x'), not has_column('pair', 'y') -- gateway
+create function has_column(t text, c text) returns boolean language sql as 'select exists (select from information_schema.columns where table_name = t and column_name = c)'
+select has_column('pair', 'x'), not has_column('pair', 'y')
 
 -- Row triggers
 create table item(id serial primary key, name text not null unique, qty int check (qty >= 0), slug text not null, double int generated always as (qty * 2) stored)
@@ -178,13 +177,13 @@ alter table t drop b cascade
 update t set c = 3
 create or replace trigger z after update on t for each row when (new.c > 0) execute function tell('other')
 update t set c = 4
-select tgname, tgtype, tgenabled, tgnargs, tgattr::text, obj_description(oid, 'pg_trigger') from pg_trigger where tgrelid = 't'::regclass order by 1 -- gateway
-select pg_get_triggerdef(oid), pg_get_triggerdef(oid, true) from pg_trigger where tgname in ('d', 's') order by 1 -- gateway
-select trigger_name, event_manipulation, action_timing, action_orientation, action_statement from information_schema.triggers where event_object_table = 't' order by 1, 2 -- gateway
-select proname, pronargs, provolatile, proisstrict, prorettype::regtype::text, pg_get_function_identity_arguments(oid), pg_get_function_result(oid) from pg_proc where proname in ('tell', 'later', 'greet', 'factorial_of') order by 1 -- gateway
-select pg_get_functiondef(oid) from pg_proc where proname in ('tell', 'factorial_of', 'inner_twice') order by 1 -- gateway
-select count(*) from pg_proc where prorettype = 'trigger'::regtype and proname = 'tell' -- gateway
-select routine_name, data_type from information_schema.routines where routine_schema = 'app' order by 1 -- gateway
+select tgname, tgtype, tgenabled, tgnargs, tgattr::text, obj_description(oid, 'pg_trigger') from pg_trigger where tgrelid = 't'::regclass order by 1
+select pg_get_triggerdef(oid), pg_get_triggerdef(oid, true) from pg_trigger where tgname in ('d', 's') order by 1
+select trigger_name, event_manipulation, action_timing, action_orientation, action_statement from information_schema.triggers where event_object_table = 't' order by 1, 2
+select proname, pronargs, provolatile, proisstrict, prorettype::regtype::text, pg_get_function_identity_arguments(oid), pg_get_function_result(oid) from pg_proc where proname in ('tell', 'later', 'greet', 'factorial_of') order by 1
+select pg_get_functiondef(oid) from pg_proc where proname in ('tell', 'factorial_of', 'inner_twice') order by 1
+select count(*) from pg_proc where prorettype = 'trigger'::regtype and proname = 'tell'
+select routine_name, data_type from information_schema.routines where routine_schema = 'app' order by 1
 
 -- Cascades
 create table parent(id int primary key, children int default 0)
@@ -227,12 +226,12 @@ update history set op = 'same'
 create function no_return() returns trigger language plpgsql as $$ begin null; end $$
 create trigger no_return after delete on history for each row execute function no_return()
 delete from history
-create or replace function no_return() returns trigger language plpgsql as $$ begin insert into history(id) values (current_setting('app.actor')::int); return null; end $$ -- gateway
-set app.actor = '7' -- gateway
-delete from history where id = 1 -- gateway
-select distinct id from history order by 1 -- gateway
+create or replace function no_return() returns trigger language plpgsql as $$ begin insert into history(id) values (current_setting('app.actor')::int); return null; end $$
+set app.actor = '7'
+delete from history where id = 1
+select distinct id from history order by 1
 drop schema app cascade
-select count(*) from pg_proc where proname = 'inner_twice' -- gateway
+select count(*) from pg_proc where proname = 'inner_twice'
 create function bare() returns int language plpgsql as $$ begin return; end $$
 create function valued() returns void language plpgsql as $$ begin return 5; end $$
 create function unknown() returns int language plpgsql as $$ begin no such; return 1; end $$
@@ -335,21 +334,21 @@ delete from sought where id = any(array[3000000000, 3]::bigint[]) returning id
 -- Functions are called for the rows that OFFSET skips, and for each comparison of BETWEEN
 create sequence counted
 create function counting() returns bigint language sql as 'select nextval(''counted'')'
-select counting() from generate_series(1, 5) offset 3 -- gateway
-select g, nextval('counted') from generate_series(1, 9) g limit 2 offset 3 -- gateway
-select g, counting(), 'x', null from generate_series(1, 9) g order by g desc limit 2 offset 3 -- gateway
-select counting() from generate_series(1, 9) g limit 2 offset null -- gateway
-select counting() from generate_series(1, 3) g limit 2147483647 offset 7 -- gateway
-select g, (select counting() from generate_series(1, 3) limit 1 offset g) from generate_series(1, 2) g -- gateway
+select counting() from generate_series(1, 5) offset 3
+select g, nextval('counted') from generate_series(1, 9) g limit 2 offset 3
+select g, counting(), 'x', null from generate_series(1, 9) g order by g desc limit 2 offset 3
+select counting() from generate_series(1, 9) g limit 2 offset null
+select counting() from generate_series(1, 3) g limit 2147483647 offset 7
+select g, (select counting() from generate_series(1, 3) limit 1 offset g) from generate_series(1, 2) g
 create table skipped(n bigint, d date)
-insert into skipped select counting(), '2020-01-02' from generate_series(1, 3) offset 2 -- gateway
-select * from skipped -- gateway
-create view skipping as select counting() n from generate_series(1, 3) offset 2 -- gateway
-select * from skipping -- gateway
-select counting() between 0 and 1000, counting() between 1000 and 2000, counting() not between 0 and 1000 -- gateway
-select counting() between symmetric 1000 and 0, 5 between symmetric counting() and 0 -- gateway
+insert into skipped select counting(), '2020-01-02' from generate_series(1, 3) offset 2
+select * from skipped
+create view skipping as select counting() n from generate_series(1, 3) offset 2
+select * from skipping
+select counting() between 0 and 1000, counting() between 1000 and 2000, counting() not between 0 and 1000
+select counting() between symmetric 1000 and 0, 5 between symmetric counting() and 0
 select counting()
-select g / 4, counting() from generate_series(1, 9) g order by 1 offset 1 fetch first 3 rows with ties -- gateway
+select g / 4, counting() from generate_series(1, 9) g order by 1 offset 1 fetch first 3 rows with ties
 
 -- Scopes, jumps and bounds
 do $$ declare i int := 7; s text := ''; begin for i in reverse 10..1 by 3 loop s := s || i; end loop; raise notice '% % %', s, i, found; for i in 2147483646..2147483647 loop raise notice '%', i; end loop; for i in 3..1 loop end loop; raise notice '%', found; for k in i-5 .. (select max(id) from t)+1 loop i := k; k := 50; raise notice '%', i; end loop; end $$
@@ -366,9 +365,9 @@ do $$ begin execute null; exception when null_value_not_allowed then raise notic
 -- Every overload is visible
 create function overloaded(a bigint) returns int language sql as 'select 1'
 create function overloaded(a text) returns int language sql as 'select 2'
-select count(*) from pg_proc where proname = 'overloaded' and pg_function_is_visible(oid) -- gateway
-select count(*) > 2 from pg_proc where pg_function_is_visible(oid) -- gateway
+select count(*) from pg_proc where proname = 'overloaded' and pg_function_is_visible(oid)
+select count(*) > 2 from pg_proc where pg_function_is_visible(oid)
 
 -- The largest LIMIT stands for none
-select counting() > 0 from generate_series(1, 3) limit 9223372036854775807 offset 1 -- gateway
-select counting() > 0 from generate_series(1, 3) limit null offset 1 -- gateway
+select counting() > 0 from generate_series(1, 3) limit 9223372036854775807 offset 1
+select counting() > 0 from generate_series(1, 3) limit null offset 1

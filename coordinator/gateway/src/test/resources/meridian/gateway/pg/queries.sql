@@ -1,4 +1,4 @@
--- Statements for QueriesAsPostgresTest, one on each line. A known difference ends with '-- differs: reason'.
+-- Statements for QueriesAsPostgresTest, one on each line. One that Meridian refuses with 0A000 ends with '-- refused'.
 create table dept(id int primary key, name varchar(20))
 create table emp(id int primary key, dept int, name varchar(20), pay numeric(10,2), r real, f double precision, s smallint, ok boolean, d date, ts timestamp, c char(4))
 insert into dept values (1,'ops'),(2,'dev'),(3,'law')
@@ -12,7 +12,7 @@ with recursive w(n) as (select 1 union select n % 3 + 1 from w) select n from w
 select e.id, d.id from emp e full join dept d on e.dept = d.id
 select interval '1 month 2 days'
 select d + (id || ' days')::interval from emp
-select (select max(e.id)) from emp e -- differs: refused with 0A000
+select (select max(e.id)) from emp e
 select interval '1 day' / 7
 select n from generate_series(0.5, 2, 0.5) g(n)
 select d.id, count(e.*) from dept d left join emp e on e.dept = d.id group by d.id
@@ -60,7 +60,7 @@ select (date '2024-01-01', date '2024-02-01') overlaps (date '2024-01-15', date 
 select (d || ' 10:00:00')::date from emp
 select id from emp order by pay limit 1
 select '😀' like '_'
-select upper('ß') -- differs: Java's case mapping
+select upper('ß')
 select octet_length(c), concat(c, '|') from emp
 select id from emp where r = 0.15
 select (interval '2 days')::text
@@ -78,12 +78,12 @@ select timestamp '2024-01-10 00:00:00' + interval '-1 2' day to hour
 select trim(both '' from ' a ')
 select quote_ident('abc')
 select avg(dept) from emp
-select (1.50::numeric)::text -- differs: an unconstrained NUMERIC has no scale
-select ('{"b":1,"a":2,"a":3}'::jsonb)::text -- differs: JSONB keeps its keys as given
+select (1.50::numeric)::text
+select ('{"b":1,"a":2,"a":3}'::jsonb)::text
 select extract(hour from 36 * interval '1 hour')
 select timestamp '2024-01-01 00:00:00' + 1.5 * i from (select interval '1' hour as i) x
 select extract(minute from i) from (select interval '90' minute as i) x
-select substring('abcd' from '(a|ab)c?') -- differs: Java's regular expressions
+select substring('abcd' from '(a|ab)c?')
 select case when true then 1 else 2.5 / 0 end / 2
 select f * 1e308::float8 from emp
 select array_to_string(array[true, false], ',')

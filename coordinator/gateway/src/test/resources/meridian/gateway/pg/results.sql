@@ -31,7 +31,7 @@ update ticket t set (id, n) = (default, default) from keep returning t.*
 insert into ticket(id, n, k) values (50, 50, 1) on conflict (k) do update set n = default returning *
 merge into ticket using keep on true when matched then update set id = default
 select * from ticket
-update ticket set fixed = default -- differs
+update ticket set fixed = default
 create table rule(name bytea, pattern bytea)
 insert into rule values ('user/1', 'user/%'), ('é', '_'), ('é', '__'), ('\xff', '\xfe'), ('a%', 'a\\%'), ('', null)
 create view matched as select name, pattern, name like pattern a, name not like '__' b, name like 'a#%' escape '#'::bytea c, 'user/' like pattern d from rule
@@ -119,8 +119,8 @@ select x, x = 'a' from padded, lateral (values (c), ('a'), ('b'::char(5))) v(x)
 select c from padded union all select 'x' union all select 'y'::char(5)
 select array[c] from padded union select array[c] from padded order by 1
 select id from padded where c in (select 'x'::char(5) union select 'a') and c = any(array[c, 'z'])
-select c from padded union select 'x' -- differs: refused
-select array[c, 'x'] from padded -- differs: refused
+select c from padded union select 'x'
+select array[c, 'x'] from padded
 select array[interval '1 month 2 days'] = array[interval '32 days'], array[interval '10 months 1 day'] > array[interval '9 months 1 day'], array[interval '1 month 2 days'] @> array[interval '32 days'], array[interval '1 month'] && array[interval '30 days']
 select array_position(array[interval '1 day', '1 month 2 days'], interval '32 days'), array_remove(array[interval '1 day', '1 month 2 days'], interval '32 days'), array[interval '1 day'] || array[interval '1 month']
 select count(distinct array[x]), (array_agg(x order by array[x]))[1] < interval '10 months' from (values (interval '10 months 1 day'), ('9 months 31 days'), ('9 months 1 day')) v(x)

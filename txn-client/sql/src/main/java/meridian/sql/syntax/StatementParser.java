@@ -38,9 +38,13 @@ public final class StatementParser {
     List<Token> tokens = withoutEscapes(written);
     Optional<String> asOf = removeAsOf(tokens);
     var in = new Tokens(tokens, profile);
-    Statement statement = new StatementParser(in).statement();
-    in.expectEnd();
-    return new Parsed(statement, asOf, tokens.size());
+    try {
+      Statement statement = new StatementParser(in).statement();
+      in.expectEnd();
+      return new Parsed(statement, asOf, tokens.size());
+    } catch (SqlError invalid) {
+      throw Withdrawn.syntax(tokens, invalid);
+    }
   }
 
   /// Reads an expression within a statement that another parser reads.

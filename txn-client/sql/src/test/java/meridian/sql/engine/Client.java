@@ -25,7 +25,7 @@ public final class Client implements AutoCloseable {
   final List<String> notices = new ArrayList<>();
 
   /// What the next COPY FROM reads, or what the last COPY TO has written.
-  byte[] copyData = {};
+  public byte[] copyData = {};
 
   /// What the last statement has read.
   Cost cost = new Cost();

@@ -6,7 +6,6 @@ import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -177,7 +176,7 @@ final class Chains {
         };
     return Pattern.compile(";")
         .splitAsStream(script.replace("@", type).replace("#", value))
-        .map(text -> new Sql(text, parameters, Optional.empty()))
+        .map(text -> new Sql(text, parameters))
         .toList();
   }
 

@@ -19,11 +19,6 @@ import meridian.sql.Local;
 /// Generates calls from the templates in `postgres-calls.txt` and PostgreSQL's catalog, with every
 /// combination of sample arguments.
 final class Grid {
-  /// Expressions with a documented difference from PostgreSQL.
-  ///
-  /// @param quotation the text in docs/sql/differences.md that documents it
-  record Listed(String quotation, Pattern calls) {}
-
   private static final Path CALLS = Path.of("src/test/resources/postgres-calls.txt");
   private static final Pattern DEFINITION = Pattern.compile("([a-z0-9(), ]+) =( .*)");
   private static final Pattern PLACE = Pattern.compile("«(.*?)»");
@@ -68,15 +63,11 @@ final class Grid {
   private final List<String> catalog;
 
   final List<String> templates = new ArrayList<>();
-  final List<Listed> listed = new ArrayList<>();
 
   Grid(Connection postgres) throws IOException, SQLException {
     for (String line : Files.readAllLines(CALLS)) {
       Matcher definition = DEFINITION.matcher(line);
-      if (line.startsWith("listed ")) {
-        String[] parts = line.substring("listed ".length()).split(" ¦ ", 2);
-        listed.add(new Listed(parts[0], Pattern.compile(parts[1])));
-      } else if (definition.matches()) {
+      if (definition.matches()) {
         define(definition.group(1), definition.group(2));
       } else if (!line.isEmpty() && !line.startsWith("--")) {
         templates.add(line);

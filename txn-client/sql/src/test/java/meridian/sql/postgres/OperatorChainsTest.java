@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import meridian.sql.Local;
 import meridian.sql.postgres.PostgresDifferentialTest.Outcome;
 import meridian.sql.postgres.Statements.Sql;
@@ -24,14 +23,6 @@ import org.junit.jupiter.api.Test;
 /// prints those that only Meridian refuses.
 @Tag("slow")
 class OperatorChainsTest {
-  private static final Pattern NUMBER = Pattern.compile("-?[\\d.]+");
-
-  /// Matches statements in which a REAL may differ from the seventh digit on, as
-  /// docs/sql/differences.md documents.
-  private static final Pattern INEXACT =
-      Pattern.compile(
-          "(?=.*\\b(r|real)\\b|.*\\?).*([/?]|sum|coalesce|case|greatest|nullif|numeric).*");
-
   @Test
   void valuesAgree() throws IOException, SQLException {
     Optional<Path> programs = Postgres.programs();
@@ -59,7 +50,7 @@ class OperatorChainsTest {
         String report =
             "-Dchains.first=%d -Dchains.seeds=1: %s %s\n  Meridian   %s\n  PostgreSQL %s"
                 .formatted(seed, sql.text(), sql.parameters(), our, their);
-        if (our.state().isEmpty() && !agree(sql, our.text(), their.text())) {
+        if (!our.state().equals("0A000") && !our.equals(their)) {
           wrong.add(report);
         } else if (!our.state().isEmpty() && Boolean.getBoolean("chains.list")) {
           System.out.println(report);
@@ -88,39 +79,6 @@ class OperatorChainsTest {
     Outcome last = PostgresDifferentialTest.outcome(c, statements.getLast());
     boolean isView = statements.getFirst().text().startsWith("create view");
     Local.each(c, isView ? "drop view v" : "drop table other");
-    // SQLSTATE 23514 does not identify a violation: in Meridian it means that the check could not
-    // be evaluated.
-    boolean isViolated = last.state().equals("23513") || last.text().contains("violates check");
-    return isViolated ? new Outcome("", "the check fails") : last;
-  }
-
-  private static boolean agree(Sql sql, String our, String their) {
-    if (!sql.parameters().isEmpty()) {
-      // A documented difference: in an expression with a parameter, a number of days may be
-      // returned as an interval, and a midnight timestamp as a date.
-      return agreeInValues(
-          sql,
-          our.replaceAll("INTERVAL '(-?\\d+)' DAY", "$1").replaceAll("T00:00(?!:)", ""),
-          their.replaceAll("T00:00(?!:)", ""));
-    }
-    return agreeInValues(sql, our, their);
-  }
-
-  private static boolean agreeInValues(Sql sql, String our, String their) {
-    String[] ours = our.split("[\\[\\], ]+", -1);
-    String[] theirs = their.split("[\\[\\], ]+", -1);
-    double tolerance = INEXACT.matcher(sql.text()).matches() ? 1e-5 : 1e-9;
-    boolean agree = ours.length == theirs.length;
-    for (int i = 0; agree && i < ours.length; i++) {
-      if (NUMBER.matcher(ours[i]).matches() && NUMBER.matcher(theirs[i]).matches()) {
-        double expected = Double.parseDouble(theirs[i]);
-        agree =
-            Math.abs(Double.parseDouble(ours[i]) - expected)
-                <= tolerance * (1 + Math.abs(expected));
-      } else {
-        agree = ours[i].equals(theirs[i]);
-      }
-    }
-    return agree;
+    return last.state().equals("23514") ? new Outcome("", "the check fails") : last;
   }
 }

@@ -64,6 +64,7 @@ public final class Postgres implements AutoCloseable {
           "--auth=scram-sha-256",
           "--no-sync",
           "--locale=C",
+          "--lc-ctype=C.UTF-8",
           "-E",
           "UTF8");
       String options =

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.MathContext;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -24,19 +23,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.Local;
-import meridian.sql.postgres.Statements.Difference;
 import meridian.sql.postgres.Statements.Sql;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs the same random statements on Meridian and on a real PostgreSQL. For each statement, the
-/// results match, or both refuse it, or Meridian refuses it with 0A000, or docs/sql/differences.md
-/// documents the difference.
+/// results match, or both refuse it, or Meridian refuses it with 0A000.
 ///
 /// `-Dpostgres.first=SEED -Dpostgres.seeds=COUNT` runs other seeds; with `-Dpostgres.nested=1` all
 /// of them generate nested queries.
@@ -57,7 +53,7 @@ class PostgresDifferentialTest {
     SAME,
     BOTH_REFUSE,
     UNSUPPORTED,
-    LISTED,
+
     WRONG
   }
 
@@ -98,30 +94,22 @@ class PostgresDifferentialTest {
     assertTrue(verdicts.get(Verdict.SAME) > all * 2 / 3, "refusals test little: " + verdicts);
   }
 
-  @Test
-  void theManualListsEveryToleratedDifference() throws IOException {
-    String page = Files.readString(Path.of("../../docs/sql/differences.md"));
-    for (Difference difference : Difference.values()) {
-      assertTrue(page.contains("**" + difference.heading + ".**"), difference.heading);
-    }
-  }
-
   private void run(long seed, Connection theirs) throws SQLException {
     Local.each(theirs, "drop table if exists " + String.join(", ", Statements.TABLES));
     var random = new Statements(seed);
     try (var local = new Local(1 + random.pick(7));
         Connection ours = local.connect()) {
+      local.transport().lagAndCatchUp(seed % 3);
       var statements = new ArrayList<>(random.schema());
       for (int i = 0; i < STATEMENTS; i++) {
         statements.add(random.next());
       }
       for (String table : Statements.TABLES) {
         String columns = table.equals("v") ? "id, i, d, s, dt, ts, tz, b, j->>'a', ok" : "*";
-        statements.add(
-            new Sql("select " + columns + " from " + table, List.of(), Optional.empty()));
+        statements.add(new Sql("select " + columns + " from " + table, List.of()));
       }
       for (Sql sql : statements) {
-        Verdict verdict = compare(seed, sql, ours, theirs);
+        Verdict verdict = judge(seed, sql, outcome(ours, sql), theirs);
         verdicts.merge(verdict, 1, Integer::sum);
         if (verdict == Verdict.WRONG) {
           return;
@@ -160,21 +148,6 @@ class PostgresDifferentialTest {
     }
   }
 
-  private Verdict compare(long seed, Sql sql, Connection ours, Connection theirs)
-      throws SQLException {
-    if (sql.tolerated().isEmpty() || sql.text().startsWith("select")) {
-      return judge(seed, sql, outcome(ours, sql), theirs);
-    }
-    // A change that only one database accepts is rolled back, so that both continue from the same
-    // state.
-    Local.each(ours, "begin");
-    Local.each(theirs, "begin");
-    Verdict verdict = judge(seed, sql, outcome(ours, sql), theirs);
-    Local.each(ours, verdict == Verdict.SAME ? "commit" : "rollback");
-    Local.each(theirs, verdict == Verdict.SAME ? "commit" : "rollback");
-    return verdict;
-  }
-
   private Verdict judge(long seed, Sql sql, Outcome our, Connection theirs) {
     if (our.state.equals("0A000")) {
       return Verdict.UNSUPPORTED;
@@ -187,29 +160,10 @@ class PostgresDifferentialTest {
     if (our.equals(their)) {
       return Verdict.SAME;
     }
-    if (our.text.equals("0 changed") && their.state.equals("22003")) {
-      return Verdict.LISTED; // PostgreSQL converts a constant even if no row is updated
-    }
-    if (isListed(Difference.FLOAT_REMAINDER, our, their)
-        || (sql.tolerated().isPresent() && isListed(sql.tolerated().get(), our, their))) {
-      return Verdict.LISTED;
-    }
     wrong.add(
         "-Dpostgres.first=%d -Dpostgres.seeds=1: %s %s\n  Meridian   %s\n  PostgreSQL %s"
             .formatted(seed, sql.text(), sql.parameters(), our, their));
     return Verdict.WRONG;
-  }
-
-  private static boolean isListed(Difference difference, Outcome our, Outcome their) {
-    boolean isRefused = Set.of("21000", "23503").contains(our.state);
-    return switch (difference) {
-      case UNIQUE_PER_STATEMENT -> isRefused || their.state.equals("23505");
-      case REFUSED_CHANGE -> isRefused;
-      case ORDER_OF_EVALUATION -> our.state.equals("22012") || their.state.equals("22012");
-      case FLOAT_REMAINDER ->
-          their.state.equals("42883")
-              && their.text.matches(".*((real|double precision) % .*|% (real|double precision))");
-    };
   }
 
   static Outcome outcome(Connection c, Sql sql) {

@@ -122,7 +122,7 @@ class PostgresSessionsTest {
       }
       random.end("commit").ifPresent(text -> pair.take(new Step.Boundary(text)));
       for (String table : Sessions.TABLES) {
-        pair.take(new Step.Execute(new Sql("select * from " + table, List.of(), Optional.empty())));
+        pair.take(new Step.Execute(new Sql("select * from " + table, List.of())));
       }
       if (pair.agrees) {
         assertEquals("", Local.problems(meridian, tables), "seed " + seed);

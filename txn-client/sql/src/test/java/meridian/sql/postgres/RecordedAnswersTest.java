@@ -50,8 +50,7 @@ class RecordedAnswersTest {
     var differences = new ArrayList<String>();
     for (int i = 0; i < lines.size(); i += 2) {
       Outcome outcome =
-          PostgresDifferentialTest.outcome(
-              connection, new Sql(lines.get(i), List.of(), Optional.empty()));
+          PostgresDifferentialTest.outcome(connection, new Sql(lines.get(i), List.of()));
       String answer = "=> " + (outcome.state().isEmpty() ? outcome.text() : "error");
       if (!answer.equals(lines.get(i + 1))) {
         differences.add("%s%n  %s%n  %s".formatted(lines.get(i), lines.get(i + 1), outcome));

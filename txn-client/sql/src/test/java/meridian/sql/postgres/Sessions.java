@@ -213,7 +213,7 @@ final class Sessions {
                     default -> "?";
                   };
                 });
-    return new Sql(text, values, Optional.empty());
+    return new Sql(text, values);
   }
 
   private Object value(String kind) {

@@ -2,7 +2,6 @@ package meridian.sql.postgres;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 
 /// Generates a random schema, and random statements over it, in PostgreSQL's dialect.
@@ -12,26 +11,7 @@ final class Statements {
   private final Random random;
   private final Expressions of;
 
-  /// @param tolerated how Meridian may differ on this statement
-  record Sql(String text, List<Object> parameters, Optional<Difference> tolerated) {}
-
-  /// A difference that docs/sql/differences.md lists under a heading.
-  enum Difference {
-    /// Meridian accepts a change that PostgreSQL refuses with 23505.
-    UNIQUE_PER_STATEMENT("Unique keys are checked at the end of an UPDATE"),
-    /// Meridian refuses a change with 21000 or 23503.
-    REFUSED_CHANGE("Some changes of several rows are refused"),
-    /// Only one of the two databases reports a division by zero.
-    ORDER_OF_EVALUATION("Operands are evaluated in another order"),
-    /// PostgreSQL has no remainder operator for floats. Any statement may differ in this way.
-    FLOAT_REMAINDER("`%` and `mod` also take floats");
-
-    final String heading;
-
-    Difference(String heading) {
-      this.heading = heading;
-    }
-  }
+  record Sql(String text, List<Object> parameters) {}
 
   Statements(long seed) {
     this.random = new Random(seed * 0x9e3779b97f4a7c15L);
@@ -94,8 +74,7 @@ final class Statements {
       case 4 -> withQuery();
       case 5 -> join();
       default ->
-          tolerating(
-              Difference.ORDER_OF_EVALUATION,
+          sql(
               "select id, {any} from v",
               "select id, {any} from v",
               "select id from v where {bool}");
@@ -104,12 +83,7 @@ final class Statements {
 
   private Sql sql(String... templates) {
     of.reset();
-    return new Sql(of.fill(templates), of.parameters(), Optional.empty());
-  }
-
-  private Sql tolerating(Difference difference, String... templates) {
-    Sql sql = sql(templates);
-    return new Sql(sql.text(), sql.parameters(), Optional.of(difference));
+    return new Sql(of.fill(templates), of.parameters());
   }
 
   private String returning() {
@@ -143,12 +117,11 @@ final class Statements {
             target + " do update set (n, price) = (p.n * {#num}, {#num}) where p.n {cmp} {#int}",
             target + " do update set a = excluded.a + {#key} where excluded.price is not null");
     String upsert = "insert into p " + source + " on conflict " + action + returning();
-    return action.contains("set a =") ? tolerating(Difference.REFUSED_CHANGE, upsert) : sql(upsert);
+    return sql(upsert);
   }
 
   private Sql change() {
-    return tolerating(
-        Difference.ORDER_OF_EVALUATION,
+    return sql(
         "update p set n = {#int}, price = price / {#num} where a {cmp} {#key}" + returning(),
         "delete from p where a = {#key}" + returning(),
         "delete from link l using q where q.b = l.b and q.label = {#text} returning l.a, l.b",
@@ -161,11 +134,8 @@ final class Statements {
 
   private Sql changeOfKeys() {
     return random.nextInt(4) == 0
-        ? tolerating(
-            Difference.REFUSED_CHANGE,
-            "update p set n = 1 from link where link.a = p.a and link.b >= {#key}")
-        : tolerating(
-            Difference.UNIQUE_PER_STATEMENT,
+        ? sql("update p set n = 1 from link where link.a = p.a and link.b >= {#key}")
+        : sql(
             "update p set a = a + {#int} where a {cmp} {#key}" + returning(),
             "update q set b = {#int} - b",
             "update q set b = {#key} where b = {#key}");

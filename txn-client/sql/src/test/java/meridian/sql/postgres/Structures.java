@@ -4,7 +4,6 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -75,7 +74,7 @@ final class Structures {
                       });
                   return "?";
                 });
-    return new Sql(sql, values, Optional.empty());
+    return new Sql(sql, values);
   }
 
   private String statement() {
@@ -134,8 +133,8 @@ final class Structures {
     return query.startsWith("with") ? select(depth, outer) : query;
   }
 
-  /// Returns a query with unqualified column names, which H2 has to resolve again in the text of a
-  /// subquery or a view.
+  /// Returns a query with unqualified column names, which must keep their meaning in the stored
+  /// text of a view.
   private String unqualified(int depth) {
     String from = from(depth, 1, new ArrayList<>(), List.of());
     String where = condition(depth - 1, List.of("t0")).replace("t0.", "");

@@ -215,7 +215,7 @@ class ValuePlacesTest {
                         case CAST_LITERAL -> "'" + text + "'::" + type.name;
                       });
                 });
-    return new Sql(sql, parameters, Optional.empty());
+    return new Sql(sql, parameters);
   }
 
   private void compare(Type type, Form form, Sql sql, Connection ours, Connection theirs)
@@ -238,10 +238,10 @@ class ValuePlacesTest {
     Outcome outcome = PostgresDifferentialTest.outcome(connection, sql);
     String effect = outcome.text();
     if (outcome.state().isEmpty() && sql.text().matches(".*(insert|update|delete) .*")) {
-      var all = new Sql("select * from t", List.of(), Optional.empty());
+      var all = new Sql("select * from t", List.of());
       effect += PostgresDifferentialTest.outcome(connection, all).text();
     }
     Local.each(connection, "rollback");
-    return Optional.of(effect.replace(": ", ":")).filter(any -> outcome.state().isEmpty());
+    return Optional.of(effect).filter(any -> outcome.state().isEmpty());
   }
 }

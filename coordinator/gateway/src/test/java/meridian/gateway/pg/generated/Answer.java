@@ -3,7 +3,6 @@ package meridian.gateway.pg.generated;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -26,21 +25,17 @@ sealed interface Answer {
     private static final Pattern NUMBER =
         Pattern.compile("\"[^\"]*\"|-?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
 
-    /// Returns the rows without what the manual leaves open: trailing zeros, the last digits of an
-    /// inexact number, and the order of JSON's keys.
-    List<String> normalized(List<Integer> expectedTypes, Connection postgres) throws SQLException {
+    /// Returns the rows without the last digits of floats, which depend on the order of a sum and
+    /// on PostgreSQL's C library.
+    List<String> normalized() {
       var rows = new ArrayList<String>();
       for (List<String> row : cells) {
         var values = new ArrayList<String>();
         for (String cell : row) {
-          int type = cell.equals(NULL) ? Oid.TEXT : expectedTypes.get(values.size());
           values.add(
-              switch (type) {
-                case Oid.NUMERIC, Oid.NUMERIC_ARRAY, Oid.FLOAT8, Oid.FLOAT8_ARRAY ->
-                    rounded(cell, 11);
+              switch (types.get(values.size())) {
+                case Oid.FLOAT8, Oid.FLOAT8_ARRAY -> rounded(cell, 13);
                 case Oid.FLOAT4, Oid.FLOAT4_ARRAY -> rounded(cell, 5);
-                case Oid.JSONB, Oid.JSONB_ARRAY ->
-                    rounded(rewritten(cell, type == Oid.JSONB ? "JSONB" : "JSONB[]", postgres), 11);
                 default -> cell;
               });
         }
@@ -59,21 +54,6 @@ sealed interface Answer {
                       : new BigDecimal(number.group(), new MathContext(digits))
                           .stripTrailingZeros()
                           .toString());
-    }
-
-    private static String rewritten(String text, String type, Connection postgres)
-        throws SQLException {
-      try (PreparedStatement cast = postgres.prepareStatement("select ?::" + type)) {
-        cast.setString(1, text);
-        ResultSet row = cast.executeQuery();
-        row.next();
-        return row.getString(1);
-      } catch (SQLException failure) {
-        if (!failure.getSQLState().startsWith("22")) {
-          throw failure;
-        }
-        return text;
-      }
     }
 
     private static Rows read(ResultSet result) throws SQLException {

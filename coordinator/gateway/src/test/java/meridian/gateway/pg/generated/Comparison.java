@@ -4,17 +4,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import meridian.sql.Local;
-import meridian.sql.types.IntervalValue;
 
 /// Runs generated statements in one way on a gateway and on PostgreSQL.
 record Comparison(Connection gateway, Connection postgres, Mode mode) {
-  private static final Pattern DAYS_AND_TIME =
-      Pattern.compile("([-+]?\\d+ days? )?[-+]?\\d+:\\d\\d:\\d\\d(\\.\\d+)?|[-+]?\\d+ days?");
-
   enum Mode {
     QUERY,
     PREPARED,
@@ -28,10 +22,9 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
     BOTH_FAIL,
     /// The gateway says that it lacks a feature.
     REFUSED,
-    /// Only PostgreSQL finds the statement invalid, whatever the data.
-    EXTENSION,
+
     OTHER_ROWS,
-    /// Only PostgreSQL finds a value invalid.
+    /// Only PostgreSQL fails.
     MISSING_ERROR,
     EXTRA_ERROR,
     INTERNAL_ERROR;
@@ -65,20 +58,7 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
         }
       }
     }
-    return whole.verdict() != Verdict.OTHER_ROWS && hasInvalidOperand(form)
-        ? new Outcome(
-            whole.verdict(), whole.template(), whole.detail() + " (an operand fails in both)")
-        : whole;
-  }
-
-  private boolean hasInvalidOperand(Term.Form form) throws SQLException {
-    for (Term operand : form.operands()) {
-      if (operand instanceof Term.Form inner
-          && (alone(inner).getFirst().verdict() == Verdict.BOTH_FAIL || hasInvalidOperand(inner))) {
-        return true;
-      }
-    }
-    return false;
+    return whole;
   }
 
   /// Compares an expression, row by row if one row's error may hide the others.
@@ -104,44 +84,20 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
     Answer theirs = answer(postgres, script, changes);
     Answer ours = answer(gateway, script, changes);
     if (ours instanceof Answer.Rows our && theirs instanceof Answer.Rows their) {
-      if (our.cells().equals(their.cells())) {
+      if (our.equals(their)) {
         return new Outcome(Verdict.SAME_ROWS, template, "");
       }
-      List<String> actual = rows(our, their, statement);
-      List<String> expected = rows(their, their, statement);
+      List<String> actual = rows(our, statement);
+      List<String> expected = rows(their, statement);
       return new Outcome(
-          actual.equals(expected) ? Verdict.SAME_ROWS : Verdict.OTHER_ROWS,
+          our.types().equals(their.types()) && actual.equals(expected)
+              ? Verdict.SAME_ROWS
+              : Verdict.OTHER_ROWS,
           template,
-          detail(script, beyond(actual, expected), beyond(expected, actual))
-              + remark(actual, expected));
+          detail(script, beyond(actual, expected), beyond(expected, actual)));
     }
     return new Outcome(
         ofFailure(state(ours), state(theirs)), template, detail(script, ours, theirs));
-  }
-
-  /// Names a kind of difference, so that `listed.txt` can allow it and no other.
-  private static String remark(List<String> ours, List<String> theirs) {
-    Predicate<UnaryOperator<String>> agreeAfter =
-        change ->
-            ours.stream()
-                .map(change)
-                .sorted()
-                .toList()
-                .equals(theirs.stream().map(change).sorted().toList());
-    if (agreeAfter.test(row -> row.replaceAll("[ \"]", ""))) {
-      return " (only blanks differ)";
-    }
-    return agreeAfter.test(row -> inSeconds(row).replace("\"", ""))
-        ? " (only days of 24 hours differ)"
-        : "";
-  }
-
-  private static String inSeconds(String row) {
-    return DAYS_AND_TIME
-        .matcher(row)
-        .replaceAll(
-            found ->
-                IntervalValue.parse(found.group()).length().stripTrailingZeros().toPlainString());
   }
 
   private static String detail(String script, Object ours, Object theirs) {
@@ -155,9 +111,8 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
         : rows.stream().filter(row -> !others.contains(row)).toList();
   }
 
-  private List<String> rows(Answer.Rows answer, Answer.Rows expected, Term.Form statement)
-      throws SQLException {
-    List<String> rows = answer.normalized(expected.types(), postgres);
+  private List<String> rows(Answer.Rows answer, Term.Form statement) {
+    List<String> rows = answer.normalized();
     return statement.template().endsWith(", id") ? rows : rows.stream().sorted().toList();
   }
 
@@ -167,7 +122,7 @@ record Comparison(Connection gateway, Connection postgres, Mode mode) {
 
   private static Verdict ofFailure(String ours, String theirs) {
     if (ours.isEmpty()) {
-      return theirs.startsWith("2") ? Verdict.MISSING_ERROR : Verdict.EXTENSION;
+      return theirs.equals("0A000") ? Verdict.REFUSED : Verdict.MISSING_ERROR;
     }
     if (!ours.matches("(0A|2[123B]|42|54)...")) {
       return Verdict.INTERNAL_ERROR;

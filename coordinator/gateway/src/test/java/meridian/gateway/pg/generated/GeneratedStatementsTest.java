@@ -5,10 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -17,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.gateway.access.CallerConnectionPool;
 import meridian.gateway.pg.TestGateway;
@@ -25,15 +21,14 @@ import meridian.gateway.pg.generated.Comparison.Mode;
 import meridian.gateway.pg.generated.Comparison.Outcome;
 import meridian.gateway.pg.generated.Comparison.Verdict;
 import meridian.sql.Local;
-import meridian.sql.SqlSession;
-import meridian.sql.bind.H2Functions;
-import meridian.sql.h2.snapshot.SqlDumpWriter;
+import meridian.sql.catalog.DatabaseId;
+import meridian.sql.engine.dump.Dump;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Compares a gateway with PostgreSQL on one statement of the [Grammar] for each seed. The gateway
-/// must give PostgreSQL's result, refuse the statement, or differ as `listed.txt` says.
+/// must give PostgreSQL's result, or refuse the statement with 0A000.
 ///
 /// `-Dpostgres.first` and `-Dpostgres.seeds` choose the seeds.
 @Tag("slow")
@@ -44,13 +39,12 @@ class GeneratedStatementsTest {
   private static final String OPTIONS = "&preferQueryMode=simple&stringtype=unspecified";
 
   private final Grammar grammar;
-  private final List<Pattern> listed;
+
   private final Map<Verdict, Integer> counts = new EnumMap<>(Verdict.class);
-  private int unlisted;
+  private int differences;
 
   GeneratedStatementsTest() throws IOException {
     grammar = new Grammar();
-    listed = Grammar.lines(Grammar.class, "listed.txt").stream().map(Pattern::compile).toList();
   }
 
   private record Target(Connection gateway, Connection postgres) {}
@@ -60,7 +54,7 @@ class GeneratedStatementsTest {
   }
 
   @Test
-  void everyDifferenceIsListed() throws IOException, SQLException {
+  void noStatementDiffers() throws IOException, SQLException {
     run(
         target -> {
           for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
@@ -74,7 +68,7 @@ class GeneratedStatementsTest {
 
   /// Functions, triggers, DO, deferred constraints and indexes on JSONB.
   @Test
-  void everyDifferenceOfAScriptIsListed() throws IOException, SQLException {
+  void noScriptDiffers() throws IOException, SQLException {
     int scripts = SEEDS / 5;
     run(
         target -> {
@@ -107,7 +101,7 @@ class GeneratedStatementsTest {
         }
       }
     }
-    assertEquals(0, unlisted, "definitions, printed above with their seeds");
+    assertEquals(0, differences, "definitions, printed above with their seeds");
     assertTrue(restored >= SEEDS / 20, "few definitions: " + restored);
   }
 
@@ -129,7 +123,7 @@ class GeneratedStatementsTest {
         var results = new HashSet<String>();
         while (texts.size() < 3
             && Local.state(texts.isEmpty() ? client : driver, text).equals("ok")) {
-          text = dumped(driver, isView);
+          text = dumped(store, isView);
           texts.add(text);
           if (isView) {
             results.add(
@@ -146,20 +140,14 @@ class GeneratedStatementsTest {
         }
       }
     }
-    assertEquals(0, unlisted, "definitions, printed above with their seeds");
+    assertEquals(0, differences, "definitions, printed above with their seeds");
     assertTrue(restored >= SEEDS / 20, "few definitions: " + restored);
   }
 
   /// Returns the statement that restores the view or the check.
-  private static String dumped(Connection driver, boolean isView) throws SQLException {
-    var text = new StringWriter();
-    driver
-        .unwrap(SqlSession.class)
-        .upkeep()
-        .withSnapshot(
-            (then, engine) -> new SqlDumpWriter(engine, then, new PrintWriter(text)).all());
+  private static String dumped(Local store, boolean isView) {
     String statement =
-        Stream.of(text.toString().split(";\n", -1))
+        Stream.of(Dump.text(store.database(), DatabaseId.DEFAULT).split(";\n", -1))
             .filter(
                 one ->
                     one.startsWith(isView ? "CREATE VIEW" : "ALTER TABLE t ADD CONSTRAINT k")
@@ -192,7 +180,7 @@ class GeneratedStatementsTest {
   }
 
   private void report(int seed, String value, List<String> texts) {
-    unlisted++;
+    differences++;
     System.out.println("seed " + seed + ": " + value + "\n  " + String.join("\n  ", texts));
   }
 
@@ -224,15 +212,12 @@ class GeneratedStatementsTest {
     return texts;
   }
 
-  /// Starts from PostgreSQL's catalog, and so finds the calls for which the binder has no rule.
+  /// Starts from PostgreSQL's catalog, and so also calls the functions that Meridian lacks.
   @Test
   void everyOverloadOfPostgresIsRightOrRefused() throws IOException, SQLException {
     run(
         target -> {
           Connection postgres = target.postgres();
-          List<String> shared = new ArrayList<>(Overloads.names(postgres));
-          shared.retainAll(H2Functions.OWN);
-          assertEquals(List.of(), shared, "functions of PostgreSQL with H2's meaning");
           for (String query : Overloads.queries(postgres, grammar)) {
             compareOverload(query, target);
           }
@@ -245,9 +230,8 @@ class GeneratedStatementsTest {
       Outcome outcome =
           new Comparison(target.gateway(), target.postgres(), Mode.QUERY)
               .of(grammar.filled(query, 0, new SplittableRandom(seed)));
-      if (outcome.verdict() != Verdict.INTERNAL_ERROR
-          && outcome.detail().contains("gateway Failure[state=42")) {
-        return; // no such function
+      if (outcome.verdict() == Verdict.REFUSED) {
+        return;
       }
       judge(seed, Mode.QUERY, outcome);
     }
@@ -256,7 +240,7 @@ class GeneratedStatementsTest {
   private void run(Trial trial) throws IOException, SQLException {
     assumeTrue(Postgres.programs().isPresent(), "PostgreSQL is not installed");
     try (var server = new Postgres(Postgres.programs().orElseThrow());
-        Connection postgres = withUnicodeCase(server);
+        Connection postgres = server.connect("&preferQueryMode=simple");
         var gateway = new TestGateway();
         Connection ours = gateway.connect(OPTIONS)) {
       for (Connection connection : List.of(postgres, ours)) {
@@ -265,21 +249,8 @@ class GeneratedStatementsTest {
       }
       trial.run(new Target(ours, postgres));
     }
-    System.out.println(counts + ", unlisted " + unlisted);
-    assertEquals(0, unlisted, "differences, printed above with their seeds");
-  }
-
-  /// Connects to a database that, like Meridian, sorts by code and knows the case of all letters.
-  private static Connection withUnicodeCase(Postgres server) throws SQLException {
-    try (Connection admin = server.connect()) {
-      Local.each(admin, "create database unicode template template0 lc_ctype 'C.UTF-8'");
-    }
-    return DriverManager.getConnection(
-        "jdbc:postgresql://127.0.0.1:"
-            + server.port()
-            + "/unicode?user=test&password="
-            + server.password()
-            + OPTIONS);
+    System.out.println(counts + ", differences " + differences);
+    assertEquals(0, differences, "differences, printed above with their seeds");
   }
 
   private void compare(int seed, Target target) throws SQLException {
@@ -298,14 +269,10 @@ class GeneratedStatementsTest {
   private void judge(int seed, Mode mode, Outcome outcome) {
     counts.merge(outcome.verdict(), 1, Integer::sum);
     if (outcome.verdict().differs()) {
-      String report =
-          "%s %s %s\n  %s".formatted(outcome.verdict(), mode, outcome.template(), outcome.detail());
-
-      if (outcome.verdict() == Verdict.INTERNAL_ERROR
-          || listed.stream().noneMatch(one -> one.matcher(report).lookingAt())) {
-        unlisted++;
-        System.out.println("seed " + seed + ": " + report);
-      }
+      differences++;
+      System.out.printf(
+          "seed %d: %s %s %s%n  %s%n",
+          seed, outcome.verdict(), mode, outcome.template(), outcome.detail());
     }
   }
 }

@@ -1,7 +1,6 @@
 package meridian.gateway.pg.generated;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -19,28 +18,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Puts calls of users' functions into each position of a change, as `row-order.txt` lists them. A
-/// gateway must do what PostgreSQL does, or refuse the statement where the list allows that.
+/// gateway must do what PostgreSQL does.
 ///
 /// `-Dpostgres.first` and `-Dpostgres.seeds` choose the seeds.
 @Tag("slow")
 class RowOrderTest {
   private static final int FIRST = Integer.getInteger("postgres.first", 0);
   private static final int SEEDS = Integer.getInteger("postgres.seeds", 600);
-  private static final String REFUSED = "0A000";
+
   private static final String STATE =
       "select 't', id, v from t union all select 'c', id, v from c"
           + " union all select 'log', id, v from log union all select 'tally', id, v from tally";
 
   private final List<String> lines;
   private final List<String> failures = new ArrayList<>();
-  private int refused;
 
   RowOrderTest() throws IOException {
     lines = Grammar.lines(Grammar.class, "row-order.txt");
   }
 
-  /// A line of the list: a kind, the conditions under which it is never refused, and its text.
-  private record Entry(String tags, String text) {}
+  /// A line of the list: a kind, which is not kept, and its text.
+  private record Entry(String text) {}
 
   private record Case(Entry form, Entry first, Entry second, int rows, Entry trigger) {
     String sql() {
@@ -49,21 +47,6 @@ class RowOrderTest {
           .replace("@F", first.text)
           .replace("@G", second.text);
     }
-
-    /// Functions that share no changed table with the statement must work everywhere.
-    boolean mustWork() {
-      boolean isUnrelated =
-          form.text.contains("@F")
-              && first.tags.equals("harmless")
-              && (second.tags.equals("harmless") || !form.text.contains("@G"));
-      boolean isDirect = !(first.tags + second.tags).contains("indirect");
-      boolean isQuiet = trigger.tags.equals("harmless");
-      return switch (form.tags) {
-        case "always" -> isUnrelated || isDirect;
-        case "one" -> (isUnrelated && isQuiet) || (isDirect && rows <= 1);
-        default -> isUnrelated && isQuiet;
-      };
-    }
   }
 
   private interface Trial {
@@ -71,7 +54,7 @@ class RowOrderTest {
   }
 
   @Test
-  void eachGeneratedCaseIsEqualOrRefused() throws Exception {
+  void eachGeneratedCaseIsEqual() throws Exception {
     run(
         (gateway, postgres) -> {
           for (int seed = FIRST; seed < FIRST + SEEDS; seed++) {
@@ -87,13 +70,11 @@ class RowOrderTest {
             compare("seed " + seed, one, gateway, postgres);
           }
         });
-    System.out.println(refused + " of " + SEEDS + " refused");
-    assertTrue(refused < SEEDS / 3, "refusals test little: " + refused);
   }
 
   /// The cases that differed silently while the binder judged calls by their syntax.
   @Test
-  void countingRowsIsEqualOrRefusedInEachPosition() throws Exception {
+  void countingRowsIsEqualInEachPosition() throws Exception {
     Entry count = entries("call").getFirst();
     run(
         (gateway, postgres) -> {
@@ -110,7 +91,8 @@ class RowOrderTest {
         Connection postgres = server.connect();
         var started = new TestGateway();
         Connection gateway = started.connect("&preferQueryMode=simple")) {
-      // The order of a join's rows is the planner's choice, so take the plans that H2 has too.
+      // The order of a join's rows is the planner's choice, so take plans that keep the order of a
+      // table.
       Local.each(postgres, "set enable_hashjoin = off", "set enable_mergejoin = off");
       // Statistics would change those plans during a long run.
       Local.each(postgres, "alter system set autovacuum = off", "select pg_reload_conf()");
@@ -126,8 +108,8 @@ class RowOrderTest {
       throws SQLException {
     String theirs = answer(postgres, one);
     String ours = answer(gateway, one);
-    refused += ours.equals(REFUSED) ? 1 : 0;
-    if (theirs.startsWith("42") || (ours.equals(REFUSED) ? one.mustWork() : !ours.equals(theirs))) {
+
+    if (theirs.startsWith("42") || !ours.equals(theirs)) {
       failures.add(
           "%s: %s [%s]%n  PostgreSQL %s%n  gateway    %s"
               .formatted(name, one.sql(), one.trigger.text, theirs, ours));
@@ -161,9 +143,9 @@ class RowOrderTest {
 
   private List<Entry> entries(String kind) {
     return lines.stream()
-        .map(line -> line.split(" +", 3))
+        .map(line -> line.split(" +", 2))
         .filter(parts -> parts[0].equals(kind))
-        .map(parts -> new Entry(parts[1], parts[2]))
+        .map(parts -> new Entry(parts[1]))
         .toList();
   }
 }

@@ -30,6 +30,7 @@ import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Statement;
 import meridian.sql.syntax.TypeName;
+import meridian.sql.syntax.Withdrawn;
 
 /// Binds one statement, and holds what all parts of that work share.
 public final class Binder {
@@ -244,8 +245,10 @@ public final class Binder {
             .or(() -> userType(parts))
             .orElseThrow(
                 () ->
-                    SqlState.UNDEFINED_OBJECT.error(
-                        "type \"%s\" does not exist", String.join(".", parts)));
+                    Withdrawn.type(
+                        parts.getLast(),
+                        SqlState.UNDEFINED_OBJECT.error(
+                            "type \"%s\" does not exist", String.join(".", parts))));
     if ((element instanceof ArrayType array ? array.element() : element)
         instanceof MissingType missing) {
       throw missing.refusal();

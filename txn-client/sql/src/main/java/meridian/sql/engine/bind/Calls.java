@@ -28,6 +28,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Withdrawn;
 
 /// Binds calls of functions.
 record Calls(ScalarBinder scalars) {
@@ -43,6 +44,17 @@ record Calls(ScalarBinder scalars) {
   }
 
   Scalar bind(Expr.Call call) {
+    try {
+      return resolve(call);
+    } catch (SqlError invalid) {
+      // In DATEADD(DAY, ...), the unit is reported first, as an unknown column.
+      throw invalid.state().matches("42883|42703")
+          ? Withdrawn.function(call.name(), invalid)
+          : invalid;
+    }
+  }
+
+  private Scalar resolve(Expr.Call call) {
     Arguments arguments = arguments(call);
     List<String> name = Relation.concat(call.qualifier(), List.of(call.name()));
     List<Candidate> candidates = candidates(name, arguments);

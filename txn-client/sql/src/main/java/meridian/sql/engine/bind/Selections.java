@@ -24,6 +24,7 @@ import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Expr;
 import meridian.sql.syntax.Query;
 import meridian.sql.syntax.SqlError;
+import meridian.sql.syntax.Withdrawn;
 
 /// Binds what selects a part of a value: names of columns, fields, subscripts and `*`.
 record Selections(ScalarBinder scalars) {
@@ -94,7 +95,10 @@ record Selections(ScalarBinder scalars) {
                           .flatMap(one -> tableOid(one, name).stream()),
                       name))
           .or(() -> scope.findSource(parts).flatMap(Source::wholeRow))
-          .orElseThrow(() -> SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name));
+          .orElseThrow(
+              () ->
+                  Withdrawn.column(
+                      name, SqlState.UNDEFINED_COLUMN.error("column \"%s\" does not exist", name)));
     }
     Source source = scope.source(parts.subList(0, parts.size() - 1));
     return Scope.only(source.find(name), name)

@@ -62,6 +62,7 @@ public final class FunctionTable {
       SYSTEM_ROWS.stream()
           .filter(row -> row.kind() == Overload.Kind.FUNCTION)
           .map(Overload::name)
+          .filter(name -> !name.equals("meridian_home")) // It tells when it needs the catalog.
           .collect(Collectors.toSet());
 
   private static final Map<String, List<Overload>> BY_NAME =

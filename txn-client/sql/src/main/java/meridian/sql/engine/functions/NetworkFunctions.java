@@ -15,10 +15,10 @@ import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BinaryOperator;
+import meridian.sql.engine.types.NetworkAddress;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.TextType;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.types.NetworkAddress;
 
 /// The operators and functions of `inet`, which a `cidr` reaches by its implicit cast.
 final class NetworkFunctions {

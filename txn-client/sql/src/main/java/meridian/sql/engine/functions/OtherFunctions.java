@@ -23,7 +23,6 @@ import meridian.sql.engine.types.EnumType;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.types.TextHash;
 import org.jspecify.annotations.Nullable;
 
 /// The few functions of records, enums and `oid`, and those that accept any value.

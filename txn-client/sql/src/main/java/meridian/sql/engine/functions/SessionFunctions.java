@@ -1,13 +1,16 @@
 package meridian.sql.engine.functions;
 
 import static meridian.sql.engine.types.BooleanType.BOOL;
+import static meridian.sql.engine.types.FloatType.FLOAT8;
 import static meridian.sql.engine.types.IntegerType.INT4;
 import static meridian.sql.engine.types.IntegerType.INT8;
 import static meridian.sql.engine.types.ObjectNameType.REGCLASS;
+import static meridian.sql.engine.types.PseudoType.VOID;
 import static meridian.sql.engine.types.TextType.NAME;
 import static meridian.sql.engine.types.TextType.TEXT;
 
 import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Sequences;
@@ -19,6 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The functions that describe or change the session.
 final class SessionFunctions {
+  /// How often a sleeping statement checks whether it has been canceled.
+  private static final long SLEEP_STEP_NANOS = 10_000_000;
+
   private SessionFunctions() {}
 
   static void declare(Rows rows) {
@@ -39,6 +45,10 @@ final class SessionFunctions {
         .computes(
             TEXT, call -> "PostgreSQL " + call.context().setting("server_version").orElse("15"))
         .stable();
+    rows.function("meridian_home").computes(TEXT, call -> session(call).home()).stable();
+    rows.function("pg_sleep", FLOAT8)
+        .computes(VOID, SessionFunctions::sleep)
+        .volatility(Overload.Volatility.VOLATILE);
     declareSequences(rows);
     rows.function("pg_trigger_depth").computes(INT4, _ -> TriggerDepth.current()).stable();
     rows.function("set_config", TEXT, TEXT, BOOL)
@@ -79,6 +89,16 @@ final class SessionFunctions {
     long value = call.get(1, INT8);
     Sequences.of(call.context()).set(sequence(call), value, call.count() == 2 || call.get(2, BOOL));
     return value;
+  }
+
+  private static String sleep(Call call) {
+    long start = System.nanoTime();
+    long nanos = (long) (call.get(0, FLOAT8) * 1e9);
+    for (long left = nanos; left > 0; left = nanos - (System.nanoTime() - start)) {
+      call.context().checkCanceled();
+      LockSupport.parkNanos(Math.min(left, SLEEP_STEP_NANOS));
+    }
+    return "";
   }
 
   private static SessionFacts session(Call call) {

@@ -131,15 +131,17 @@ final class Environment {
   /// Returns the tablespace whose copies the session reads: the chosen one, or else the oldest that
   /// its nearest region leads.
   long home(Catalog catalog) {
+    return home(catalog, kv.region());
+  }
+
+  long home(Catalog catalog, Optional<RegionId> region) {
     String chosen = settings.get(Setting.HOME);
     return new Tablespaces(catalog)
         .ready().stream()
             .filter(
                 one ->
                     chosen.isEmpty()
-                        ? kv.region()
-                            .map(RegionId::name)
-                            .equals(Optional.of(one.regions().getFirst()))
+                        ? region.map(RegionId::name).equals(Optional.of(one.regions().getFirst()))
                         : one.name().equalsIgnoreCase(chosen))
             .map(Definition.Tablespace::number)
             .findFirst()

@@ -7,12 +7,16 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import meridian.model.RegionId;
+import meridian.sql.catalog.Placement;
 import meridian.sql.catalog.TableDefinition;
+import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SessionServices;
+import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.SystemObjects;
 import meridian.sql.stats.TableStatistics;
 import meridian.sql.syntax.SqlError;
@@ -124,5 +128,28 @@ class Planning implements StorageContext, SessionFacts {
   @Override
   public void checkCanceled() {
     environment.cancellation.check();
+  }
+
+  @Override
+  public int extraFloatDigits() {
+    return Integer.parseInt(environment.settings.get(Setting.EXTRA_FLOAT_DIGITS));
+  }
+
+  /// Ignores a failover, which would otherwise store new rows in another region.
+  @Override
+  public String home() {
+    var tablespaces = new Tablespaces(state.catalog);
+    Optional<RegionId> region = environment.kv.firstRegion();
+    if (region.isEmpty()
+        && environment.settings.get(Setting.HOME).isEmpty()
+        && !tablespaces.ready().isEmpty()) {
+      throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
+          "the session's home is unknown, since its first coordinator has not answered: set meridian.home");
+    }
+    long number = environment.home(state.catalog, region);
+    if (number == Placement.DEFAULT_TABLESPACE) {
+      storage().useCatalog(state.catalog.database()); // The region may have got a tablespace since.
+    }
+    return tablespaces.name(number);
   }
 }

@@ -474,6 +474,7 @@ public final class Session implements AutoCloseable {
                   .block()
                   .map(block -> block.state.catalog)
                   .orElse(environment.catalogs.cached()));
+      case SqlError invalid -> NameSuggestions.with(invalid, knownCatalog());
       // A snapshot has the definitions of its own time, so its stamps cannot be outdated.
       case Rerun _ ->
           new SqlError("XX001", "a table's stamp differs from its definition: run CHECK TABLE");

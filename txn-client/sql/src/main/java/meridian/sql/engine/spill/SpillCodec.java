@@ -21,9 +21,9 @@ import meridian.sql.engine.time.TimeTz;
 import meridian.sql.engine.time.Timestamp;
 import meridian.sql.engine.types.ArrayValue;
 import meridian.sql.engine.types.Field;
+import meridian.sql.engine.types.NetworkAddress;
 import meridian.sql.engine.types.RecordValue;
 import meridian.sql.engine.types.SqlState;
-import meridian.sql.types.NetworkAddress;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes values for one temporary file, exactly and without knowing their types. A value can also

@@ -32,6 +32,11 @@ public interface Context {
     return false;
   }
 
+  /// The setting `extra_float_digits`. If it is positive, floats are written exactly.
+  default int extraFloatDigits() {
+    return 1;
+  }
+
   /// Throws if the statement has been canceled. Every long loop calls it now and then.
   void checkCanceled();
 }

@@ -89,9 +89,15 @@ public final class FloatType<T extends Number> extends Type<T> {
     if (x == 0) {
       return 1 / x < 0 ? "-0" : "0";
     }
-    BigDecimal decimal = shortest(value).stripTrailingZeros();
+    int extra = context.extraFloatDigits();
+    int shown = extra > 0 ? digits : Math.max(1, digits + extra);
+    BigDecimal decimal =
+        (extra > 0
+                ? shortest(value)
+                : new BigDecimal(x, new MathContext(shown, RoundingMode.HALF_EVEN)))
+            .stripTrailingZeros();
     int exponent = decimal.precision() - decimal.scale() - 1;
-    if (exponent >= -4 && exponent < digits) {
+    if (exponent >= -4 && exponent < shown) {
       return decimal.toPlainString();
     }
     return decimal.movePointLeft(exponent).stripTrailingZeros().toPlainString()

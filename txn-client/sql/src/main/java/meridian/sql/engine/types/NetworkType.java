@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import meridian.sql.codec.TupleReader;
 import meridian.sql.codec.TupleWriter;
 import meridian.sql.syntax.SqlError;
-import meridian.sql.types.NetworkAddress;
 
 /// The types `inet` and `cidr`. A `cidr` has no bits set to the right of its mask.
 ///

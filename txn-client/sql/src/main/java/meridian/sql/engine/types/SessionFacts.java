@@ -16,6 +16,11 @@ public interface SessionFacts {
   /// Implements `set_config`. A null value restores the default.
   void set(String setting, @Nullable String value, boolean isLocal);
 
+  /// The name of the tablespace in which the session stores new rows.
+  default String home() {
+    throw SqlError.unsupported("meridian_home without a store", "call it in a session");
+  }
+
   /// The objects in the session's present catalog.
   SystemObjects objects();
 

@@ -1,4 +1,4 @@
-package meridian.sql.types;
+package meridian.sql.engine.types;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
