@@ -43,6 +43,11 @@ class MigrationsTest extends Served {
         insert into city(name) values ('a;b');
         create view names as select name from city;
         create sequence tickets;
+        create type size as enum ('small');
+        create function motto() returns text language plpgsql as $body$
+          begin return $$;$$ || E'\\';'; end
+        $body$;
+        select E'it\\'s; fine', motto();
         """);
     assertEquals(1, flyway().migrate().migrationsExecuted);
     assertEquals(0, flyway().migrate().migrationsExecuted);
@@ -56,6 +61,27 @@ class MigrationsTest extends Served {
 
     flyway().clean();
     assertEquals(2, flyway().migrate().migrationsExecuted);
+  }
+
+  @Test
+  void flywayCreatesASchemaAndBuildsAnIndexOutsideATransaction() throws IOException, SQLException {
+    Files.writeString(scripts.resolve("V1__city.sql"), "create table city(name text);");
+    Files.writeString(scripts.resolve("V2__index.sql"), "create index concurrently on city(name);");
+    Flyway flyway =
+        Flyway.configure().configuration(flyway().getConfiguration()).schemas("geo").load();
+    assertEquals(2, flyway.migrate().migrationsExecuted);
+    assertEquals(
+        "geo", Local.rows(c, "select schemaname from pg_indexes where tablename = 'city'"));
+  }
+
+  @Test
+  void liquibaseKnowsTheDbmsNameAndLeavesNamesUnquoted() throws Exception {
+    change(
+        """
+        dbms: meridian
+        changes: [createTable: {tableName: OrderLine, columns: [column: {name: unitPrice, type: int}]}]
+        """);
+    assertEquals("0", Local.rows(c, "select count(unitPrice) from OrderLine"));
   }
 
   @Test
@@ -111,14 +137,14 @@ class MigrationsTest extends Served {
                 - column: {name: id, type: int, autoIncrement: true, constraints: {primaryKey: true}}
                 - column: {name: size, type: int, defaultValueNumeric: 7}
                 - column: {name: hash, type: BINARY(16)}
-            - sql: {sql: "insert into city(hash) values (X'01')"}
+            - sql: {sql: "insert into city(hash) values (decode('01', 'hex'))"}
             - modifyDataType: {tableName: city, columnName: id, newDataType: bigint}
             - modifyDataType: {tableName: city, columnName: size, newDataType: varchar(9)}
             - dropPrimaryKey: {tableName: city}
         """,
         new CommandScope("update"));
-    Local.each(c, "insert into city(hash) values (X'01')");
-    assertEquals("7;7", Local.rows(c, "select size from city where hash = X'01'"));
+    Local.each(c, "insert into city(hash) values ('\\x01')");
+    assertEquals("7;7", Local.rows(c, "select size from city where hash = '\\x01'"));
     assertEquals("2", Local.rows(c, "select count(distinct id) from city"));
   }
 
@@ -142,10 +168,10 @@ class MigrationsTest extends Served {
             columns: [column: {name: secret, type: STRING, allowUpdate: false}]
         """);
     assertEquals(
-        "yours y;mine x;new " + note, Local.rows(c, "select secret, note from t order by a, b"));
+        "mine x;yours y;new " + note, Local.rows(c, "select secret, note from t order by a, b"));
     change("changes: [loadUpdateData: {tableName: t, file: t.csv, primaryKey: 'a,b'}]");
     assertEquals(
-        "new y;new x;new " + note, Local.rows(c, "select secret, note from t order by a, b"));
+        "new x;new y;new " + note, Local.rows(c, "select secret, note from t order by a, b"));
   }
 
   @Test
@@ -165,7 +191,8 @@ class MigrationsTest extends Served {
         c,
         "insert into t(a, d) values ('2024-01-01 10:00:00.1234+02', '10:00:00.1')",
         "update t set b = a");
-    assertEquals("2024-01-01 10:00:00.123+02 10:00:00", Local.rows(c, "select b, d from t"));
+    assertEquals(
+        "2024-01-01 08:00:00.123 10:00:00", Local.rows(c, "select b at time zone 'UTC', d from t"));
     assertThrows(SQLException.class, () -> Local.each(c, "insert into t(id) values (9)"));
     String zoned =
         "changes: [addColumn: {tableName: t, columns: [column: {name: z, type: timetz}]}]";

@@ -93,7 +93,8 @@ class SpringBootTest extends Served {
                   }));
       transactions.execute(status -> jpa.find(Account.class, 1).balance += 1);
     }
-    // The table must still exist. If Spring Boot mistook the database for an embedded H2, Hibernate
+    // The table must still exist. If Spring Boot mistook the database for an embedded one,
+    // Hibernate
     // would have dropped it.
     assertEquals("2 11", Local.rows(c, "select version, balance from account"));
   }

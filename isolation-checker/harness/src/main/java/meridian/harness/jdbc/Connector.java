@@ -77,7 +77,7 @@ final class Connector {
         "no driver accepts the URL of "
             + endpoint
             + ": check its syntax, or specify the driver's jar with --driver"
-            + " (PostgreSQL, H2 and Meridian are built in)");
+            + " (PostgreSQL and Meridian are built in)");
   }
 
   /// Does some work on a connection of its own.

@@ -83,8 +83,7 @@ public final class JdbcOptions {
   @Option(
       names = "--driver",
       paramLabel = "FILE",
-      description =
-          "A jar of the JDBC driver. Repeatable. PostgreSQL, H2 and Meridian are built in.")
+      description = "A jar of the JDBC driver. Repeatable. PostgreSQL and Meridian are built in.")
   private List<Path> jars = List.of();
 
   @Option(

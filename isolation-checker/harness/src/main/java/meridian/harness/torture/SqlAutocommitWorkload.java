@@ -25,7 +25,7 @@ final class SqlAutocommitWorkload {
   private static final int DEFINES_EVERY = 20;
 
   /// The SQLSTATEs of unique and foreign key violations, which are expected results.
-  private static final Set<String> REFUSALS = Set.of("23503", "23505", "23506");
+  private static final Set<String> REFUSALS = Set.of("23503", "23505");
 
   private static final List<String> CHANGES =
       List.of(

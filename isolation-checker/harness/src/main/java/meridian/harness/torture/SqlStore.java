@@ -20,7 +20,8 @@ import meridian.history.Op;
 import meridian.history.Recorder;
 import meridian.jdbc.MeridianDriver;
 import meridian.model.Key;
-import meridian.sql.SqlSession;
+import meridian.sql.engine.Steps;
+import meridian.sql.engine.session.Session;
 
 /// Adapts one JDBC connection to Meridian to the workloads' [Store] interface.
 ///
@@ -30,13 +31,17 @@ final class SqlStore implements Store {
   private static final int ATTEMPTS_MAX = 4;
   private static final int PIECE_ROWS = 3;
 
-  private final SqlSession.Work<Connection> connector;
+  private final Work<Connection> connector;
   private final Optional<Database> database;
   private final SqlTables tables;
   private final RecordedSession session;
 
   private Optional<Connection> connection = Optional.empty();
   private int events;
+
+  interface Work<T> {
+    T run() throws SQLException;
+  }
 
   /// Runs statements, and adds their reads and writes to a list.
   interface Recorded<T> {
@@ -54,7 +59,7 @@ final class SqlStore implements Store {
   }
 
   private SqlStore(
-      SqlSession.Work<Connection> connector,
+      Work<Connection> connector,
       Optional<Database> database,
       SqlTables tables,
       Recorder recorder) {
@@ -102,7 +107,7 @@ final class SqlStore implements Store {
   /// Runs one transaction that touches no register and no list.
   ///
   /// @throws IllegalStateException if it fails in a way that no fault explains
-  <T> ClientOutcome<T> unrecorded(SqlSession.Work<T> work) {
+  <T> ClientOutcome<T> unrecorded(Work<T> work) {
     try {
       if (connection.isEmpty() || connection.get().isClosed()) {
         connection = Optional.of(connector.run());
@@ -141,15 +146,17 @@ final class SqlStore implements Store {
 
   /// Runs a change in very small pieces, which only Meridian's own driver offers.
   void executeInPieces(String sql) throws SQLException {
-    SqlSession own = connection.orElseThrow().unwrap(SqlSession.class);
-    int usual = own.engine().steps().rows();
-    own.engine().steps().setRows(PIECE_ROWS);
-    own.locking().allowPieces(true);
+    Steps steps = connection.orElseThrow().unwrap(Session.class).steps();
+    int usual = steps.rows();
+    execute("set meridian.large_changes = pieces");
+    steps.setRows(PIECE_ROWS);
     try {
       execute(sql);
     } finally {
-      own.locking().allowPieces(false);
-      own.engine().steps().setRows(usual);
+      steps.setRows(usual);
+      if (!connection.orElseThrow().isClosed()) {
+        execute("reset meridian.large_changes");
+      }
     }
   }
 

@@ -65,7 +65,7 @@ import picocli.CommandLine.Spec;
       "  meridian torture --upgrade-from ../meridian-0.5.0/lib",
       "  meridian torture --in-process 5 --nemesis partition,clock --workload bank,list-append",
       "  meridian torture --connect 127.0.0.1:7101 --seconds 20 --expect snapshot",
-      "  meridian torture --jdbc jdbc:h2:mem:test --duration 2s",
+      "  meridian torture --jdbc jdbc:meridian://localhost:7101 --duration 2s",
       "  meridian torture --jdbc jdbc:postgresql://localhost/test --level snapshot",
       "  meridian torture --jdbc jdbc:mariadb://db1/test --driver mariadb.jar \\",
       "      --replica jdbc:mariadb://db2/test --user test --password-file password \\",

@@ -2,6 +2,7 @@ package meridian.sql.catalog;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.sql.syntax.Token;
 
@@ -43,6 +44,25 @@ public record ExpiryPolicy(TableDefinition table, String constraint, ColumnDefin
             .findFirst()
             .orElseThrow();
     return new ConstraintDefinition.Check(name, expression(column));
+  }
+
+  /// Returns the text to store for a new check. If a dump has written the check for a policy, that
+  /// is the form which marks one.
+  ///
+  /// @param normalized the condition in the form of [StoredSql]
+  public static String storedForm(TableDefinition table, String name, String normalized) {
+    return table.columns().stream()
+        .filter(_ -> name.startsWith(NAME_PREFIX))
+        .filter(
+            column ->
+                normalized.matches(
+                    "%1$s\\(*%2$s (?i:IS NOT DISTINCT FROM) %2$s\\)*"
+                        .formatted(
+                            Pattern.quote(StoredSql.MARK),
+                            Pattern.quote(Token.quoted(column.name())))))
+        .findFirst()
+        .map(ExpiryPolicy::expression)
+        .orElse(normalized);
   }
 
   private static String expression(ColumnDefinition column) {

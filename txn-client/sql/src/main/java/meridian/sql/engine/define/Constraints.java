@@ -136,7 +136,8 @@ record Constraints(Draft draft) {
                             draft.names().of(table), read.size() == 1 ? read : List.of(), "check"));
     draft.naming().requireFreeConstraint(table, name);
     draft.isNotValid |= check.isNotValid();
-    draft.put(table.plus(new ConstraintDefinition.Check(stored(name), condition.stored())));
+    String text = ExpiryPolicy.storedForm(table, name, condition.stored());
+    draft.put(table.plus(new ConstraintDefinition.Check(stored(name), text)));
   }
 
   private void add(TableDefinition table, TableElement.Key key) {
