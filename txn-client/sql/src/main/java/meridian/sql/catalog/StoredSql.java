@@ -36,6 +36,11 @@ public final class StoredSql {
         : OptionalLong.empty();
   }
 
+  /// Whether a name has the form that [#name] gives it.
+  public static boolean isQualified(String name) {
+    return name.startsWith("\"#");
+  }
+
   /// A quick test that errs only towards true.
   static boolean mayName(String sql, long number) {
     return isCurrent(sql) && sql.contains(qualifier(number));

@@ -39,18 +39,32 @@ class PostgresSessionsTest {
   private static final class Session {
     private final Connection connection;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private boolean isInTransaction;
 
     Session(Connection connection) {
       this.connection = connection;
     }
 
-    Outcome take(Step step) {
+    /// Lets a transaction continue after a failed step.
+    Outcome take(Step step) throws SQLException {
+      if (step instanceof Step.Boundary(String text)) {
+        isInTransaction = !text.matches("commit|rollback");
+      }
+      if (!isInTransaction || step instanceof Step.Boundary) {
+        return attempt(step);
+      }
+      Local.each(connection, "savepoint step");
+      Outcome outcome = attempt(step);
+      if (!outcome.state().isEmpty()) {
+        Local.each(connection, "rollback to step");
+      }
+      Local.each(connection, "release step");
+      return outcome;
+    }
+
+    private Outcome attempt(Step step) {
       try {
         return switch (step) {
-          case Step.Execute(Sql sql) when sql.text().startsWith("truncate") -> {
-            prepare(sql.text()).execute(); // the update count differs: docs/sql/differences.md
-            yield new Outcome("", "");
-          }
           case Step.Execute(Sql sql) -> PostgresDifferentialTest.outcome(prepare(sql.text()), sql);
           case Step.Batch(String text, List<Sql> rows) -> batch(prepare(text), rows);
           case Step.Boundary(String text) -> {
@@ -89,7 +103,7 @@ class PostgresSessionsTest {
         "PostgreSQL is not installed: apt-get install postgresql, or set -Dpostgres.bin");
     long first = Long.getLong("postgres.first", 1);
     try (var server = new Postgres(programs.get());
-        Connection theirs = server.connect("&autosave=always")) {
+        Connection theirs = server.connect("")) {
       for (long seed = first; seed < first + Long.getLong("postgres.seeds", 40); seed++) {
         run(seed, theirs);
       }
@@ -113,14 +127,12 @@ class PostgresSessionsTest {
       }
       var pair = new Pair(seed, new Session(meridian), new Session(postgres));
       for (int i = 0; i < STEPS && pair.agrees; i++) {
-        Step step = random.next();
-        // Roll back after a failed batch: in an open transaction, the two databases keep different
-        // parts of it.
-        if (!pair.take(step) && step instanceof Step.Batch) {
-          random.end("rollback").ifPresent(text -> pair.take(new Step.Boundary(text)));
-        }
+        pair.take(random.next());
       }
-      random.end("commit").ifPresent(text -> pair.take(new Step.Boundary(text)));
+      Optional<String> commit = random.end("commit");
+      if (commit.isPresent()) {
+        pair.take(new Step.Boundary(commit.get()));
+      }
       for (String table : Sessions.TABLES) {
         pair.take(new Step.Execute(new Sql("select * from " + table, List.of())));
       }
@@ -144,17 +156,16 @@ class PostgresSessionsTest {
       this.theirs = theirs;
     }
 
-    /// Returns whether Meridian accepted the step.
-    boolean take(Step step) {
+    void take(Step step) throws SQLException {
       if (!agrees) {
-        return false;
+        return;
       }
       history.add(step);
       Outcome our = ours.take(step);
       boolean isAccepted = our.state().isEmpty();
       if (!our.state().equals("0A000")) {
         Outcome their = theirs.take(step);
-        agrees = isAccepted ? our.equals(their) : !their.state().isEmpty();
+        agrees = isAccepted ? our.equals(their) : our.state().equals(their.state());
         if (!agrees) {
           history.forEach(System.out::println);
           wrong.add(
@@ -164,7 +175,6 @@ class PostgresSessionsTest {
       }
       accepted += isAccepted ? 1 : 0;
       refused += isAccepted ? 0 : 1;
-      return isAccepted;
     }
   }
 }

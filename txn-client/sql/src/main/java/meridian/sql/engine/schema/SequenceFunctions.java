@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import meridian.sql.catalog.Definition;
+import meridian.sql.catalog.StoredSql;
 import meridian.sql.engine.functions.Body;
 import meridian.sql.engine.functions.Call;
 import meridian.sql.engine.functions.Overload;
 import meridian.sql.engine.tree.Scalar;
 import meridian.sql.engine.types.Sequences;
+import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.Type;
 
 /// The functions on sequences. They belong to a catalog, which resolves the name in their argument.
@@ -22,7 +24,15 @@ public final class SequenceFunctions {
   private final List<Overload> all;
 
   SequenceFunctions(Function<String, Definition.Sequence> find) {
-    Function<Call, Long> number = call -> find.apply(call.get(0, TEXT)).number();
+    Function<Call, Long> number =
+        call -> {
+          String name = call.get(0, TEXT);
+          // No stamp shows that a name has passed to another sequence. A stored name is a number.
+          if (!StoredSql.isQualified(name)) {
+            SessionServices.of(call.context()).useCatalog();
+          }
+          return find.apply(name).number();
+        };
     Body.General<?> set =
         call -> {
           long value = call.get(1, INT8);

@@ -96,6 +96,11 @@ final class Services implements SessionServices {
     text.ifPresentOrElse(some -> tx.put(key, Value.utf8(some)), () -> tx.delete(key));
   }
 
+  @Override
+  public void useCatalog() {
+    context.storage().useCatalog(database);
+  }
+
   private Optional<Transaction> writer() {
     return context instanceof Running running && !running.storage().isReadOnly()
         ? Optional.of(running.transaction())

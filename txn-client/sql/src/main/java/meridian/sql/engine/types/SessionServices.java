@@ -43,6 +43,9 @@ public interface SessionServices {
 
   boolean hasOnRelation(String user, int oid, Right right);
 
+  /// Makes the statement start again if the session's definitions turn out to be outdated.
+  void useCatalog();
+
   /// Returns the names of a relation's columns, if it is one of the user's tables.
   Optional<List<String>> columns(int oid);
 
