@@ -9,7 +9,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import meridian.sql.SqlSession;
 
 /// Collects the metadata that pgjdbc reports for the tables of `schema.sql` and for prepared
 /// statements.
@@ -76,7 +75,11 @@ final class JdbcScript {
     print(() -> database.getUDTs(null, "public", "%", null));
   }
 
-  private void print(SqlSession.Work<ResultSet> query) {
+  private interface Query {
+    ResultSet run() throws SQLException;
+  }
+
+  private void print(Query query) {
     try (ResultSet rows = query.run()) {
       while (rows.next()) {
         var line = new StringBuilder();

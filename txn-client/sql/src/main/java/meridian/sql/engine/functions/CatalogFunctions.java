@@ -61,6 +61,9 @@ final class CatalogFunctions {
     rows.function("pg_index_column_has_property", REGCLASS, INT4, TEXT)
         .stable(BOOL, CatalogFunctions::hasProperty);
     rows.function("getdatabaseencoding").computes(NAME, _ -> encoding(UTF8)).stable();
+    rows.function("pg_client_encoding")
+        .computes(NAME, call -> call.context().setting("client_encoding").orElse(encoding(UTF8)))
+        .stable();
     rows.function("acldefault", CHAR, OID)
         .computes(ACL_ITEM.array(), CatalogFunctions::defaultPrivileges);
     // The data lies on the servers, in files that all tables share.
