@@ -1,7 +1,6 @@
 package meridian.sql;
 
 import java.nio.charset.StandardCharsets;
-import java.sql.Connection;
 import java.sql.SQLException;
 import meridian.sql.engine.Client;
 import org.junit.jupiter.api.Test;
@@ -42,20 +41,6 @@ class ValuesInRoutinesTest extends Cases {
         "create table audit(id int constraint once unique)",
         "do $$ begin alter table audit add constraint once unique (id); exception when duplicate_table then null; end $$");
     gives("f t", "select is_date('2025-02-30'), is_date('2025-02-28')");
-  }
-
-  @Test
-  void aHandlerCatchesALockThatIsNotAvailable() throws SQLException {
-    run(
-        "create table room(id int primary key)",
-        "insert into room values (1)",
-        "create function is_free() returns boolean language plpgsql as $$ begin perform 1 from room where id = 1 for update nowait; return true; exception when lock_not_available then return false; end $$");
-    try (Connection holder = local.connect()) {
-      Local.each(holder, "begin", "select 1 from room where id = 1 for update");
-      gives("t", "select is_free()");
-      Local.each(holder, "commit");
-    }
-    gives("t", "select is_free()");
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
@@ -14,10 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.gateway.access.TestServer;
 import meridian.sql.Local;
 import meridian.sql.postgres.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -38,6 +41,25 @@ class ProgramsTest {
     try (var local = new Local(2);
         Connection connection = local.connect()) {
       compare(connection);
+    }
+  }
+
+  @Test
+  void aHandlerCatchesALockThatIsNotAvailable(@TempDir Path folder) throws Exception {
+    try (var server = new TestServer(folder);
+        var gateway = new TestGateway(server.callers());
+        Connection holder = gateway.connect();
+        Connection other = gateway.connect()) {
+      Local.each(
+          holder,
+          "create table room(id int primary key)",
+          "insert into room values (1)",
+          "create function is_free() returns boolean language plpgsql as $$ begin perform 1 from room where id = 1 for update nowait; return true; exception when lock_not_available then return false; end $$",
+          "begin",
+          "select 1 from room where id = 1 for update");
+      assertEquals("f", Local.rows(other, "select is_free()"));
+      Local.each(holder, "commit");
+      assertEquals("t", Local.rows(other, "select is_free()"));
     }
   }
 

@@ -15,6 +15,7 @@ import meridian.sql.engine.exec.Compiler;
 import meridian.sql.engine.exec.RowCounts;
 import meridian.sql.engine.explain.PlanText;
 import meridian.sql.engine.plan.Planner;
+import meridian.sql.engine.table.KeyValueTable;
 import meridian.sql.engine.table.StorageContext;
 import meridian.sql.engine.tree.Change;
 import meridian.sql.engine.tree.Command;
@@ -57,7 +58,10 @@ public final class PreparedQuery {
     this.dependencies = new Dependencies(bound.command());
     this.readsCatalog = bound.readsCatalog() || dependencies.readsCatalog;
     if (context instanceof StorageContext stored) {
-      dependencies.tables.forEach(table -> table.prepareForPlans(stored));
+      // An INSERT needs no statistics, and would leave those of an empty table in the cache.
+      dependencies.tables.stream()
+          .filter(table -> dependencies.scans.stream().anyMatch(scan -> scan.table().equals(table)))
+          .forEach(table -> table.prepareForPlans(stored));
     }
     this.plan = Planner.plan(bound.command(), context);
     List<Relation.Scan> scans = new Dependencies(plan).scans;
@@ -172,6 +176,22 @@ public final class PreparedQuery {
     return explain.map(Statement.Explain::analyzes).orElse(true);
   }
 
+  /// Returns the size of the largest table that it will read in full, as far as that is known.
+  public long rowsOfLargestScan() {
+    return runs() && plan.main() instanceof Command.Query query ? largestScan(query.rows()) : 0;
+  }
+
+  private static long largestScan(Relation plan) {
+    if (plan instanceof Relation.Scan(KeyValueTable table, _, _, var access)) {
+      return access.isWhole() && !access.index().isPartial() ? table.countedRows() : 0;
+    }
+    long[] most = {0};
+    if (!(plan instanceof Relation.Limit limit) || limit.input() instanceof Relation.Sort) {
+      plan.forEach(input -> most[0] = Math.max(most[0], largestScan(input)), _ -> {});
+    }
+    return most[0];
+  }
+
   /// Whether one request probably reads all that it needs.
   public boolean isOneRequest() {
     return isOneRequest;
@@ -217,6 +237,11 @@ public final class PreparedQuery {
       return guarded(() -> explained(explain.get(), parameters, context, memory));
     }
     CommandOperator.Output output = guarded(() -> operator.run(parameters, input, context, memory));
+    if (plan.main() instanceof Command.Write(var change, _)
+        && change.command().equals("INSERT")
+        && context instanceof StorageContext stored) {
+      stored.countInserts(change.table().description().definition(), output.count());
+    }
     return new StatementResult(
         plan.main() instanceof Command.Write write ? write.change().command() : "SELECT",
         result(),

@@ -53,7 +53,8 @@ public final class Statistics {
     final AtomicLong version = new AtomicLong();
   }
 
-  private record Cached(TableStatistics statistics, Timestamp until) {}
+  /// @param inserted the rows that this client has added since
+  private record Cached(TableStatistics statistics, Timestamp until, AtomicLong inserted) {}
 
   public Statistics(Database connection) {
     this.kv = connection.withReservedKeys();
@@ -130,6 +131,21 @@ public final class Statistics {
     }
   }
 
+  /// Drops or refreshes the statistics of a table that this client has doubled.
+  public void countInserts(TableKeys keys, long rows) {
+    Cached known = cache.tables.get(keys.table());
+    if (known == null || !known.statistics().isComplete()) {
+      return;
+    }
+    long before = known.statistics().rows();
+    long inserted = known.inserted().addAndGet(rows);
+    if (before >= Limits.PAGE_ROWS_MAX) {
+      observe(keys, before + inserted, false);
+    } else if (inserted >= Limits.PAGE_ROWS_MAX && cache.tables.remove(keys.table(), known)) {
+      cache.version.incrementAndGet(); // Nothing is stored for it, so the next plan looks again.
+    }
+  }
+
   private void refresh(TableKeys keys) {
     long table = keys.table();
     if (cache.refreshing.add(table)) {
@@ -197,7 +213,9 @@ public final class Statistics {
 
   private TableStatistics remember(long table, TableStatistics statistics) {
     Timestamp now = kv.now();
-    Cached old = cache.tables.put(table, new Cached(statistics, now.plusMillis(CACHED_MILLIS)));
+    Cached old =
+        cache.tables.put(
+            table, new Cached(statistics, now.plusMillis(CACHED_MILLIS), new AtomicLong()));
     cache.tables.values().removeIf(one -> one.until().plusMillis(STORED_MILLIS).isBefore(now));
     if (old != null
         && Math.abs(old.statistics().rows() - statistics.rows()) >= Limits.PAGE_ROWS_MAX) {

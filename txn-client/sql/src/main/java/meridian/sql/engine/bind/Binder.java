@@ -95,7 +95,14 @@ public final class Binder {
   }
 
   public BoundQuery query(Query query) {
-    Result result = new QueryBinder(this).bind(query, Scope.outermost()).resolved(this);
+    return query(query, false);
+  }
+
+  /// @param mayChange whether its outermost WITH may contain changes
+  public BoundQuery query(Query query, boolean mayChange) {
+    Scope scope = Scope.outermost();
+    statementLevel = Optional.of(scope.level()).filter(_ -> mayChange);
+    Result result = new QueryBinder(this).bind(query, scope).resolved(this);
     Relation rows = result.project(this);
     return new BoundQuery(rows, result.fields(), parameters.types());
   }

@@ -29,6 +29,7 @@ record Target(Binder binder, ChangeableTable table, List<String> name) {
     if (binder.catalog.view(written.name()).isPresent()) {
       throw SqlError.unsupported("changing the view " + name, "change its table").at(written.at());
     }
+    binder.observer.relation(written);
     Table table =
         binder
             .catalog

@@ -79,13 +79,14 @@ record Tables(Draft draft) {
   }
 
   void create(SchemaStatement.CreateFromQuery statement) {
-    Normalizer.Selection query = draft.normalizer().query(statement.query());
+    boolean isView = statement.kind() == Kind.MATERIALIZED_VIEW;
+    Normalizer.Selection query = draft.normalizer().query(statement.query(), !isView);
     QualifiedName name = draft.naming().created(statement.name());
     if (!draft.naming().isFree(name, statement.ifNotExists())) {
       return;
     }
     List<Field> fields = Views.renamed(query.fields(), statement.columns());
-    boolean isView = statement.kind() == Kind.MATERIALIZED_VIEW;
+
     long table =
         empty(
             name,

@@ -93,11 +93,18 @@ public record Normalizer(BoundCatalog catalog, Context context) {
   }
 
   public Selection query(String sql) {
+    return query(sql, false);
+  }
+
+  /// @param mayChange whether its WITH may contain changes, because it runs only once
+  public Selection query(String sql, boolean mayChange) {
     String source = withoutRegclass(sql);
     StatementParser.Located<Query> parsed = StatementParser.locatedQuery(source);
     var meanings = new Meanings();
     List<Field> fields =
-        new Binder(catalog.withSystem(), context, meanings).query(parsed.tree()).fields();
+        new Binder(catalog.withSystem(), context, meanings)
+            .query(parsed.tree(), mayChange)
+            .fields();
 
     var text = new TokenText(source);
     var relations = new TreeMap<Long, List<StoredQuery.Column>>();
@@ -122,7 +129,8 @@ public record Normalizer(BoundCatalog catalog, Context context) {
     objects(text, parsed, meanings, false);
     var stored = new StoredQuery(relations, text.toString());
     var binder = new Binder(catalog.scope(relations), NeutralContext.INSTANCE, List.of());
-    var _ = verified(fields, Binder.BoundQuery::fields, () -> binder.query(stored.tree()));
+    var _ =
+        verified(fields, Binder.BoundQuery::fields, () -> binder.query(stored.tree(), mayChange));
     return new Selection(stored.stored(), fields, List.copyOf(relations.keySet()));
   }
 

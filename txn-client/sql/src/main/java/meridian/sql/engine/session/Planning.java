@@ -152,4 +152,9 @@ class Planning implements StorageContext, SessionFacts {
     }
     return tablespaces.name(number);
   }
+
+  @Override
+  public void countInserts(TableDefinition table, long rows) {
+    environment.statistics.countInserts(table.keys(), rows);
+  }
 }

@@ -249,6 +249,10 @@ final class Transactions {
       portal.setResult(write(portal, true, !plan.hasEffects(), whole));
       return;
     }
+    if (plan.rowsOfLargestScan() > SMALL_QUERY_KEYS_MAX) {
+      streamPresent(work, portal);
+      return;
+    }
     portal.cost.setBudget(SMALL_QUERY_KEYS_MAX, SMALL_QUERY_TIME_MAX, environment.options.clock());
     try {
       portal.setResult(
@@ -260,12 +264,16 @@ final class Transactions {
         throw failed;
       }
       portal.cost.removeBudget();
-      KeyRange keys = SqlKeyLayout.keysOf(environment.options.database());
-      stream(
-          block.map(Block::snapshot).orElseGet(() -> environment.store().afterAllCommits(keys)),
-          work,
-          portal);
+      streamPresent(work, portal);
     }
+  }
+
+  private void streamPresent(Function<Running, StatementResult> work, Portal portal) {
+    KeyRange keys = SqlKeyLayout.keysOf(environment.options.database());
+    stream(
+        block.map(Block::snapshot).orElseGet(() -> environment.store().afterAllCommits(keys)),
+        work,
+        portal);
   }
 
   /// Runs work that may write.

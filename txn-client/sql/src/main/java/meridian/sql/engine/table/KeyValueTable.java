@@ -174,6 +174,12 @@ public final class KeyValueTable implements ChangeableTable {
     return Math.max(Limits.PAGE_ROWS_MAX, (double) statistics.rows());
   }
 
+  /// Returns its size at the last complete count, or 0 if there was none.
+  public long countedRows() {
+    TableStatistics known = statistics;
+    return known.isComplete() ? known.rows() : 0;
+  }
+
   @Override
   public Optional<Distribution> distribution(int column) {
     TableStatistics known = statistics;

@@ -14,6 +14,9 @@ public interface StorageContext extends Context {
   /// Reports how many rows a scan has found so far, and whether the table has no others.
   default void observe(TableDefinition table, long rows, boolean isAll) {}
 
+  /// Reports new rows, which may outdate the statistics.
+  default void countInserts(TableDefinition table, long rows) {}
+
   /// The statement's access to its transaction.
   Storage storage();
 }
