@@ -148,10 +148,15 @@ class SupervisedGatewayIT {
             DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + port + "/postgres?sslmode=disable", "any", "");
         var statement = connection.createStatement()) {
+      var last =
+          statement.executeQuery(
+              "select x from generate_series(1, 1500000) x order by -x, repeat('x', 100) || x offset 1499999");
+      assertTrue(last.next());
+      assertEquals(1, last.getInt(1));
       var failure =
           assertThrows(
               SQLException.class,
-              () -> statement.execute("select x from system_range(1, 30000000) order by -x"));
+              () -> statement.execute("select array_agg(x) from generate_series(1, 30000000) x"));
       assertEquals("53200", failure.getSQLState(), failure::toString);
       assertTrue(statement.execute("select 1"));
     }

@@ -137,11 +137,13 @@ class SqlActivityTest {
         eventually(() -> run(entitled, find).equals("ada|" + far));
         assertEquals("", run(bob, find));
         assertEquals("f", run(bob, "select pg_terminate_backend(" + pid + ")"));
+        // Only the row within the limit is signaled.
         assertEquals(
-            "0A000",
+            "f",
             run(
                 root,
-                "select pg_cancel_backend(pid) from pg_stat_activity order by query_start limit 1"));
+                "select pg_cancel_backend(pid) from (values (%s), (-1)) v(pid) order by pid limit 1"
+                    .formatted(pid)));
         assertFalse(sleeping.isDone());
         assertEquals(
             pid + "|t",

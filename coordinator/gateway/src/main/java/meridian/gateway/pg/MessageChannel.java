@@ -43,7 +43,6 @@ final class MessageChannel implements Channel, AutoCloseable {
   private final Deadline transfer = new Deadline();
   private DataInputStream in;
   private OutputStream out;
-  private boolean limitsWaits;
 
   private interface Transfer<T> {
     T run() throws IOException;
@@ -61,11 +60,6 @@ final class MessageChannel implements Channel, AutoCloseable {
 
   String address() {
     return socket.getInetAddress().getHostAddress();
-  }
-
-  /// Sets whether a client that sends no further message counts as stalled, as it does in COPY.
-  void limitWaits(boolean on) {
-    limitsWaits = on;
   }
 
   StartupPacket opening() {
@@ -117,7 +111,12 @@ final class MessageChannel implements Channel, AutoCloseable {
   @Override
   public int peekType() {
     memory.close();
-    return limitsWaits ? timed(this::peek) : peek();
+    return peek();
+  }
+
+  @Override
+  public int peekOwedType() {
+    return timed(this::peekType);
   }
 
   private int peek() {

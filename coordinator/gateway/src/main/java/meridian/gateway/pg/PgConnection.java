@@ -8,6 +8,8 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import meridian.gateway.access.CallerConnectionPool;
+import meridian.gateway.activity.ActivityRows;
+import meridian.gateway.activity.ActivityView;
 import meridian.gateway.activity.ClusterLink;
 import meridian.gateway.activity.SessionActivity;
 import meridian.sql.engine.session.Session;
@@ -98,11 +100,16 @@ final class PgConnection implements Runnable, SessionActivity.Control {
       var watch = new StatementWatch(activity, server.heap());
       statements = Optional.of(watch);
       try (Backend backend = Backend.start(lease.database(), parameters, options(watch), channel)) {
-        backend.session().setClientTimeout(UNLIMITED);
+        Session session = backend.session();
+        var view = new ActivityView(link, user, lease.credentials(), channel.address());
+        session.setPeers(new ActivityRows(view, session::warn));
+        session.setClientTimeout(UNLIMITED);
+        activity.countRoundTrips(session::wideAreaRoundTrips);
         var wait = new IdleWait(backend, channel);
-        backend.session().onNews(wait::announceNews);
-        while ((backend.isBusy() || awaitMessage(backend, wait)) && backend.step()) {
-          channel.limitWaits(backend.isBusy());
+        session.onNews(wait::announceNews);
+        boolean continues = true;
+        while (continues) {
+          continues = (backend.isBusy() || awaitMessage(backend, wait)) && backend.step();
         }
       }
     } finally {

@@ -24,7 +24,6 @@ class GatewayActivityTest {
             "4711.5e3",
             "-4711",
             "$12",
-            "x'ff'",
             "TRUE",
             "/* /* a */ secret */ 1",
             "-- secret\n1",
@@ -34,7 +33,8 @@ class GatewayActivityTest {
           Fingerprint.of("SELECT  " + value + " FROM \"T'1\";").text().replace("? ?", "?"),
           value);
     }
-    for (String unterminated : List.of("'secret", "E'secret\\", "$$secret", "1 /* secret")) {
+    for (String unterminated :
+        List.of("'secret", "E'secret\\", "$$secret", "1 /* secret", "x'ff' secret")) {
       assertEquals("select ?", Fingerprint.of("select " + unterminated).text());
     }
   }

@@ -12,6 +12,7 @@ import java.util.List;
 import meridian.sql.Local;
 import meridian.sql.copy.ClientEncoding;
 import meridian.sql.postgres.Postgres;
+import meridian.sql.syntax.SqlError;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -54,6 +55,12 @@ class ClientEncodingTest {
       assertEquals(
           "D 1, C SELECT 1, Z I",
           client.ask("select length(array[name]::text) - 2 from city where id = 5"));
+      client.request("> P - select $1::text[], length(($1::text[])[1])");
+      byte[] array = latin1("\0\0\0\1\0\0\0\0\0\0\0\31\0\0\0\1\0\0\0\1\0\0\0\2åé");
+      client.bind("", "", true, List.of(array), true);
+      assertEquals(
+          "1, 2, D " + new String(array, ISO_8859_1) + " \0\0\0\2, C SELECT 1, Z I",
+          client.ask("> E - 0 | S"));
       assertEquals("E 22023, Z I", client.ask("set client_encoding = SJIS"));
     }
   }
@@ -99,6 +106,8 @@ class ClientEncodingTest {
       return conversion.run();
     } catch (SQLException refused) {
       return refused.getSQLState();
+    } catch (SqlError refused) {
+      return refused.state();
     }
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// A gateway has PostgreSQL's conventions without any option, and other definitions keep theirs.
+/// A gateway and JDBC have PostgreSQL's conventions without any option.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConventionsTest {
   private final Local store = new Local(1_000);
@@ -54,20 +54,12 @@ class ConventionsTest {
   }
 
   @Test
-  void aDefinitionKeepsTheResultsOfH2() throws SQLException {
+  void aDefinitionHasTheSameResultsThroughJdbc() throws SQLException {
     try (Connection jdbc = store.connect()) {
       each(jdbc, "create table kept(x float8, r float8 generated always as (round(x)) stored)");
     }
     each(client, "alter table kept add added float8 generated always as (round(x)) stored");
-    assertEquals("3 2", rows(client, "insert into kept values (2.5) returning r::int, added::int"));
-  }
-
-  @Test
-  void theMarkerOfADumpKeepsTheResultOfOneOperation() throws SQLException {
-    each(
-        client,
-        "create view marked as select meridian_convention(quote_ident(quote_ident(s))) from (values ('a')) v(s)");
-    assertEquals("\"a\"", rows(client, "table marked"));
+    assertEquals("2 2", rows(client, "insert into kept values (2.5) returning r::int, added::int"));
   }
 
   @Test
@@ -76,21 +68,18 @@ class ConventionsTest {
         client, "create table \"Audit\"(\"Id\" int, n int)", "create view audits as select 1 as n");
     assertRefused("42P01", "did you mean \"Audit\"?", "delete from audit");
     assertRefused("42P01", "did you mean \"Audit\"?", "drop table audit");
-    assertRefused("0A000", "quote the existing name", "create table if not exists audit(id int)");
-    assertRefused("0A000", "quote the existing name", "alter table \"Audit\" drop column id");
-    assertRefused(
-        "0A000", "quote the existing name", "alter table \"Audit\" add if not exists id int");
-    assertRefused("42809", "but a view", "drop table audits");
+    assertRefused("42703", "does not exist", "alter table \"Audit\" drop column id");
+    assertRefused("42809", "is not a table", "drop table audits");
     assertEquals("0", rows(client, "select count(\"Id\") from \"Audit\", audits"));
   }
 
   @Test
   void theRemovedSettingNamesItsUpgradeStep() {
-    assertRefused("42704", "remove this setting", "set meridian.conventions = postgres");
+    assertRefused("42704", "so remove it", "set meridian.conventions = postgres");
     var refusal =
         assertThrows(
             SQLException.class,
             () -> gateway.connect("&options=-c%20meridian.conventions=meridian"));
-    assertTrue(refusal.getMessage().contains("remove this setting"), refusal.getMessage());
+    assertTrue(refusal.getMessage().contains("so remove it"), refusal.getMessage());
   }
 }

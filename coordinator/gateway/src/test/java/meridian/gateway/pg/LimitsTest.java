@@ -148,7 +148,7 @@ class LimitsTest {
             List.of(bad.getValue(), "closed"),
             answersTo(
                 WireClient.open(gateway),
-                WireClient.frame(3 << 16, "user", "a", "options", bad.getKey(), "")));
+                WireClient.frame(3 << 16, "user", "postgres", "options", bad.getKey(), "")));
       }
     }
   }
@@ -179,19 +179,17 @@ class LimitsTest {
   void badStatementsLeaveTheSessionUsable() throws Exception {
     try (var gateway = new TestGateway();
         var client = WireClient.login(gateway)) {
-      assertEquals("E 54001, Z I", client.ask("select " + "(".repeat(201) + "1" + ")".repeat(201)));
+      assertEquals("E 54001, Z I", client.ask("select " + "(".repeat(501) + "1" + ")".repeat(501)));
       client.send('Q', (byte) 0xff, "");
       assertEquals(List.of("E 22021", "Z I"), client.answers());
       client.request("> P - select $1::int");
-      client.bind("", "", true, List.of(new byte[3]), false);
+      client.bind("", "", true, List.of(new byte[5]), false);
       assertEquals("1, E 22P03, Z I", client.ask("> E - 0 | S"));
       assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 50; " + ENDLESS));
-      assertEquals(
-          "C SET, E 57014, Z I", // H2 evaluates this constant while it plans
-          client.ask("set statement_timeout = 300; select repeat('a', 40) ~ '^(a+)+\\1b$'"));
-      for (String text : List.of("repeat('a', 40)", "repeat('a', 40) || relname")) {
-        String query = "select 1 from pg_class where " + text + " ~ '^(a+)+\\1#$'";
-        assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 500; " + query));
+      // The planner evaluates the first of these, which is constant.
+      for (String text : List.of("repeat('a', 3000000)", "repeat('a', 3000000) || relname")) {
+        String query = "select 1 from pg_class where " + text + " ~ '(a{1,200}){1,20}#'";
+        assertEquals("C SET, E 57014, Z I", client.ask("set statement_timeout = 300; " + query));
       }
       assertEquals("E 0A000, Z I", client.ask("copy t from 'rows.csv'"));
       assertEquals("E 42601, Z I", client.ask("set meridian.reads = sometimes"));
@@ -219,6 +217,26 @@ class LimitsTest {
       assertEquals(
           "C PREPARE, C DECLARE CURSOR, Z I",
           client.ask("prepare more as select 1; declare b" + cursor));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void savepointsAreLimitedInNumber() throws Exception {
+    try (var gateway = new TestGateway();
+        var client = WireClient.login(gateway)) {
+      assertEquals(
+          "C BEGIN, " + "C SAVEPOINT, ".repeat(10_000) + "E 54000, Z E",
+          client.ask("begin;" + "savepoint s;".repeat(10_001)));
+    }
+  }
+
+  @Test
+  void aClientThatStallsInCopyIsDisconnected() throws Exception {
+    try (var gateway = small(LONG, SHORT.multipliedBy(3));
+        var client = WireClient.login(gateway)) {
+      client.ask("create table t(a int)");
+      assertTrue(client.ask("copy t from stdin").endsWith("closed"));
     }
   }
 

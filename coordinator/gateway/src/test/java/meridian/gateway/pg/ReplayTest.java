@@ -93,28 +93,26 @@ class ReplayTest {
   }
 
   @Test
-  void bytesAreNotReadAsTextImplicitly() throws Exception {
+  void bytesAreStoredAsTextInTheirOutputForm() throws Exception {
     client.ask("create table files(id int primary key, body bytea)");
     client.ask("insert into files values (1, 'ab')");
-    assertEquals("E 0A000, Z I", client.ask("alter table files alter body type text"));
-    assertEquals("E 0A000, Z I", client.ask("select string_agg(body, ''::text) from files"));
+    assertEquals("E 42883, Z I", client.ask("select string_agg(body, ''::text) from files"));
     assertEquals(
         "D \\x6162, C SELECT 1, Z I", client.ask("select string_agg(body, '') from files"));
     Local.each(other, "insert into log(note) select body from files");
-    assertEquals("ab", Local.rows(other, "select note from log"), "JDBC keeps its result");
+    client.ask("alter table files alter body type text");
+    assertEquals("\\x6162 \\x6162", Local.rows(other, "select note, body from log, files"));
   }
 
   @Test
-  void whatTheEngineWouldMisreadIsRefused() throws Exception {
+  void aLengthCountsCharactersAndJsonbComparesByValue() throws Exception {
     client.ask("create table short(v varchar(1))");
     client.ask("create table docs(id int primary key, j jsonb); insert into docs values (1, '10')");
-    for (String query :
-        List.of(
-            "insert into short values (chr(128512))",
-            "select greatest(j, '9') from docs",
-            "select mode() within group (order by j) from docs")) {
-      assertEquals("E 0A000, Z I", client.ask(query), query);
-    }
+    assertEquals("C INSERT 0 1, Z I", client.ask("insert into short values (chr(128512))"));
+    assertEquals(
+        "D 10 10, C SELECT 1, Z I",
+        client.ask(
+            "select max(greatest(j, '9')::text), mode() within group (order by j) from docs"));
   }
 
   @Test
@@ -207,12 +205,30 @@ class ReplayTest {
         List.of(
             "set local meridian.replay = off",
             "create table more(a int)",
-            "set time zone 'Asia/Tokyo'",
+            "select setval('log_id_seq', 7)",
             "select length('" + "x".repeat(1 << 20) + "')")) {
       client.ask("begin; " + INCREMENT + "; " + statement);
       assertTrue(commitAfterConflict().startsWith("E 40001"));
     }
     assertEquals("40", counter());
+  }
+
+  @Test
+  void eachStatementIsReplayedWithItsSettings() throws Exception {
+    String note = "; insert into log(note) select to_timestamp(0)::text";
+    client.ask("begin; " + INCREMENT + note + "; set time zone 'Asia/Tokyo'" + note);
+    assertEquals(COMMITTED, commitAfterConflict());
+    assertEquals(
+        "1970-01-01 00:00:00+00;1970-01-01 09:00:00+09",
+        Local.rows(other, "select note from log order by id"));
+  }
+
+  @Test
+  void aSettingThatComesFromDataIsAnAnswer() throws Exception {
+    client.ask(
+        "begin; do $$ begin perform set_config('app.n', n::text, true) from counter; end $$");
+    client.ask("insert into log(note) values (current_setting('app.n'))");
+    assertEquals(ABORTED, commitAfterConflict());
   }
 
   @Test
@@ -273,10 +289,16 @@ class ReplayTest {
 
   @Test
   void aCommittedStatementIsNotReportedAsFailed() throws Exception {
+    client.ask("set client_encoding = LATIN1");
+    assertEquals("E 08007, Z I", client.ask(INCREMENT + " returning chr(8364)"));
+    assertEquals("1", counter());
+  }
+
+  @Test
+  void aStatementWhoseResultHasChangedIsRefusedBeforeItCommits() throws Exception {
     client.ask("> P p " + INCREMENT + " returning * | D S p | S");
     Local.each(other, "alter table counter add more int");
-    assertEquals("2, E 08007, Z I", client.ask("> B - p | E - 0 | S"));
-    assertEquals("2, E 0A000, Z I", client.ask("> B - p | E - 0 | S"));
-    assertEquals("1", counter());
+    assertEquals("E 0A000, Z I", client.ask("> B - p | E - 0 | S"));
+    assertEquals("0", counter());
   }
 }

@@ -11,6 +11,7 @@ import meridian.sql.catalog.Databases;
 import meridian.sql.coordination.Notification;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.session.Portal;
+import meridian.sql.engine.session.Prepared;
 import meridian.sql.engine.session.Quota;
 import meridian.sql.engine.session.Session;
 import meridian.sql.engine.session.StatementMemory;
@@ -168,7 +169,7 @@ public final class Backend implements AutoCloseable {
   public void deliverNews() {
     if (isReady) {
       sendNews();
-      client.channel.flush();
+      client.flush();
     }
   }
 
@@ -247,7 +248,7 @@ public final class Backend implements AutoCloseable {
       case FrontendMessage.Close close -> extended.close(close);
       case FrontendMessage.Sync() -> extended.sync();
       case FrontendMessage.Flush() -> {
-        client.channel.flush();
+        client.flush();
         yield Task.DONE;
       }
       // These are left over from a failed COPY.
@@ -290,12 +291,15 @@ public final class Backend implements AutoCloseable {
               "the statement has committed, but its result cannot be sent: "
                   + failure.getMessage());
     }
+    if (error.part(SqlError.Part.ROUTINE).equals(Optional.of(Prepared.REVALIDATION))) {
+      client.withdrawBind();
+    }
     lastError = Optional.of(error);
     BackendMessage report = ErrorReports.error(error, client.source);
     session.fail();
     client.end(lastError);
     client.send(report);
-    client.channel.flush();
+    client.flush();
   }
 
   private void notice(Session.Notice notice) {
@@ -317,7 +321,7 @@ public final class Backend implements AutoCloseable {
     expiry.accept(session.knownCatalog());
     client.observer.ready(session);
     client.send(new BackendMessage.Ready(session.status()));
-    client.channel.flush();
+    client.flush();
     isReady = true;
   }
 }

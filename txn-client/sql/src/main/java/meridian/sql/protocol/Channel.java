@@ -8,6 +8,11 @@ public interface Channel {
   /// none only at its end. A channel in memory returns at once.
   int peekType();
 
+  /// Like [#peekType], for a message that the client owes, such as the next one of a COPY.
+  default int peekOwedType() {
+    return peekType();
+  }
+
   /// Takes the next message, and returns its bytes after the type and the length.
   byte[] receive();
 

@@ -24,6 +24,9 @@ final class Conversation {
   /// The portal whose result is being sent.
   Optional<Portal> portal = Optional.empty();
 
+  /// The portal whose BindComplete has not been sent yet.
+  private Optional<Portal> unconfirmed = Optional.empty();
+
   private boolean isInStatement;
   private String encodingName = ClientEncoding.UTF8.name();
   private ClientEncoding encoding = ClientEncoding.UTF8;
@@ -52,7 +55,36 @@ final class Conversation {
   }
 
   void send(BackendMessage message) {
-    channel.send(message.encode(encoding()));
+    send(message.encode(encoding()));
+  }
+
+  void send(byte[] message) {
+    confirmBind();
+    channel.send(message);
+  }
+
+  void flush() {
+    confirmBind();
+    channel.flush();
+  }
+
+  /// Answers a Bind message just before the next answer. PostgreSQL notices a changed result when
+  /// it binds, and some drivers prepare again only if that error comes instead of BindComplete.
+  void completeBind(Portal bound) {
+    confirmBind();
+    unconfirmed = Optional.of(bound);
+  }
+
+  /// Turns the failure of a portal that has only just been bound into that of its Bind message.
+  void withdrawBind() {
+    unconfirmed = unconfirmed.filter(_ -> !unconfirmed.equals(portal));
+  }
+
+  private void confirmBind() {
+    if (unconfirmed.isPresent()) {
+      unconfirmed = Optional.empty();
+      send(BackendMessage.Signal.BIND_COMPLETE);
+    }
   }
 
   /// Sends a RowDescription, or NoData.

@@ -41,10 +41,10 @@ record ExtendedQuery(Conversation client, Session session, boolean holdsPortals)
     }
     var arguments = new BoundArguments(bind.values(), bind.formats(), client.encoding());
     boolean isHeld = holdsPortals && !bind.portal().isEmpty();
-    var _ =
+    client.completeBind(
         session.bind(
-            bind.portal(), new Portal.Binding(statement, arguments, bind.resultFormats()), isHeld);
-    return reply(Signal.BIND_COMPLETE);
+            bind.portal(), new Portal.Binding(statement, arguments, bind.resultFormats()), isHeld));
+    return Task.DONE;
   }
 
   Task describeStatement(String name) {

@@ -71,11 +71,11 @@ final class ResultSender implements Task {
 
   private void requestData(CopyIn copy) {
     client.send(new BackendMessage.CopyStart(true, copy.format(), copy.columns()));
-    client.channel.flush();
+    client.flush();
   }
 
   private Progress receiveData(CopyIn copy) {
-    if (client.channel.peekType() == Channel.NONE) {
+    if (client.channel.peekOwedType() == Channel.NONE) {
       return Progress.WAITING;
     }
     switch (client.receive()) {
@@ -120,7 +120,7 @@ final class ResultSender implements Task {
       }
       byte[] message = row(batch.next(), encoding, context).encode(encoding);
       bytes += message.length;
-      client.channel.send(message);
+      client.send(message);
     }
     return Progress.MORE;
   }

@@ -84,8 +84,8 @@ class SessionTest {
 
   @Test
   void writeSkewFailsOneCommit() {
-    first.each("BEGIN", "SELECT sum(v) FROM t", "INSERT INTO t VALUES (3, 0)");
-    second.each("BEGIN", "SELECT sum(v) FROM t", "INSERT INTO t VALUES (4, 0)", "COMMIT");
+    first.each("BEGIN", "SELECT sum(v) FROM t", "INSERT INTO t VALUES (3, 1)");
+    second.each("BEGIN", "SELECT sum(v) FROM t", "INSERT INTO t VALUES (4, 1)", "COMMIT");
     assertEquals("40001", first.state("COMMIT"));
     assertEquals(Session.Status.IDLE, first.session.status());
     assertEquals("1;2;4", first.rows("SELECT id FROM t"));

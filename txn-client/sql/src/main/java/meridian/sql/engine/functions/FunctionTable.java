@@ -53,7 +53,7 @@ public final class FunctionTable {
 
   /// These need a session, but not its catalog, so a schema change does not conflict with them.
   private static final List<Overload> COORDINATION_ROWS =
-      declare(List.of(CoordinationFunctions::declare));
+      declare(List.of(CoordinationFunctions::declare, ActivityFunctions::declare));
 
   public static final List<Overload> ROWS =
       Stream.of(SELF_CONTAINED_ROWS, SYSTEM_ROWS, COORDINATION_ROWS).flatMap(List::stream).toList();

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// that needs to, so that SET TRANSACTION can still choose its modes.
 final class Block {
   private static final Duration LIFETIME = Duration.ofMillis(Limits.TXN_MILLIS_MAX);
+  private static final int SAVEPOINTS_MAX = 10_000;
 
   /// @param undoOthers the one of the undos that the session has supplied
   private record Savepoint(String name, List<Runnable> undos, Runnable undoOthers) {}
@@ -46,6 +47,10 @@ final class Block {
   private final List<Savepoint> savepoints = new ArrayList<>();
 
   private @Nullable OpenTransaction open;
+
+  /// Present as long as the transaction in the store could be replayed.
+  private Optional<Journal> journal = Optional.empty();
+
   private Instant openedAt = Instant.EPOCH;
   private boolean isReadCommitted;
   private boolean beganReadOnly;
@@ -98,6 +103,9 @@ final class Block {
       } else {
         open = store.begin(LIFETIME);
       }
+      if (!beganReadOnly) {
+        journal = Optional.of(new Journal(environment, state.time));
+      }
     }
     return open;
   }
@@ -112,20 +120,26 @@ final class Block {
             false,
             settings.isStronger(),
             false);
+    var runner =
+        new StatementRunner(
+            environment,
+            state,
+            tx,
+            settings.isOn(Setting.TRANSACTION_READ_ONLY) ? Optional.empty() : Optional.of(tx),
+            Optional.of(isolation).filter(_ -> locksRows));
+    if (!disabledKeys.isEmpty()) {
+      journal = Optional.empty(); // A replay would check them at once, and cascade.
+    }
     try {
-      return new StatementRunner(
-              environment,
-              state,
-              tx,
-              settings.isOn(Setting.TRANSACTION_READ_ONLY) ? Optional.empty() : Optional.of(tx),
-              Optional.of(isolation).filter(_ -> locksRows))
-          .run(portal, isQuery, work);
+      return journal.isPresent()
+          ? journal.get().record(runner, portal, isQuery, work)
+          : runner.run(portal, isQuery, work);
     } catch (SqlError failed) {
       // An application retries after a conflict, but would take a spurious violation as final.
       if (!isReadCommitted
           && StoreErrors.mayDependOnRows(failed)
           && !(isQuery && tx.snapshot().isPresent())) {
-        environment.store().validateReads(tx);
+        confirmError(tx);
       }
       throw failed;
     } catch (RetriableException failed) {
@@ -133,8 +147,24 @@ final class Block {
     }
   }
 
+  /// Throws unless current data would give the error of the last statement too.
+  private void confirmError(Transaction tx) {
+    try {
+      environment.store().validateReads(tx);
+    } catch (RetriableException outdated) {
+      if (journal.filter(Journal::isConfirmed).isEmpty()) {
+        journal = Optional.empty();
+        throw outdated;
+      }
+    }
+  }
+
+  private boolean isWithinLifetime() {
+    return environment.now().isBefore(openedAt.plus(LIFETIME));
+  }
+
   private RuntimeException explained(RetriableException failed) {
-    if (environment.now().isBefore(openedAt.plus(LIFETIME))) {
+    if (isWithinLifetime()) {
       return failed;
     }
     SqlError tooOld =
@@ -178,6 +208,7 @@ final class Block {
       return environment.store().afterAllCommits(keys());
     }
     hasSharedSnapshot = true;
+    journal = Optional.empty();
     return beganReadOnly ? snapshot() : fixedSnapshot();
   }
 
@@ -185,6 +216,10 @@ final class Block {
   boolean canUseSnapshot() {
     atStore();
     return beganReadOnly;
+  }
+
+  boolean isAtStore() {
+    return open != null;
   }
 
   boolean holdsSnapshot() {
@@ -236,7 +271,12 @@ final class Block {
 
   /// @param undoOthers what else ROLLBACK TO does
   void setSavepoint(String name, Runnable undoOthers) {
+    if (savepoints.size() == SAVEPOINTS_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
+          "a transaction may have %d savepoints: release some", SAVEPOINTS_MAX);
+    }
     OpenTransaction tx = atStore();
+    journal.ifPresent(Journal::setSavepoint);
     var undos = new ArrayList<>(List.of(state.savepoint(), sessionSavepoint(), undoOthers));
     if (!beganReadOnly) {
       Transaction.Mark mark = tx.mark();
@@ -254,12 +294,14 @@ final class Block {
     List<Savepoint> later = from(name);
     later.getFirst().undos().forEach(Runnable::run);
     later.subList(1, later.size()).clear();
+    journal.ifPresent(kept -> kept.unwind(savepoints.size(), true));
     hasFailed = false;
   }
 
   /// Releases a savepoint and all later ones.
   void release(String name) {
     from(name).clear();
+    journal.ifPresent(kept -> kept.unwind(savepoints.size(), false));
   }
 
   private List<Savepoint> from(String name) {
@@ -329,7 +371,13 @@ final class Block {
         environment.beforeCommit(open);
         open.commit();
       } catch (RetriableException aborted) {
-        throw explained(aborted);
+        open.close();
+        environment.committed(
+            journal
+                .filter(_ -> isWithinLifetime())
+                .flatMap(Journal::commit)
+                .orElseThrow(() -> explained(aborted)));
+        return;
       }
       environment.committed(state);
     }
@@ -347,6 +395,7 @@ final class Block {
   }
 
   private void leaveStore() {
+    journal = Optional.empty();
     if (open != null) {
       open.close();
       open = null;

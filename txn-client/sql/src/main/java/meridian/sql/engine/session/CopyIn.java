@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.client.MeridianException;
+import meridian.model.Limits;
 import meridian.sql.copy.CopyReader;
 import meridian.sql.engine.PreparedQuery;
 import meridian.sql.engine.StatementResult;
@@ -24,6 +25,13 @@ import org.jspecify.annotations.Nullable;
 public final class CopyIn {
   /// Small chunks are joined, so that the queue takes little more memory than its data.
   private static final int CHUNK_BYTES_MIN = 4 << 10;
+
+  /// Escapes can make the data several times as large as the stored rows. Beyond this size, an
+  /// atomic COPY is refused without waiting for its end.
+  private static final long ATOMIC_BYTES_MAX = 10L * Limits.TXN_BYTES_MAX;
+
+  private static final String HINT =
+      "SET meridian.copy = pieces lets COPY commit in several transactions";
 
   private final Request.CopyIn request;
   private final Copy copy;
@@ -85,6 +93,12 @@ public final class CopyIn {
     if (hasEnded) {
       return; // PostgreSQL ignores what follows the end marker of a text.
     }
+    portal.copiedBytes += data.length;
+    if (pieces.isEmpty() && portal.copiedBytes > ATOMIC_BYTES_MAX) {
+      throw SqlState.PROGRAM_LIMIT_EXCEEDED
+          .error("the data of COPY is too large for one transaction")
+          .with(SqlError.Part.HINT, HINT);
+    }
     enqueue(copy.lineEncoding().toUtf8(data));
     // The reader cannot wait, so it reads a row only if the largest one would be complete.
     while (!hasEnded && queuedBytes > CopyReader.LOOKAHEAD_BYTES_MAX) {
@@ -103,10 +117,7 @@ public final class CopyIn {
             : located(
                 () ->
                     new LargeChanges(environment, transactions, portal)
-                        .withHint(
-                            () -> load(rows::reader),
-                            () ->
-                                "SET meridian.copy = pieces lets COPY commit in several transactions")));
+                        .withHint(() -> load(rows::reader), () -> HINT)));
   }
 
   private void enqueue(byte[] data) {
@@ -229,6 +240,7 @@ public final class CopyIn {
   }
 
   private SqlError located(SqlError error) {
+    portal.hasCommitted = false; // Only earlier pieces have, and the error says so.
     var place = new StringBuilder("COPY ").append(request.table().name().getLast());
     error.row().ifPresent(row -> place.append(", row ").append(committed() + row));
     if (pieces.isPresent()) {

@@ -1,9 +1,12 @@
 package meridian.sql.engine.session;
 
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import meridian.sql.engine.StatementResult;
 import meridian.sql.engine.catalog.Batches;
@@ -11,6 +14,7 @@ import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.eval.RowBuffer;
 import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
+import meridian.sql.syntax.SqlError;
 import org.jspecify.annotations.Nullable;
 
 /// The portals of a session that have a name, from DECLARE or from the protocol. They move only
@@ -27,8 +31,11 @@ public final class Cursors {
   /// The last cursor that existed when the last transaction ended.
   private long serialCommitted;
 
-  /// The cursor that the running statement has moved.
-  private Optional<Portal> advanced = Optional.empty();
+  /// The cursors that are neither before their first row nor after their last.
+  private final Set<Portal> onRow = new HashSet<>();
+
+  /// The portals that the running statement has moved.
+  private final List<Portal> advanced = new ArrayList<>();
 
   Cursors(Quota quota) {
     this.quota = quota;
@@ -58,7 +65,10 @@ public final class Cursors {
   /// Notes that the running statement moves a portal. If the statement fails, the portal closes,
   /// because its next fetch would skip the rows that were not sent.
   public void advance(Portal portal) {
-    advanced = Optional.of(portal);
+    if (!advanced.contains(portal)) {
+      advanced.add(portal);
+    }
+    onRow.add(portal);
   }
 
   void requireUnused(String name) {
@@ -85,7 +95,11 @@ public final class Cursors {
       throw refused;
     }
     byName.put(name, new Cursor(portal, isInBlock ? ++serial : 0, isHeld));
-    portal.onClose(() -> byName.remove(name));
+    portal.onClose(
+        () -> {
+          byName.remove(name);
+          onRow.remove(portal);
+        });
   }
 
   Optional<List<Field>> fields(String name) {
@@ -101,6 +115,9 @@ public final class Cursors {
       throw SqlState.OBJECT_NOT_IN_PREREQUISITE_STATE.error(
           "portal \"%s\" has no rows to fetch: execute it first", fetch.cursor());
     }
+    if (fetch.count() == 0 && onRow.contains(portal)) {
+      throw SqlError.unsupported("reading a cursor's row again", "move it forward");
+    }
     advance(portal);
     var rows = new RowBuffer(memory.open());
     long count = 0;
@@ -114,6 +131,9 @@ public final class Cursors {
       if (!fetch.isMove()) {
         batch.forEach(rows::add);
       }
+    }
+    if (count == 0 || count < fetch.count()) {
+      onRow.remove(portal);
     }
     return fetch.isMove()
         ? StatementResult.of("MOVE", count)
@@ -135,13 +155,16 @@ public final class Cursors {
   }
 
   void endStatement(boolean hasFailed) {
-    advanced.filter(_ -> hasFailed).ifPresent(Portal::close);
-    advanced = Optional.empty();
+    if (hasFailed) {
+      advanced.forEach(Portal::close);
+    }
+    advanced.clear();
   }
 
   void endTransaction(boolean hasCommitted) {
     closeIf(cursor -> !cursor.isHeld() || (!hasCommitted && cursor.serial() > serialCommitted));
     serialCommitted = serial;
+    advanced.removeIf(Portal::isClosed);
   }
 
   private void closeIf(Predicate<Cursor> condition) {

@@ -13,6 +13,10 @@ final class DisabledKeys {
   /// The numbers of the tables. A change replaces the set, so that a savepoint can keep it.
   private Set<Long> tables = Set.of();
 
+  boolean isEmpty() {
+    return tables.isEmpty();
+  }
+
   boolean contains(long table) {
     return tables.contains(table);
   }

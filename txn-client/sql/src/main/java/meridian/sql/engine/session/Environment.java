@@ -36,6 +36,7 @@ import meridian.sql.coordination.Listener;
 import meridian.sql.coordination.SharedSequences;
 import meridian.sql.engine.Steps;
 import meridian.sql.engine.define.DroppedDataSweeper;
+import meridian.sql.engine.types.Peers;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.stats.Statistics;
 import meridian.sql.syntax.SqlError;
@@ -78,6 +79,8 @@ final class Environment {
   final List<Session.Notice> notices = new ArrayList<>();
 
   Instant statementTime = Instant.EPOCH;
+
+  Peers peers = Peers.NONE;
 
   /// A limit beside `statement_timeout` that the session's owner has set; zero for none.
   Duration clientTimeout = Duration.ZERO;

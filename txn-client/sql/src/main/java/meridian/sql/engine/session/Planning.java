@@ -14,6 +14,7 @@ import meridian.sql.catalog.Tablespaces;
 import meridian.sql.engine.table.Schemas;
 import meridian.sql.engine.table.Storage;
 import meridian.sql.engine.table.StorageContext;
+import meridian.sql.engine.types.Peers;
 import meridian.sql.engine.types.SessionFacts;
 import meridian.sql.engine.types.SessionServices;
 import meridian.sql.engine.types.SqlState;
@@ -108,6 +109,22 @@ class Planning implements StorageContext, SessionFacts {
   @Override
   public void set(String setting, @Nullable String value, boolean isLocal) {
     environment.settings.set(setting, value, isLocal);
+  }
+
+  @Override
+  public int processId() {
+    return environment.options.processId();
+  }
+
+  @Override
+  public Peers peers() {
+    return environment.peers;
+  }
+
+  @Override
+  public boolean signal(int pid, boolean terminates) {
+    state.hasActedOutside = true;
+    return environment.peers.signal(pid, terminates);
   }
 
   @Override

@@ -8,8 +8,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import meridian.client.Snapshot;
 import meridian.sql.engine.StatementResult;
+import meridian.sql.engine.catalog.Batches;
 import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.Cost;
+import meridian.sql.engine.types.SqlState;
 import org.jspecify.annotations.Nullable;
 
 /// The result of a statement, with the memory and the snapshot that its rows need. It must be
@@ -20,15 +22,27 @@ public final class Portal implements AutoCloseable {
   /// @param formats those in which the client wants the columns: none for text, one for all, or one
   ///   for each
   public record Binding(Prepared statement, Arguments arguments, List<Format> formats) {
+    static final Binding NONE =
+        new Binding(new Prepared(new Request.Empty(), List.of()), Arguments.NONE, List.of());
+
     long bytes() {
       return statement.bytes() + arguments.bytes();
     }
   }
 
+  private static final Batches CLOSED =
+      _ -> {
+        throw SqlState.INVALID_CURSOR_NAME.error("the result has been closed");
+      };
+
   Instant time;
   Cost cost = new Cost();
   boolean hasStarted;
   boolean hasCommitted;
+
+  /// The size of the data that its COPY has received.
+  long copiedBytes;
+
   Optional<CopyIn> copyIn = Optional.empty();
   Optional<CopyOut> copyOut = Optional.empty();
 
@@ -130,6 +144,8 @@ public final class Portal implements AutoCloseable {
   @Override
   public void close() {
     release();
+    // A journal may still refer to the portal, and must not keep its rows.
+    result = new StatementResult(result.command(), result.fields(), CLOSED, result.count());
     if (open.remove(this)) {
       closeActions.forEach(Runnable::run);
     }

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// The session's definitions may be outdated when it first plans the statement. So the types of the
 /// parameters and of the result follow the plan until the client has been told them.
 public final class Prepared {
+  /// The routine that an error names if a result has changed. It makes drivers prepare again.
+  public static final String REVALIDATION = "RevalidateCachedQuery";
+
   private static final Source UNWRITTEN = new Source("", 0, 0);
 
   private record Plan(Schemas catalog, PreparedQuery query) {}
@@ -84,17 +87,28 @@ public final class Prepared {
     areFieldsFixed = true;
   }
 
-  boolean areFieldsFixed() {
-    return areFieldsFixed;
+  /// Fixes the columns that the statement has after `planning`, even if they have changed.
+  void refixFields(Runnable planning) {
+    Optional<List<Field>> told = fields;
+    boolean wereFixed = areFieldsFixed;
+    areFieldsFixed = false;
+    try {
+      planning.run();
+      areFieldsFixed = true;
+    } catch (RuntimeException failed) {
+      plan = null;
+      fields = told;
+      areFieldsFixed = wereFixed;
+      throw failed;
+    }
   }
 
   /// Fails if the client expects other columns.
-  void checkFields(Optional<List<Field>> result) {
+  private void checkFields(Optional<List<Field>> result) {
     if (areFieldsFixed && !result.equals(fields)) {
-      // The routine's name makes drivers prepare the statement again.
       throw SqlState.FEATURE_NOT_SUPPORTED
           .error("cached plan must not change result type")
-          .with(SqlError.Part.ROUTINE, "RevalidateCachedQuery");
+          .with(SqlError.Part.ROUTINE, REVALIDATION);
     }
   }
 

@@ -187,18 +187,18 @@ final class RequestParser {
   private Request fetch(boolean isMove) {
     String direction =
         in.takeAny("NEXT", "FORWARD", "PRIOR", "FIRST", "LAST", "ABSOLUTE", "RELATIVE", "BACKWARD");
-    long count = in.take("ALL") ? Long.MAX_VALUE : in.is("-") ? 0 : 1;
+    long count = in.take("ALL") ? Long.MAX_VALUE : in.is("-") ? -1 : 1;
     if (in.is(Token.Category.NUMBER)) {
       count =
           Optional.of(in.next().value())
               .filter(text -> text.matches("\\d{1,18}"))
               .map(Long::valueOf)
-              .orElse(0L);
+              .orElse(-1L);
     }
     require(
-        count > 0 && List.of("", "NEXT", "FORWARD").contains(direction),
+        count >= 0 && List.of("", "NEXT", "FORWARD").contains(direction),
         "this movement of a cursor",
-        "move it forward by one row or more");
+        "move it forward");
     in.takeAny("FROM", "IN");
     return new Request.Fetch(name(), count, isMove);
   }

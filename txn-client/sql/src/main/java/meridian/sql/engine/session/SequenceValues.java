@@ -38,7 +38,13 @@ record SequenceValues(
   public long next(long number) {
     Definition.Sequence sequence = changeable(number, "nextval");
     Long own = transaction.counters.computeIfPresent(number, (_, taken) -> taken + 1);
-    long taken = own != null ? own : reserve(sequence);
+    long taken =
+        own != null
+            ? own
+            : transaction
+                .attempt
+                .map(attempt -> attempt.draw(number, () -> reserve(sequence)))
+                .orElseGet(() -> reserve(sequence));
     BigInteger value = valueAt(sequence, taken);
     if (value.bitLength() >= Long.SIZE || !isWithin(sequence, value.longValue())) {
       throw SqlState.SEQUENCE_GENERATOR_LIMIT_EXCEEDED.error(
@@ -106,6 +112,7 @@ record SequenceValues(
           "use ALTER SEQUENCE ... RESTART");
     }
     if (transaction.counters.replace(number, taken.longValue()) == null) {
+      transaction.hasActedOutside = true;
       outside(() -> kv.put(SqlKeyLayout.counter(number), Value.number(taken.longValue())));
       shared.discard(number);
     }

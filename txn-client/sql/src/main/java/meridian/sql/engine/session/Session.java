@@ -20,6 +20,7 @@ import meridian.sql.engine.eval.Memory;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.types.Ascii;
 import meridian.sql.engine.types.Context;
+import meridian.sql.engine.types.Peers;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.engine.types.Type;
 import meridian.sql.syntax.SqlError;
@@ -59,9 +60,6 @@ public final class Session implements AutoCloseable {
     /// A statement has failed, and only a rollback is accepted.
     FAILED
   }
-
-  private static final Portal.Binding NOTHING =
-      new Portal.Binding(new Prepared(new Request.Empty(), List.of()), Arguments.NONE, List.of());
 
   private final Environment environment;
   private final Transactions transactions;
@@ -137,6 +135,21 @@ public final class Session implements AutoCloseable {
     environment.settings.assumesText = true;
   }
 
+  /// Lets statements see and cancel other sessions.
+  public void setPeers(Peers peers) {
+    environment.peers = peers;
+  }
+
+  /// Sends the client a warning with the running statement's result.
+  public void warn(String message) {
+    environment.warn(message);
+  }
+
+  /// Counts the round trips to other regions that the session has waited for.
+  public long wideAreaRoundTrips() {
+    return environment.roundTrips.counter().total();
+  }
+
   /// Runs one statement that has no parameters.
   public Portal execute(String sql) {
     return execute(prepare(single(sql), List.of(), false), List.of());
@@ -163,7 +176,12 @@ public final class Session implements AutoCloseable {
   /// @param resolves whether to [#resolve] it too
   public Prepared prepare(Source source, List<Type<?>> parameterTypes, boolean resolves) {
     Prepared statement =
-        guarded(() -> new Prepared(RequestParser.parse(source.text()), parameterTypes, source));
+        guarded(
+            () -> {
+              boolean isStandard = environment.settings.isOn(Setting.STANDARD_STRINGS);
+              String text = isStandard ? source.text() : source.withEscapeStrings();
+              return new Prepared(RequestParser.parse(text), parameterTypes, source);
+            });
     if (resolves) {
       resolve(statement);
     }
@@ -199,7 +217,8 @@ public final class Session implements AutoCloseable {
   /// Fixes the columns of a statement's result under the current definitions, for a client that
   /// will rely on them.
   ///
-  /// @param includesParameters whether the client is told their types too
+  /// @param includesParameters whether the client asks about the statement itself, rather than a
+  ///   portal. It is then told the types of the parameters too, and any new columns.
   public void describe(Prepared statement, boolean includesParameters) {
     statement(
         () -> {
@@ -207,12 +226,15 @@ public final class Session implements AutoCloseable {
             commands.describe(statement);
             return;
           }
-          try (Portal scratch = newPortal(NOTHING)) {
-            var _ = transactions.currentPlan(statement::plan, scratch);
-          }
-          statement.fixFields(statement.fields());
-          if (includesParameters) {
-            statement.describe(statement.fields(), statement.parameterTypes());
+          try (Portal scratch = newPortal(Portal.Binding.NONE)) {
+            Runnable planning = () -> transactions.currentPlan(statement::plan, scratch);
+            if (includesParameters) {
+              statement.refixFields(planning);
+              statement.describe(statement.fields(), statement.parameterTypes());
+            } else {
+              planning.run();
+              statement.fixFields(statement.fields());
+            }
           }
         });
   }
@@ -302,7 +324,7 @@ public final class Session implements AutoCloseable {
 
   /// Commits the implicit transaction, and closes its portals.
   public void endImplicit() {
-    try (Portal scratch = newPortal(NOTHING)) {
+    try (Portal scratch = newPortal(Portal.Binding.NONE)) {
       if (transactions.block().isEmpty()) {
         transactions.endImplicit(scratch); // It cannot fail, and needs no timer.
       } else if (!transactions.isExplicit()) {

@@ -71,7 +71,7 @@ enum Setting {
       "plan_cache_mode", "auto", oneOf("auto", "force_generic_plan", "force_custom_plan")),
   REPLICATION_ROLE("session_replication_role", "origin", SettingValues::replicationRole),
   ROW_SECURITY("row_security", "on", SettingValues::bool),
-  STANDARD_STRINGS("standard_conforming_strings", "on", text -> supported(bool(text), "on")),
+  STANDARD_STRINGS("standard_conforming_strings", "on", SettingValues::bool),
   SYNCHRONIZE_SEQSCANS("synchronize_seqscans", "on", SettingValues::bool),
   SYNCHRONOUS_COMMIT("synchronous_commit", "on", SettingValues::synchronousCommit),
   TRANSACTION_TIMEOUT("transaction_timeout", "0", text -> supported(text, "0")),

@@ -242,14 +242,22 @@ final class Settings {
     areModesFixed = false;
   }
 
+  /// The values at one moment.
+  record Values(Map<String, String> ofSession, Map<String, String> local) {}
+
+  Values values() {
+    return new Values(ofSession, local);
+  }
+
+  void restore(Values kept) {
+    ofSession = kept.ofSession();
+    local = kept.local();
+  }
+
   /// Returns an action that restores the present values.
   Runnable savepoint() {
-    Map<String, String> keptOfSession = ofSession;
-    Map<String, String> keptLocal = local;
-    return () -> {
-      ofSession = keptOfSession;
-      local = keptLocal;
-    };
+    Values kept = values();
+    return () -> restore(kept);
   }
 
   private static Map<String, String> with(Map<String, String> values, String key, String value) {

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.Lexer;
+import meridian.sql.syntax.Profile;
+import meridian.sql.syntax.SqlError;
 import meridian.sql.syntax.Token;
 
 /// The text of one statement in a script.
@@ -41,6 +43,34 @@ public record Source(String text, int charactersBefore, int tokens) {
     }
     throw SqlState.PROGRAM_LIMIT_EXCEEDED.error(
         "the statement has more than %d tokens: split it, or use COPY", TOKENS_MAX);
+  }
+
+  /// Returns the text that means the same with `standard_conforming_strings` on as this one does
+  /// with it off.
+  String withEscapeStrings() {
+    var out = new StringBuilder();
+    int copied = 0;
+    List<Token> all = Lexer.tokens(text, Profile.EXACT);
+    boolean hasBody = all.getFirst().is("DO");
+    for (Token token : all) {
+      hasBody |= token.is("FUNCTION");
+      if (token.category() != Token.Category.STRING || !token.value().contains("\\")) {
+        continue;
+      }
+      if (hasBody) {
+        throw SqlError.unsupported(
+            "a backslash in DO or a function", "set standard_conforming_strings to on");
+      }
+      if (text.charAt(token.start()) == '\'') {
+        // Without \', a string ends at the same place under both settings.
+        if ((token.value().replace("\\\\", "") + "'").contains("\\'")) {
+          throw SqlError.unsupported("\\' in an ordinary string", "write '', or use E'...'");
+        }
+        out.append(text, copied, token.start()).append(" E");
+        copied = token.start();
+      }
+    }
+    return out.append(text, copied, text.length()).toString();
   }
 
   /// Estimates the memory of the parsed statement.

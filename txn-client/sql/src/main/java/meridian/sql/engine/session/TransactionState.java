@@ -28,6 +28,12 @@ final class TransactionState {
   /// The numbers of the records that its schema changes have made for the keys to delete.
   final Set<Long> drops = new HashSet<>();
 
+  /// Whether it has had an effect that no rollback undoes, and that must not happen twice.
+  boolean hasActedOutside;
+
+  /// Present while a statement runs whose answer a [Journal] needs.
+  Optional<Attempt> attempt = Optional.empty();
+
   /// Present in a [LockFreeAttempt], which draws from idle sequences within the transaction.
   Optional<IdleSequenceDraws> idleDraws = Optional.empty();
 
@@ -41,6 +47,11 @@ final class TransactionState {
   TransactionState(Instant time, Catalog catalog) {
     this.time = time;
     this.catalog = catalog;
+  }
+
+  /// Whether a replay may run its statements again.
+  boolean isRepeatable() {
+    return !hasDefined && !hasActedOutside && counters.isEmpty();
   }
 
   void restart(long sequence, long taken) {

@@ -1,6 +1,7 @@
 package meridian.sql.engine.session;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -16,6 +17,7 @@ import meridian.sql.engine.eval.RowBuffer;
 import meridian.sql.engine.pieces.TooLarge;
 import meridian.sql.engine.table.Rerun;
 import meridian.sql.engine.table.Storage;
+import meridian.sql.engine.types.Field;
 import meridian.sql.engine.types.SqlState;
 import meridian.sql.syntax.SqlError;
 
@@ -206,19 +208,19 @@ final class Transactions {
     if (block.filter(Block::holdsSnapshot).isPresent()) {
       return known;
     }
-    Function<Running, PreparedQuery> check =
+    Function<Running, Boolean> check =
         running -> {
-          PreparedQuery plan = planner.apply(running);
-          plan.useDefinitions(running);
-          return plan;
+          planner.apply(running).useDefinitions(running);
+          return true;
         };
     // A block that has not begun at the store stays so, and SET TRANSACTION can still follow.
-    if (block.isPresent() && isUsed) {
-      return block.get().run(portal, true, true, check);
+    if (block.filter(Block::isAtStore).isPresent()) {
+      block.get().run(portal, true, true, check);
+    } else {
+      autocommit.read(portal, true, check);
+      block.ifPresent(open -> open.state.catalog = environment.catalogs.confirmed());
     }
-    PreparedQuery current = autocommit.read(portal, true, check);
-    block.ifPresent(open -> open.state.catalog = environment.catalogs.confirmed());
-    return current;
+    return bind(planner);
   }
 
   /// Runs a query or a change.
@@ -305,12 +307,14 @@ final class Transactions {
   /// A run in a transaction may have to start again, so the client sees no row before its end.
   private static StatementResult whole(StatementResult result, Running running, Portal portal) {
     var rows = new RowBuffer(running.memory().open());
+    List<Field> fields = result.fields().orElse(List.of());
     result
         .rows()
         .forEach(
             row -> {
               rows.add(row);
               portal.cost.checkResult(rows.size());
+              running.state.attempt.ifPresent(attempt -> attempt.addRow(row, fields, running));
             });
     return new StatementResult(result.command(), result.fields(), rows.reader(), result.count());
   }

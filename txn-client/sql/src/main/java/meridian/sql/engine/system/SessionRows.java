@@ -35,6 +35,9 @@ final class SessionRows {
           case "pg_database" -> databases(SessionServices.of(context).databases());
           case "pg_settings" -> settings(SessionFacts.of(context).settings());
           case "pg_timezone_names" -> timeZones(context.transactionTime());
+          case "pg_stat_activity" -> sessions(context);
+          case "pg_stat_statements" ->
+              parsed(table, SessionFacts.of(context).peers().statements(), context);
           default -> null;
         });
   }
@@ -65,6 +68,33 @@ final class SessionRows {
                         .set(
                             "oid",
                             number == 0 ? DEFAULT_DATABASE_OID : Oids.FIRST + number.intValue())));
+    return rows;
+  }
+
+  private static List<Row> sessions(Context context) {
+    List<Row> rows =
+        parsed("pg_stat_activity", SessionFacts.of(context).peers().sessions(), context);
+    for (Row database : databases(SessionServices.of(context).databases())) {
+      rows.stream()
+          .filter(row -> row.text("datname").equals(database.text("datname")))
+          .forEach(row -> row.set("datid", database.oid()));
+    }
+    return rows;
+  }
+
+  /// @param texts the text forms of each row's values, by the names of their columns
+  private static List<Row> parsed(String table, List<Map<String, String>> texts, Context context) {
+    var rows = new ArrayList<Row>();
+    for (Map<String, String> values : texts) {
+      var row = new Row(table);
+      values.forEach(
+          (column, text) -> {
+            int position = row.relation().position(column);
+            row.values()[position] =
+                row.relation().columns().get(position).type().parse(text, context);
+          });
+      rows.add(row);
+    }
     return rows;
   }
 

@@ -28,6 +28,13 @@ public interface SessionFacts {
     throw SqlError.unsupported("this function without a store", "call it in a session");
   }
 
+  int processId();
+
+  Peers peers();
+
+  /// Like [Peers#signal], which a replay of the transaction must not repeat.
+  boolean signal(int pid, boolean terminates);
+
   static SessionFacts of(Context context) {
     if (context instanceof SessionFacts facts) {
       return facts;
